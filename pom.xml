@@ -17,13 +17,15 @@
     </license>
   </licenses>
 
-  <!-- A module may depend only on what stands to its right:
-       jmh, deploy, cluster-tests -> node -> kafka-ingest -> replication -> coordination -->
+  <!-- CONTRIBUTING.md shows which module may use which. -->
   <modules>
     <module>coordination</module>
-    <module>replication</module>
-    <module>kafka-ingest</module>
-    <module>node</module>
+    <module>replication/values</module>
+    <module>replication/storage</module>
+    <module>kafka-ingest/formats</module>
+    <module>kafka-ingest/ingest</module>
+    <module>node/sql</module>
+    <module>node/server</module>
     <module>jmh</module>
     <module>deploy</module>
     <module>cluster-tests</module>
@@ -139,17 +141,38 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-replication</artifactId>
+        <artifactId>millrace-values</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-kafka-ingest</artifactId>
+        <artifactId>millrace-values</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-storage</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
-        <artifactId>millrace-node</artifactId>
+        <artifactId>millrace-formats</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-ingest</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-sql</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-server</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -572,7 +595,7 @@
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* ${errorprone.checks} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.millrace -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:UnannotatedSubPackages=io\.millrace\.node\.sql\.grammar,io\.millrace\.node\.rpc\.proto</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.*sources/.* ${errorprone.checks} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=io.millrace -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:UnannotatedSubPackages=io\.millrace\.sql\.grammar,io\.millrace\.server\.rpc\.proto</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

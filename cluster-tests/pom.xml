@@ -21,7 +21,7 @@
     <!-- For the simulation, and only for it; ArchitectureTest watches. -->
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-kafka-ingest</artifactId>
+      <artifactId>millrace-ingest</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>

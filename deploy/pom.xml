@@ -15,7 +15,7 @@
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-node</artifactId>
+      <artifactId>millrace-server</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

@@ -15,7 +15,7 @@
   <dependencies>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-node</artifactId>
+      <artifactId>millrace-server</artifactId>
     </dependency>
     <!-- Generated events, and the launcher of the processes that the end-to-end harness measures. -->
     <dependency>

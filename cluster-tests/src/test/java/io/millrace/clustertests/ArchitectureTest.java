@@ -20,8 +20,9 @@ final class ArchitectureTest {
                 .resideOutsideOfPackage(SIMULATION)
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage("io.millrace.coordination..", "io.millrace.replication..", "io.millrace.ingest..",
-                        "io.millrace.node..", "io.millrace.deploy..")
+                .resideInAnyPackage("io.millrace.coordination..", "io.millrace.storage..", "io.millrace.ingest..",
+                        "io.millrace.values..", "io.millrace.formats..", "io.millrace.sql..", "io.millrace.server..",
+                        "io.millrace.deploy..")
                 .check(TESTS);
     }
 

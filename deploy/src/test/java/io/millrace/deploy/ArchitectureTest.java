@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 @Tag("architecture")
 final class ArchitectureTest {
     /** Written by ANTLR and protoc, and so not held to the rules about form. */
-    private static final String[] GENERATED = {"io.millrace.node.sql.grammar..", "io.millrace.node.rpc.proto.."};
+    private static final String[] GENERATED = {"io.millrace.sql.grammar..", "io.millrace.server.rpc.proto.."};
 
     private static JavaClasses production;
 
@@ -43,53 +43,53 @@ final class ArchitectureTest {
     @Test
     void seesEveryModuleBelowThisOne() {
         assertThat(production).extracting(JavaClass::getPackageName)
-                .contains("io.millrace.coordination", "io.millrace.replication", "io.millrace.ingest",
-                        "io.millrace.node");
+                .contains("io.millrace.coordination", "io.millrace.storage", "io.millrace.ingest",
+                        "io.millrace.server");
     }
 
     @Test
     void modulesImportOnlyThoseBelowThem() {
-        bottomUp("io.millrace.coordination..", "io.millrace.replication..", "io.millrace.ingest..",
-                "io.millrace.node..", "io.millrace.deploy..");
+        bottomUp("io.millrace.coordination..", "io.millrace.storage..", "io.millrace.ingest..",
+                "io.millrace.server..", "io.millrace.deploy..");
     }
 
     @Test
     void replicationIsLayeredFromErrorsToReplicas() {
-        bottomUp("io.millrace.replication.error..", "io.millrace.replication.calendar..",
-                "io.millrace.replication.allowance..",
-                "io.millrace.replication.column..",
-                "io.millrace.replication.part..", "io.millrace.replication.store..", "io.millrace.replication.table..");
-        noImport(List.of("io.millrace.replication.error..", "io.millrace.replication.column..",
-                "io.millrace.replication.part..", "io.millrace.replication.store..", "io.millrace.replication.table.."),
-                "io.millrace.replication.replica..", "io.millrace.replication.transfer..");
+        bottomUp("io.millrace.values.error..", "io.millrace.values.calendar..",
+                "io.millrace.values.allowance..",
+                "io.millrace.values.column..",
+                "io.millrace.storage.part..", "io.millrace.storage.store..", "io.millrace.storage.table..");
+        noImport(List.of("io.millrace.values.error..", "io.millrace.values.column..",
+                "io.millrace.storage.part..", "io.millrace.storage.store..", "io.millrace.storage.table.."),
+                "io.millrace.storage.replica..", "io.millrace.storage.transfer..");
     }
 
     @Test
     void formatsAndFetchingKnowNeitherConsumersNorProducersNorEachOther() {
-        noImport(List.of("io.millrace.ingest.format.."), "io.millrace.ingest.consume..",
+        noImport(List.of("io.millrace.formats.."), "io.millrace.ingest.consume..",
                 "io.millrace.ingest.produce..", "io.millrace.ingest.fetch..");
         noImport(List.of("io.millrace.ingest.fetch.."), "io.millrace.ingest.consume..",
-                "io.millrace.ingest.produce..", "io.millrace.ingest.format..", "io.millrace.replication..");
+                "io.millrace.ingest.produce..", "io.millrace.formats..", "io.millrace.storage..");
     }
 
     @Test
     void sqlAndSystemTablesKnowNoFaceAndNoFaceKnowsMain() {
-        String[] faces = {"io.millrace.node.http..", "io.millrace.node.rpc..", "io.millrace.node.console..",
-            "io.millrace.node.cli..", "io.millrace.node.admin.."};
-        noImport(List.of("io.millrace.node.sql..", "io.millrace.node.system..", "io.millrace.node.access.."), faces);
+        String[] faces = {"io.millrace.server.http..", "io.millrace.server.rpc..", "io.millrace.server.console..",
+            "io.millrace.server.cli..", "io.millrace.server.admin.."};
+        noImport(List.of("io.millrace.sql..", "io.millrace.server.system..", "io.millrace.server.access.."), faces);
         List<String> belowMain = new ArrayList<>(List.of(faces));
-        belowMain.add("io.millrace.node.sql..");
-        belowMain.add("io.millrace.node.system..");
-        noImport(belowMain, "io.millrace.node.main..");
+        belowMain.add("io.millrace.sql..");
+        belowMain.add("io.millrace.server.system..");
+        noImport(belowMain, "io.millrace.server.main..");
     }
 
     @Test
     void passwordsAreComparedInOnePlace() {
         check(noClasses().that()
-                .resideOutsideOfPackages("io.millrace.node.access..", "io.millrace.node.config..")
+                .resideOutsideOfPackages("io.millrace.server.access..", "io.millrace.server.config..")
                 .should()
                 .dependOnClassesThat()
-                .haveFullyQualifiedName("io.millrace.node.config.Password"));
+                .haveFullyQualifiedName("io.millrace.server.config.Password"));
     }
 
     @Test
@@ -102,9 +102,9 @@ final class ArchitectureTest {
     void eachLibraryHasOneHome() {
         livesOnlyIn(List.of("io.millrace.coordination..", "io.millrace.deploy.."), "org.apache.curator..",
                 "org.apache.zookeeper..");
-        livesOnlyIn(List.of("io.millrace.replication.store.."), "org.rocksdb..");
+        livesOnlyIn(List.of("io.millrace.storage.store.."), "org.rocksdb..");
         livesOnlyIn(List.of("io.millrace.ingest..", "io.millrace.deploy.."), "org.apache.kafka..", "kafka..");
-        livesOnlyIn(List.of("io.millrace.node.rpc.."), "io.grpc..");
+        livesOnlyIn(List.of("io.millrace.server.rpc.."), "io.grpc..");
     }
 
     @Test

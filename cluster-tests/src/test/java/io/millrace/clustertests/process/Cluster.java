@@ -23,7 +23,6 @@ public final class Cluster {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
     private static final int SERVICE_HEAP_MB = 512;
     private static final int MEMBER_HEAP_MB = 192;
-    private static final String NODE_MAIN = "io.millrace.node.main.Main";
 
     private final Spec spec;
     private final Path directory;
@@ -175,7 +174,8 @@ public final class Cluster {
 
     private ChildProcess process(Distribution of, String name, Path config) {
         return new ChildProcess(name, of.command(nodeHeapMb(),
-                List.of("-XX:+HeapDumpOnOutOfMemoryError", "-XX:HeapDumpPath=" + directory.resolve("logs")), NODE_MAIN,
+                List.of("-XX:+HeapDumpOnOutOfMemoryError", "-XX:HeapDumpPath=" + directory.resolve("logs")),
+                of.nodeMain(),
                 List.of("server", "--config", config.toString())), output(name));
     }
 

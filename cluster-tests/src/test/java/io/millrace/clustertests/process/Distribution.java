@@ -41,6 +41,13 @@ public final class Distribution {
         }
     }
 
+    /** The main class of a node. Older distributions, which upgrades start from, have it in the module {@code node}. */
+    String nodeMain() {
+        boolean isOlder = !Files
+                .exists(jar.resolveSibling(jar.getFileName().toString().replace("-deploy-", "-server-")));
+        return isOlder ? "io.millrace.node.main.Main" : "io.millrace.server.main.Main";
+    }
+
     /** The start script. */
     public Path script() {
         return home.resolve("bin/millrace");

@@ -7,7 +7,7 @@ import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.ingest.consume.BlockSink;
 import io.millrace.ingest.consume.SourceBlock;
 import io.millrace.ingest.consume.UncommittedBlock;
-import io.millrace.replication.replica.PendingInsert;
+import io.millrace.storage.replica.PendingInsert;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

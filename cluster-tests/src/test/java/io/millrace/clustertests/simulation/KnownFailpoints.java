@@ -2,7 +2,7 @@ package io.millrace.clustertests.simulation;
 
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.ingest.consume.BlockSink;
-import io.millrace.replication.store.PartStore;
+import io.millrace.storage.store.PartStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Field;

@@ -26,8 +26,8 @@ import net.bytebuddy.matcher.ElementMatcher;
 record Mutant(String name, String breaks, List<Edit> edits) {
     private static final String COMMIT = "io.millrace.coordination.commit.";
     private static final String FENCE = "io.millrace.coordination.fence.WriterFence";
-    private static final String REPLICA = "io.millrace.replication.replica.";
-    private static final String MEMORY = "io.millrace.replication.memory.";
+    private static final String REPLICA = "io.millrace.storage.replica.";
+    private static final String MEMORY = "io.millrace.storage.memory.";
     private static final String CONSUME = "io.millrace.ingest.consume.";
 
     Mutant {
@@ -72,9 +72,9 @@ record Mutant(String name, String breaks, List<Edit> edits) {
                 of("acknowledge-before-commit", "an INSERT is answered before its multi is sent",
                         edit(REPLICA + "PendingInsert", "commit", MutantAdvice.AnswerFirst.class)),
                 of("no-checksum-on-receive", "a received file is believed",
-                        edit("io.millrace.replication.store.ReceivedFile", "verifyBytes", MutantAdvice.Skip.class),
+                        edit("io.millrace.storage.store.ReceivedFile", "verifyBytes", MutantAdvice.Skip.class),
                         edit(MEMORY + "MemoryInput", "verify", MutantAdvice.Skip.class),
-                        edit("io.millrace.replication.part.PartReader", "verify", MutantAdvice.Skip.class)),
+                        edit("io.millrace.storage.part.PartReader", "verify", MutantAdvice.Skip.class)),
                 of("unknown-is-failure", "a lost reply is taken for a refusal",
                         edit(FENCE, "settle", MutantAdvice.SettledAsAbsent.class)),
                 of("unknown-is-success", "a lost reply is taken for a success",
@@ -105,7 +105,7 @@ record Mutant(String name, String breaks, List<Edit> edits) {
                 of("failure-swallowed", "what a commit thread throws is lost",
                         edit(CONSUME + "CommitPipeline", "run", MutantAdvice.Swallow.class)),
                 of("publish-before-durable", "a replica publishes what its disk does not have yet",
-                        edit("io.millrace.replication.table.PartSetChange", "commit",
+                        edit("io.millrace.storage.table.PartSetChange", "commit",
                                 MutantAdvice.SometimesNotDurable.class)),
                 of("fetch-forgotten", "a fetch that failed is not tried again",
                         edit(REPLICA + "FetchQueue", "retryLater", MutantAdvice.Skip.class)));

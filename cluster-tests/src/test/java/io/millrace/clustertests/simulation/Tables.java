@@ -1,12 +1,12 @@
 package io.millrace.clustertests.simulation;
 
 import io.millrace.coordination.table.TablePath;
-import io.millrace.replication.column.Field;
-import io.millrace.replication.column.LowCardinalityType;
-import io.millrace.replication.column.NumberType;
-import io.millrace.replication.column.Schema;
-import io.millrace.replication.column.SimpleType;
-import io.millrace.replication.part.TableLayout;
+import io.millrace.storage.part.TableLayout;
+import io.millrace.values.column.Field;
+import io.millrace.values.column.LowCardinalityType;
+import io.millrace.values.column.NumberType;
+import io.millrace.values.column.Schema;
+import io.millrace.values.column.SimpleType;
 import java.util.List;
 import java.util.UUID;
 

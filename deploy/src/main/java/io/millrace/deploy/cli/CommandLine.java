@@ -1,6 +1,6 @@
 package io.millrace.deploy.cli;
 
-import io.millrace.replication.error.NearestNames;
+import io.millrace.values.error.NearestNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

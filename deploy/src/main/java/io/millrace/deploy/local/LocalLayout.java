@@ -10,7 +10,8 @@ import java.util.List;
 
 /** Files and command lines of a local cluster. Immutable. */
 final class LocalLayout {
-    static final String NODE_MAIN = "io.millrace.node.main.Main";
+    static final String NODE_MAIN = "io.millrace.server.main.Main";
+    private static final String OLDER_NODE_MAIN = "io.millrace.node.main.Main";
     /** As the start script has them. */
     private static final List<String> NODE_OPTIONS = List.of("-XX:MetaspaceSize=128m", "-XX:CompileThresholdScaling=3",
             "-XX:Tier4InvocationThreshold=50000", "-XX:Tier4MinInvocationThreshold=6000",
@@ -70,9 +71,15 @@ final class LocalLayout {
         command.add("-cp");
         command.add(classPath);
         command.add(Supervised.class.getName());
-        command.add(mainClass);
+        command.add(isNode && isOlderDistribution() ? OLDER_NODE_MAIN : mainClass);
         command.addAll(arguments);
         return command;
+    }
+
+    /** Benchmarks compare with distributions from before there was a module {@code server}. */
+    private boolean isOlderDistribution() {
+        return classPath.contains("millrace-deploy-") && !classPath.contains(File.pathSeparator)
+                && !Files.exists(Path.of(classPath.replace("millrace-deploy-", "millrace-server-")));
     }
 
     /** Writes the configuration of a node and returns the file. */

@@ -61,7 +61,8 @@ class DemoIT {
             await(demo, "(Running until Ctrl-C)");
             ProcessHandle.of(killed).orElseThrow().destroyForcibly();
             String[] command = await(demo, "bring it back: +\\./millrace (server --config .*)\\R").split(" ", 3);
-            again = java(directory.resolve("again"), "io.millrace.node.main.Main", command[0], command[1], command[2]);
+            again = java(directory.resolve("again"), "io.millrace.server.main.Main", command[0], command[1],
+                    command[2]);
             assertThat(await(demo, "node1 runs again, pid (\\d+)")).isEqualTo(Long.toString(again.pid()));
 
             demo.destroy(); // runs the same hook as Ctrl-C, which a process without a terminal may not get

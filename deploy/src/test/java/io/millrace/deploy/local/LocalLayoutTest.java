@@ -2,10 +2,10 @@ package io.millrace.deploy.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.node.config.ConfigFiles;
-import io.millrace.node.config.NodeConfig;
-import io.millrace.node.config.NodeConfigParser;
-import io.millrace.node.config.ZooKeeperSection;
+import io.millrace.server.config.ConfigFiles;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.NodeConfigParser;
+import io.millrace.server.config.ZooKeeperSection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

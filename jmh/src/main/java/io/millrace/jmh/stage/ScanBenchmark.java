@@ -1,11 +1,11 @@
 package io.millrace.jmh.stage;
 
 import io.millrace.jmh.workload.Workload;
-import io.millrace.replication.column.Block;
-import io.millrace.replication.part.TableColumn;
-import io.millrace.replication.table.PartSnapshot;
-import io.millrace.replication.table.ReadRequest;
-import io.millrace.replication.table.TableScan;
+import io.millrace.storage.part.TableColumn;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.ReadRequest;
+import io.millrace.storage.table.TableScan;
+import io.millrace.values.column.Block;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

@@ -1,15 +1,15 @@
 package io.millrace.jmh.stage;
 
-import io.millrace.replication.column.Block;
-import io.millrace.replication.part.SortKey;
-import io.millrace.replication.store.PartStore;
-import io.millrace.replication.store.StoreOptions;
-import io.millrace.replication.table.InsertRows;
-import io.millrace.replication.table.PartSetChange;
-import io.millrace.replication.table.PartSnapshot;
-import io.millrace.replication.table.PreparedBlock;
-import io.millrace.replication.table.RowPartitions;
-import io.millrace.replication.table.TableStorage;
+import io.millrace.storage.part.SortKey;
+import io.millrace.storage.store.PartStore;
+import io.millrace.storage.store.StoreOptions;
+import io.millrace.storage.table.InsertRows;
+import io.millrace.storage.table.PartSetChange;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.PreparedBlock;
+import io.millrace.storage.table.RowPartitions;
+import io.millrace.storage.table.TableStorage;
+import io.millrace.values.column.Block;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.millrace.jmh.stage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.replication.part.PartLayout;
+import io.millrace.storage.part.PartLayout;
 import org.openjdk.jmh.annotations.Mode;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;

@@ -3,11 +3,11 @@ package io.millrace.jmh.stage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.jmh.workload.Workload;
-import io.millrace.replication.column.Block;
-import io.millrace.replication.part.PartLayout;
-import io.millrace.replication.table.PartSnapshot;
-import io.millrace.replication.table.ReadRequest;
-import io.millrace.replication.table.TableScan;
+import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.ReadRequest;
+import io.millrace.storage.table.TableScan;
+import io.millrace.values.column.Block;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -1,0 +1,109 @@
+package io.millrace.formats;
+
+import io.millrace.values.column.Schema;
+import org.jspecify.annotations.Nullable;
+
+/** A schema's value readers with the rules for NULL and for fields left out, which all row formats share. */
+final class FieldReaders {
+    final Schema schema;
+    final ReadContext context;
+    private final ValueReader[] readers;
+    private final boolean[] nullAsDefault;
+    private final boolean reportOmitted;
+    private BlockBuilder target;
+    private @Nullable OmittedMask omitted;
+
+    FieldReaders(Schema schema, FormatSettings settings) {
+        this.schema = schema;
+        this.context = new ReadContext(settings);
+        this.readers = new ValueReader[schema.size()];
+        this.nullAsDefault = new boolean[schema.size()];
+        this.reportOmitted = settings.isOn(FormatSetting.INPUT_FORMAT_DEFAULTS_FOR_OMITTED_FIELDS);
+        this.target = new BlockBuilder(schema, 0);
+        for (int i = 0; i < readers.length; i++) {
+            readers[i] = Readers.of(context, schema.field(i).type(), target.column(i));
+            nullAsDefault[i] = settings.isOn(FormatSetting.INPUT_FORMAT_NULL_AS_DEFAULT)
+                    && !schema.field(i).type().isNullable();
+        }
+    }
+
+    void bind(BlockBuilder newTarget) {
+        target = newTarget;
+        omitted = reportOmitted ? newTarget.omitted() : null;
+        for (int i = 0; i < readers.length; i++) {
+            readers[i].bind(newTarget.column(i));
+        }
+    }
+
+    int size() {
+        return readers.length;
+    }
+
+    ValueReader get(int column) {
+        return readers[column];
+    }
+
+    BlockBuilder target() {
+        return target;
+    }
+
+    /** Whether NULL in the column means its default. */
+    boolean isNullAsDefault(int column) {
+        return nullAsDefault[column];
+    }
+
+    void appendOmitted(int column) {
+        OmittedMask mask = omitted;
+        if (mask != null) {
+            mask.mark(column, target.column(column).rowCount());
+        }
+        readers[column].appendDefault();
+    }
+
+    /** Takes back the value that the column was given in this row. */
+    void forget(int column) {
+        int row = target.column(column).rowCount() - 1;
+        target.column(column).truncate(row);
+        OmittedMask mask = omitted;
+        if (mask != null) {
+            mask.unmark(column, row);
+        }
+    }
+
+    /** The failure, with the name of the column whose value could not be read. */
+    ParseFailure ofColumn(ParseFailure e, int column) {
+        return e.with("(while reading the value of column " + schema.field(column).name() + ")");
+    }
+
+    /** Whether {@code ""} stands at {@code p}. */
+    static boolean isEmptyString(byte[] b, int p, int end) {
+        return p + 1 < end && b[p] == '"' && b[p + 1] == '"';
+    }
+
+    /** The end of {@code word} at {@code p}, or -1. */
+    static int after(byte[] word, byte[] b, int p, int end) {
+        if (p + word.length > end) {
+            return -1;
+        }
+        for (int i = 0; i < word.length; i++) {
+            if (b[p + i] != word[i]) {
+                return -1;
+            }
+        }
+        return p + word.length;
+    }
+
+    /** The end of a word, given in small letters, in any case at {@code p}, or -1. */
+    static int afterWord(String lower, byte[] b, int p, int end) {
+        int q = p + lower.length();
+        if (q > end || q < end && Character.isLetterOrDigit(b[q])) {
+            return -1;
+        }
+        for (int i = 0; i < lower.length(); i++) {
+            if ((b[p + i] | 0x20) != lower.charAt(i)) {
+                return -1;
+            }
+        }
+        return q;
+    }
+}

@@ -1,0 +1,139 @@
+package io.millrace.ingest.produce;
+
+import io.millrace.values.column.Block;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** One INSERT on its way. Owned by one thread. */
+public final class KafkaInsert {
+    /** So many acknowledgements may be outstanding; then the INSERT waits for the oldest. */
+    private static final int MAX_PENDING = 100_000;
+
+    private final Producer<byte[], byte[]> usual;
+    private final Supplier<Producer<byte[], byte[]>> large;
+    private final String topic;
+    private final MessageWriter writer;
+    private final KeyPartitioner partitioner;
+    private final Deque<Future<RecordMetadata>> pending = new ArrayDeque<>();
+    /** Has the messages that are not flushed yet. */
+    private Producer<byte[], byte[]> client;
+    private boolean isForLarge;
+    private long messageCount;
+
+    /** {@code large} gives the client for messages above {@link ProducerProperties#MAX_USUAL_BYTES}. */
+    KafkaInsert(Producer<byte[], byte[]> usual, Supplier<Producer<byte[], byte[]>> large, String topic,
+            MessageWriter writer, KeyPartitioner partitioner) {
+        this.usual = usual;
+        this.large = large;
+        this.client = usual;
+        this.topic = topic;
+        this.writer = writer;
+        this.partitioner = partitioner;
+    }
+
+    /**
+     * Encodes the rows and hands them to the client; waits when its buffer is full.
+     *
+     * @throws UserException a message cannot be sent; some of the others may have been
+     */
+    public void write(Block block) {
+        writer.write(block, this::send);
+    }
+
+    private void send(MessageWriter.Message message) {
+        byte @Nullable [] key = message.key();
+        choose((key == null ? 0L : key.length) + message.value().length);
+        try {
+            pending.addLast(client.send(new ProducerRecord<>(topic,
+                    partitioner.partition(key, () -> client.partitionsFor(topic).size(), ThreadLocalRandom.current()),
+                    message.timestampMs(), key, message.value())));
+            messageCount++;
+        } catch (InterruptException e) {
+            Thread.currentThread().interrupt();
+            throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "INSERT into topic " + topic + " was interrupted",
+                    e);
+        } catch (KafkaException e) {
+            throw failed(e);
+        }
+        while (pending.size() > MAX_PENDING || !pending.isEmpty() && pending.peekFirst().isDone()) {
+            await(pending.removeFirst());
+        }
+    }
+
+    /** Two clients know nothing of each other: what one has is written before the other goes on. */
+    private void choose(long sizeBytes) {
+        boolean isLarge = sizeBytes > ProducerProperties.MAX_USUAL_BYTES;
+        if (isLarge != isForLarge) {
+            flush();
+            client = isLarge ? large.get() : usual;
+            isForLarge = isLarge;
+        }
+    }
+
+    /**
+     * Waits until every message is acknowledged; within the client's {@code message_timeout_ms} (two minutes unless configured).
+     *
+     * @return messages written
+     * @throws UserException one could not be written
+     */
+    public long finish() {
+        flush();
+        return messageCount;
+    }
+
+    private void flush() {
+        try {
+            client.flush();
+        } catch (InterruptException e) {
+            Thread.currentThread().interrupt();
+            throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "INSERT into topic " + topic + " was interrupted",
+                    e);
+        }
+        while (!pending.isEmpty()) {
+            await(pending.removeFirst());
+        }
+    }
+
+    private void await(Future<RecordMetadata> sent) {
+        try {
+            sent.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "INSERT into topic " + topic + " was interrupted",
+                    e);
+        } catch (ExecutionException e) {
+            throw failed(e.getCause() == null ? e : e.getCause());
+        }
+    }
+
+    private UserException failed(Throwable cause) {
+        ErrorCode code = switch (cause) {
+            case TimeoutException t -> ErrorCode.TIMEOUT_EXCEEDED;
+            case RecordTooLargeException r -> ErrorCode.TOO_LARGE_STRING_SIZE;
+            default -> ErrorCode.NETWORK_ERROR;
+        };
+        if (cause instanceof RecordTooLargeException) {
+            return new UserException(code,
+                    "A message could not be written to topic " + topic + ": " + cause.getMessage()
+                            + ". The topic's max.message.bytes may be too low for it. Above 16 MiB message_max_bytes in the"
+                            + " <kafka> section has to be set, too",
+                    cause);
+        }
+        return new UserException(code, "A message could not be written to topic " + topic + ": " + cause.getMessage()
+                + ". Some messages of the INSERT may have been written", cause);
+    }
+}

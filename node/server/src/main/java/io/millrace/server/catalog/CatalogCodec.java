@@ -1,0 +1,110 @@
+package io.millrace.server.catalog;
+
+import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.SqlParser;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.values.error.UserException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/**
+ * The catalog as stored by a node: JSON with a format number; statements as text.
+ *
+ * <pre>
+ * {"format": 1, "ddlIndex": 7, "formatLevel": 2, "databases": [{"name": "default", "uuid": "…", "tables": [
+ *   {"create": "CREATE TABLE …", "columnIds": {"a": 1}, "nextColumnId": 2, "schemaVersion": 0, "detached": false}]}]}
+ * </pre>
+ */
+public final class CatalogCodec {
+    private static final int FORMAT = 1;
+
+    private CatalogCodec() {}
+
+    public static byte[] encode(Catalog catalog) {
+        List<Fields> databases = new ArrayList<>();
+        for (DatabaseEntry database : catalog.databases().values()) {
+            databases.add(new Fields().with("name", database.name())
+                    .with("uuid", database.uuid().toString())
+                    .withObjects("tables", database.tables().values().stream().map(CatalogCodec::encode).toList()));
+        }
+        return new Fields().with("format", FORMAT)
+                .with("ddlIndex", catalog.ddlIndex())
+                .with("formatLevel", catalog.formatLevel())
+                .withObjects("databases", databases)
+                .toJson()
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static Fields encode(TableEntry table) {
+        if (table.unread() != null) {
+            return table.unread().fields().with("detached", table.isDetached());
+        }
+        Fields ids = new Fields();
+        table.columns().forEach(column -> ids.with(column.name(), column.id()));
+        return new Fields().with("create", SqlText.format(table.create()))
+                .with("columnIds", ids)
+                .with("nextColumnId", table.nextColumnId())
+                .with("schemaVersion", table.schemaVersion())
+                .with("detached", table.isDetached());
+    }
+
+    /** @throws CorruptionException when the bytes are not a catalog of this format */
+    public static Catalog decode(byte[] bytes) {
+        try {
+            Fields root = Fields.ofJson(new String(bytes, StandardCharsets.UTF_8));
+            if (root.longValue("format") != FORMAT) {
+                throw new CorruptionException("format " + root.longValue("format") + ", expected " + FORMAT);
+            }
+            Map<String, DatabaseEntry> databases = new TreeMap<>();
+            for (Fields database : root.objects("databases")) {
+                String name = database.string("name");
+                Map<String, TableEntry> tables = new TreeMap<>();
+                for (Fields table : database.objects("tables")) {
+                    TableEntry entry = decodeOrKeep(table);
+                    tables.put(entry.name().name(), entry);
+                }
+                databases.put(name, new DatabaseEntry(name, UUID.fromString(database.string("uuid")), tables));
+            }
+            return new Catalog(databases, root.longValue("ddlIndex"),
+                    (int) root.longValue("formatLevel", FormatLevel.FIRST));
+        } catch (CorruptionException e) {
+            throw new CorruptionException("stored catalog cannot be read: " + e.getMessage(), e);
+        } catch (UserException | IllegalArgumentException | IllegalStateException e) {
+            throw new CorruptionException("stored catalog does not make sense: " + e.getMessage(), e);
+        }
+    }
+
+    /** One definition that makes no sense here takes away its table, not the node. */
+    private static TableEntry decodeOrKeep(Fields fields) {
+        try {
+            return decode(fields);
+        } catch (CorruptionException | UserException | IllegalArgumentException | IllegalStateException e) {
+            return UnreadDefinition.keep(fields, e);
+        }
+    }
+
+    private static TableEntry decode(Fields fields) {
+        String text = fields.string("create");
+        if (!(SqlParser.parse(text).statement() instanceof DdlStatement create)) {
+            throw new CorruptionException("a statement creates nothing: " + text);
+        }
+        TableEntry fresh = TableEntries.of(create).getLast();
+        Fields ids = fields.object("columnIds");
+        List<CatalogColumn> columns = new ArrayList<>();
+        for (CatalogColumn column : fresh.columns()) {
+            if (!ids.has(column.name())) {
+                throw new CorruptionException("no id for column " + column.name() + " of " + fresh.name());
+            }
+            columns.add(new CatalogColumn(ids.intValue(column.name()), column.type(), column.written()));
+        }
+        return new TableEntry(create, fresh.kind(), columns, fields.intValue("nextColumnId"),
+                fields.intValue("schemaVersion"), fields.booleanValue("detached"));
+    }
+}

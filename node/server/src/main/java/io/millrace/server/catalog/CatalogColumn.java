@@ -1,0 +1,13 @@
+package io.millrace.server.catalog;
+
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.values.column.DataType;
+
+/**
+ * A column of a table: what was written of it, its resolved type, and the id its chunks carry in parts, never reused.
+ */
+public record CatalogColumn(int id, DataType type, DdlStatement.ColumnDefinition written) {
+    public String name() {
+        return written.name();
+    }
+}

@@ -1,0 +1,22 @@
+package io.millrace.server.config;
+
+import java.time.Duration;
+
+/**
+ * When clients and load balancers are to use this node.
+ *
+ * @param toleratedParts how many parts may be missing while it counts as ready
+ * @param handover       how long a node that is stopped still serves, not ready any more, so that load balancers can turn away
+ * @param unfinished     how long running statements may then take to end
+ */
+public record Availability(int toleratedParts, Duration handover, Duration unfinished) {
+    static Availability parse(ConfigNode root) {
+        return new Availability((int) number(root, "ready_missing_parts", 0, Integer.MAX_VALUE),
+                Duration.ofSeconds(number(root, "shutdown_handover", 0, 3600)),
+                Duration.ofSeconds(number(root, "shutdown_wait_unfinished", 5, 3600)));
+    }
+
+    private static long number(ConfigNode root, String key, long usual, long max) {
+        return root.value(key).map(text -> NodeConfigParser.number(key, text, 0, max)).orElse(usual);
+    }
+}

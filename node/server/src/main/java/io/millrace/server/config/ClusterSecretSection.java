@@ -1,0 +1,45 @@
+package io.millrace.server.config;
+
+import io.millrace.storage.transfer.ClusterSecret;
+import io.millrace.storage.transfer.ClusterSecret.Credentials;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** The section {@code interserver_http_credentials}: what nodes have to know who want parts. */
+final class ClusterSecretSection {
+    private static final String NAME = "interserver_http_credentials";
+
+    private ClusterSecretSection() {}
+
+    static ClusterSecret parse(ConfigNode root) {
+        return root.child(NAME).map(ClusterSecretSection::secret).orElse(ClusterSecret.NONE);
+    }
+
+    private static ClusterSecret secret(ConfigNode section) {
+        ConfigKeys.refuseUnknown(NAME + ".", section, Set.of("user", "password", "old", "allow_empty"));
+        List<Credentials> credentials = new ArrayList<>();
+        credentials.add(credentials(NAME, section));
+        for (ConfigNode old : section.all("old")) {
+            ConfigKeys.refuseUnknown(NAME + ".old.", old, Set.of("user", "password"));
+            credentials.add(credentials(NAME + ".old", old));
+        }
+        if (credentials.size() > ClusterSecret.MAX_CREDENTIALS) {
+            throw new ConfigException(NAME + ".old is there " + (credentials.size() - 1) + " times, and at most "
+                    + (ClusterSecret.MAX_CREDENTIALS - 1) + " are believed. Remove those that no node has any more");
+        }
+        return new ClusterSecret(credentials, NodeConfigParser.flag(NAME + ".allow_empty",
+                section.value("allow_empty").orElse("false")));
+    }
+
+    private static Credentials credentials(String where, ConfigNode node) {
+        return new Credentials(required(where, node, "user"), required(where, node, "password"));
+    }
+
+    private static String required(String where, ConfigNode node, String key) {
+        return node.value(key)
+                .filter(text -> !text.isEmpty())
+                .orElseThrow(() -> new ConfigException(where + "." + key + " is missing or empty: nodes know each other"
+                        + " by a user and a password, the same on all of them"));
+    }
+}

@@ -1,0 +1,131 @@
+package io.millrace.server.config;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The configuration that holds now. Whoever needs something that may change while the node runs asks each time, or follows:
+ * see {@link #follow}. Any thread; one {@link #reload} at a time.
+ */
+public final class ConfigInForce implements Supplier<NodeConfig> {
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigInForce.class);
+
+    /** Read anew while the node runs. All other keys hold from its start to its end. */
+    private static final Set<String> RELOADED = Set.of(
+            "include_from",
+            "interserver_http_credentials",
+            "kafka",
+            "logger",
+            "profiles",
+            "ready_missing_parts",
+            "shutdown_handover",
+            "shutdown_wait_unfinished",
+            "user_directories",
+            "users",
+            "users_config");
+
+    /** What tables of Kafka take from the default profile when the node starts. */
+    private static final Set<String> OF_KAFKA_TABLES = Set.of(
+            "profiles.default.kafka_disable_num_consumers_limit",
+            "profiles.default.stream_flush_interval_ms",
+            "profiles.default.stream_poll_timeout_ms");
+    private final Supplier<ConfigNode> files;
+    private final ConfigNode atStart;
+    private final List<Function<NodeConfig, Runnable>> followers = new CopyOnWriteArrayList<>();
+    /** What {@link #config} was made of. Guarded by this. */
+    private ConfigNode read;
+    private volatile NodeConfig config;
+
+    /**
+     * What a look at the files has changed, as keys such as {@code logger.level}.
+     *
+     * @param now        in force from now on
+     * @param atNextStart changed since the node was started, and in force when it is started again
+     */
+    public record Reloaded(List<String> now, List<String> atNextStart) {
+        public Reloaded {
+            now = List.copyOf(now);
+            atNextStart = List.copyOf(atNextStart);
+        }
+    }
+
+    /**
+     * Reads the configuration of the start.
+     *
+     * @param files reads and merges the files, over which {@link EnvironmentKeys} lie
+     * @throws ConfigException it cannot be used; says why
+     */
+    public ConfigInForce(Supplier<ConfigNode> files) {
+        this(files, System.getenv());
+    }
+
+    ConfigInForce(Supplier<ConfigNode> files, Map<String, String> environment) {
+        this.files = () -> EnvironmentKeys.over(files.get(), environment);
+        this.atStart = this.files.get();
+        this.read = atStart;
+        this.config = NodeConfigParser.parse(atStart);
+    }
+
+    @Override
+    public NodeConfig get() {
+        return config;
+    }
+
+    /** Who may come in now, by name. */
+    public Map<String, User> users() {
+        return config.users();
+    }
+
+    /** As read at the start. */
+    public ConfigNode atStart() {
+        return atStart;
+    }
+
+    /**
+     * Asks {@code follower} at each reload, changed or not, since files that the configuration names may have changed. It checks what
+     * is to come, throws a {@link ConfigException} if it cannot be followed, and returns what follows it, which must not fail. Nothing is followed before all have agreed.
+     */
+    public void follow(Function<NodeConfig, Runnable> follower) {
+        followers.add(follower);
+    }
+
+    /**
+     * Reads the files again, and puts in force what may change while the node runs.
+     *
+     * @throws ConfigException they cannot be used; says why, and nothing has changed
+     */
+    public synchronized Reloaded reload() {
+        ConfigNode root = files.get();
+        NodeConfig next = config.followedBy(NodeConfigParser.parse(root));
+        List<Runnable> steps = new ArrayList<>();
+        followers.forEach(follower -> steps.add(follower.apply(next)));
+        Reloaded reloaded = new Reloaded(
+                root.changesFrom(read).stream().filter(ConfigInForce::isReloaded).toList(),
+                root.changesFrom(atStart)
+                        .stream()
+                        .filter(key -> !isReloaded(key) && !ConfigKeys.isWithoutEffect(key))
+                        .toList());
+        read = root;
+        config = next;
+        steps.forEach(Runnable::run);
+        LOG.info("The configuration is read again. Changed: {}",
+                reloaded.now().isEmpty() ? "nothing" : String.join(", ", reloaded.now()));
+        if (!reloaded.atNextStart().isEmpty()) {
+            LOG.warn("These keys have changed, too, and will hold when the node is started again: {}",
+                    String.join(", ", reloaded.atNextStart()));
+        }
+        return reloaded;
+    }
+
+    private static boolean isReloaded(String key) {
+        return RELOADED.contains(key.replaceFirst("\\..*", "")) && !HttpLimits.isOfProfile(key)
+                && !OF_KAFKA_TABLES.contains(key);
+    }
+}

@@ -1,0 +1,82 @@
+package io.millrace.server.config;
+
+import io.millrace.values.error.NearestNames;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Which keys there are. A configuration of ClickHouse may stay as it is: its keys without a meaning here, listed in
+ * {@code clickhouse-keys.txt}, are passed over and told of. Any other key is refused, because a misspelt one would be obeyed by
+ * nobody.
+ */
+public final class ConfigKeys {
+    private static final Set<String> CLICKHOUSE = clickHouse();
+    /** Sections where something stands between section and key: a user's name, or {@code server} and {@code client}. */
+    private static final Set<String> NAMED_BETWEEN = Set.of("users", "openSSL");
+
+    private ConfigKeys() {}
+
+    /** Keys of ClickHouse in this configuration that have no effect, in their order; {@code logger.size} for nested ones. */
+    public static List<String> withoutEffect(ConfigNode root) {
+        Set<String> found = new LinkedHashSet<>();
+        for (ConfigNode child : root.children()) {
+            if (CLICKHOUSE.contains(child.name())) {
+                found.add(child.name());
+            } else {
+                List<ConfigNode> nested = NAMED_BETWEEN.contains(child.name())
+                        ? child.children().stream().flatMap(user -> user.children().stream()).toList()
+                        : child.children();
+                nested.stream()
+                        .map(each -> child.name() + "." + each.name())
+                        .filter(CLICKHOUSE::contains)
+                        .forEach(found::add);
+            }
+        }
+        return new ArrayList<>(found);
+    }
+
+    /** Whether a key such as {@code listen_try} or {@code users.bob.quota} is one of ClickHouse's that has no effect here. */
+    static boolean isWithoutEffect(String key) {
+        String[] steps = key.split("\\.", -1);
+        int last = NAMED_BETWEEN.contains(steps[0]) ? 2 : 1;
+        return CLICKHOUSE.contains(steps[0])
+                || steps.length > last && CLICKHOUSE.contains(steps[0] + "." + steps[last]);
+    }
+
+    /**
+     * @param prefix where {@code node} stands, such as {@code logger.}, or empty
+     * @throws ConfigException for a child of another name, with the nearest known ones
+     */
+    static void refuseUnknown(String prefix, ConfigNode node, Set<String> known) {
+        String first = prefix.replaceFirst("\\..*", "");
+        String section = NAMED_BETWEEN.contains(first) ? first + "." : prefix;
+        for (ConfigNode child : node.children()) {
+            if (!known.contains(child.name()) && !CLICKHOUSE.contains(section + child.name())) {
+                List<String> near = NearestNames.of(child.name(), known);
+                if (near.isEmpty() && prefix.isEmpty()) {
+                    near = NearestNames.of(child.name(), CLICKHOUSE);
+                }
+                throw new ConfigException("Unknown configuration key " + prefix + child.name() + (near.isEmpty()
+                        ? ". Known here: " + String.join(", ", known.stream().sorted().toList())
+                        : "; did you mean " + String.join(" or ", near) + "?") + " Correct or remove it.");
+            }
+        }
+    }
+
+    private static Set<String> clickHouse() {
+        try (InputStream resource = ConfigKeys.class.getResourceAsStream("clickhouse-keys.txt")) {
+            if (resource == null) {
+                throw new IllegalStateException("clickhouse-keys.txt is missing from the jar");
+            }
+            return Set.of(new String(resource.readAllBytes(), StandardCharsets.UTF_8).split("\n"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

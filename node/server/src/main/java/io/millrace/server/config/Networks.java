@@ -1,0 +1,20 @@
+package io.millrace.server.config;
+
+import java.net.InetAddress;
+import java.util.List;
+
+/** Where a user may come from; without any origin, from everywhere. */
+public record Networks(List<Origin> origins) {
+    public static final Networks ALL = new Networks(List.of());
+
+    public static final Networks THIS_MACHINE = new Networks(List.of(Origin.THIS_MACHINE));
+
+    public Networks {
+        origins = List.copyOf(origins);
+    }
+
+    /** Asks the name service if there are names, so this is not for event loops. */
+    public boolean contains(InetAddress address) {
+        return origins.isEmpty() || origins.stream().anyMatch(origin -> origin.contains(address));
+    }
+}

@@ -1,0 +1,160 @@
+package io.millrace.server.config;
+
+import io.millrace.storage.replica.ChoreLimits;
+import io.millrace.storage.transfer.ClusterSecret;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checked configuration of one node.
+ *
+ * @param nodeName unique in the cluster; also the replica's name
+ * @param path the data directory
+ * @param listenHost address that all faces bind
+ * @param advertisedHost host that other nodes reach this one by
+ * @param httpPort ClickHouse's HTTP interface; 0 takes a free one
+ * @param transferPort parts between nodes; 0 takes a free one
+ * @param rpcPort the admin RPC; 0 takes a free one
+ * @param zooKeeper where ZooKeeper is, or null for one inside this node
+ * @param securePorts which ports speak TLS
+ * @param secret what nodes have to know that want parts
+ * @param tls which certificates the node shows, and which it believes
+ * @param macros {@code shard}, {@code replica} and any others
+ * @param kafka the {@code <kafka>} section as it stands in the file
+ * @param profile settings of {@code profiles.default}, checked
+ * @param users by name; passwords are never printed
+ * @param http what HTTP's clients may ask for
+ * @param availability when they are to use this node
+ * @param ddlTimeout how long DDL waits for the other nodes by default
+ * @param prometheus the port for Prometheus alone, if there is one
+ * @param test what only tests of the built distribution ask for
+ */
+public record NodeConfig(
+        String nodeName,
+        Path path,
+        String listenHost,
+        String advertisedHost,
+        int httpPort,
+        int transferPort,
+        int rpcPort,
+        @Nullable ZooKeeperSection zooKeeper,
+        SecurePorts securePorts,
+        ClusterSecret secret,
+        TlsSection tls,
+        Map<String, String> macros,
+        ConfigNode kafka,
+        Map<String, String> profile,
+        Map<String, User> users,
+        ZoneId zone,
+        Logger logger,
+        HttpLimits http,
+        Availability availability,
+        long blockCacheBytes,
+        Duration ddlTimeout,
+        Optional<PrometheusSection> prometheus,
+        Test test) {
+    public NodeConfig {
+        macros = Map.copyOf(macros);
+        profile = Map.copyOf(profile);
+        users = Map.copyOf(users);
+    }
+
+    /** This one, with what {@code next} has of the keys that may change while the node runs: see {@link ConfigInForce}. */
+    NodeConfig followedBy(NodeConfig next) {
+        return new NodeConfig(
+                nodeName,
+                path,
+                listenHost,
+                advertisedHost,
+                httpPort,
+                transferPort,
+                rpcPort,
+                zooKeeper,
+                securePorts,
+                next.secret,
+                tls,
+                macros,
+                next.kafka,
+                next.profile,
+                next.users,
+                zone,
+                next.logger,
+                http,
+                next.availability,
+                blockCacheBytes,
+                ddlTimeout,
+                prometheus,
+                test);
+    }
+
+    /**
+     * What is logged, and to where.
+     *
+     * @param level       in SLF4J's words
+     * @param errorFile   warnings and errors once more
+     * @param isOnConsole also to standard error
+     * @param jsonNames   of the fields of JSON lines; empty for plain text
+     */
+    public record Logger(String level, @Nullable Path file, @Nullable Path errorFile, boolean isOnConsole,
+            Map<String, String> jsonNames, Rotation rotation) {
+        /** ClickHouse's. */
+        public static final Map<String, String> JSON_NAMES = Stream
+                .of("date_time", "thread_name", "thread_id", "level", "logger_name", "message")
+                .collect(Collectors.toUnmodifiableMap(name -> name, name -> name));
+
+        public Logger {
+            jsonNames = Map.copyOf(jsonNames);
+        }
+
+        /** Text in a file, or on standard error. */
+        public Logger(String level, @Nullable Path file) {
+            this(level, file, null, file == null, Map.of(), Rotation.DEFAULT);
+        }
+    }
+
+    /**
+     * When a log begins a new file, and what is left of the old ones.
+     *
+     * @param maxBytes  of one file
+     * @param maxAge    of one file
+     * @param keptFiles beside the one that is written
+     */
+    public record Rotation(long maxBytes, Duration maxAge, int keptFiles) {
+        /** By size alone. */
+        public static final Rotation DEFAULT = new Rotation(100 << 20, Duration.ofDays(1_000_000), 10);
+    }
+
+    /**
+     * For tests.
+     *
+     * @param failpoints whether failpoints can be armed
+     * @param chores     how often logs are truncated and windows pruned, and what they leave
+     * @param armed      what is armed from the start, in the form of NAME=ACTION[@WHEN]; not checked here
+     * @param storeQuotaBytes how large the store may become; a write beyond it fails as on a full disk
+     */
+    public record Test(boolean failpoints, List<String> armed, ChoreLimits chores, long storeQuotaBytes) {
+        /** As in production. */
+        public static final Test NONE = new Test(false, List.of(), ChoreLimits.DEFAULT, Long.MAX_VALUE);
+
+        public Test {
+            armed = List.copyOf(armed);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "NodeConfig[nodeName=" + nodeName + ", path=" + path + ", listenHost=" + listenHost + ", advertisedHost="
+                + advertisedHost + ", httpPort=" + httpPort + ", transferPort=" + transferPort + ", rpcPort=" + rpcPort
+                + ", securePorts=" + securePorts + ", secret=" + secret + ", zooKeeper=" + zooKeeper + ", macros="
+                + macros + ", profile=" + profile + ", users="
+                + users.keySet()
+                + ", zone=" + zone + ", logger=" + logger + (test.equals(Test.NONE) ? "" : ", test=" + test) + "]";
+    }
+}

@@ -1,0 +1,215 @@
+package io.millrace.server.config;
+
+import io.millrace.storage.replica.ChoreLimits;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Turns a configuration tree into a {@link NodeConfig}; every key is either understood or refused by name. */
+public final class NodeConfigParser {
+    private static final Set<String> KEYS = Set.of(
+            "block_cache_size",
+            "display_name",
+            "distributed_ddl",
+            "http_port",
+            "https_port",
+            "include_from",
+            "interserver_http_credentials",
+            "interserver_http_host",
+            "interserver_http_port",
+            "interserver_https_host",
+            "interserver_https_port",
+            "kafka",
+            "keep_alive_timeout",
+            "listen_host",
+            "logger",
+            "macros",
+            "max_concurrent_queries",
+            "max_connections",
+            "openSSL",
+            "path",
+            "profiles",
+            "prometheus",
+            "ready_missing_parts",
+            "rpc_port",
+            "rpc_secure",
+            "shutdown_handover",
+            "shutdown_wait_unfinished",
+            "test",
+            "timezone",
+            "user_directories",
+            "users",
+            "users_config",
+            "zookeeper");
+
+    private NodeConfigParser() {}
+
+    /** @throws ConfigException naming the key at fault and what it may be */
+    public static NodeConfig parse(ConfigNode root) {
+        ConfigKeys.refuseUnknown("", root, KEYS);
+        Map<String, String> macros = new LinkedHashMap<>();
+        root.child("macros").ifPresent(m -> m.children().forEach(c -> macros.put(c.name(), c.text())));
+        String name = nodeName(root, macros);
+        macros.putIfAbsent("shard", "01");
+        macros.putIfAbsent("replica", name);
+        String listenHost = listenHost(root);
+        UsersSection users = UsersSection.parse(root);
+        return new NodeConfig(
+                name,
+                Path.of(root.value("path").orElse("data")).toAbsolutePath().normalize(),
+                listenHost,
+                root.value("interserver_http_host").orElseGet(() -> advertised(listenHost)),
+                port(root, "http_port", 8123),
+                port(root, "interserver_http_port", 9009),
+                port(root, "rpc_port", 9100),
+                ZooKeeperSection.parse(root).orElse(null),
+                SecurePorts.parse(root),
+                ClusterSecretSection.parse(root),
+                TlsSection.parse(root),
+                macros,
+                root.child("kafka").orElse(ConfigNode.empty("kafka")),
+                users.defaultProfile(),
+                users.users(),
+                zone(root),
+                LoggerSection.parse(root),
+                HttpLimits.parse(root, users.defaultProfile()),
+                Availability.parse(root),
+                bytes(root, "block_cache_size", 64L << 20),
+                ddlTimeout(root),
+                PrometheusSection.parse(root),
+                test(root));
+    }
+
+    private static String nodeName(ConfigNode root, Map<String, String> macros) {
+        String name = root.value("display_name").orElse(macros.getOrDefault("replica", ""));
+        if (name.isEmpty()) {
+            name = hostName();
+        }
+        if (!name.matches("[A-Za-z0-9._-]{1,100}")) {
+            throw new ConfigException("display_name is '" + name
+                    + "', but a node's name may only have letters, digits, '.', '_' and '-', 100 at most");
+        }
+        return name;
+    }
+
+    /** ClickHouse's files name one address for IPv4 and one for IPv6: everywhere, or this machine alone. */
+    private static String listenHost(ConfigNode root) {
+        List<String> hosts = root.all("listen_host").stream().map(ConfigNode::text).distinct().toList();
+        if (hosts.size() <= 1) {
+            return hosts.isEmpty() ? "127.0.0.1" : hosts.getFirst();
+        }
+        if (Set.of("::", "0.0.0.0").containsAll(hosts)) {
+            return "0.0.0.0"; // also where there is no IPv6
+        }
+        if (Set.of("::1", "127.0.0.1", "localhost").containsAll(hosts)) {
+            return "127.0.0.1";
+        }
+        throw new ConfigException("listen_host is given as " + String.join(" and ", hosts)
+                + "; the node listens on one address, '0.0.0.0' or '::' for all");
+    }
+
+    private static String hostName() {
+        try {
+            return InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException e) {
+            throw new ConfigException("This host has no name that resolves; set display_name in the configuration", e);
+        }
+    }
+
+    private static String advertised(String listenHost) {
+        boolean everywhere = listenHost.equals("0.0.0.0") || listenHost.equals("::");
+        return everywhere ? hostName() : listenHost;
+    }
+
+    private static ZoneId zone(ConfigNode root) {
+        String id = root.value("timezone").orElse("UTC");
+        try {
+            return ZoneId.of(id);
+        } catch (DateTimeException e) {
+            throw new ConfigException("timezone is '" + id + "', which is no known zone; write one like Europe/Berlin",
+                    e);
+        }
+    }
+
+    private static Duration ddlTimeout(ConfigNode root) {
+        Optional<ConfigNode> section = root.child("distributed_ddl");
+        section.ifPresent(s -> ConfigKeys.refuseUnknown("distributed_ddl.", s, Set.of("task_timeout")));
+        return Duration.ofSeconds(number("distributed_ddl.task_timeout",
+                section.flatMap(s -> s.value("task_timeout")).orElse("180"), 1, 86_400));
+    }
+
+    private static NodeConfig.Test test(ConfigNode root) {
+        Optional<ConfigNode> section = root.child("test");
+        if (section.isEmpty()) {
+            return NodeConfig.Test.NONE;
+        }
+        ConfigKeys.refuseUnknown("test.", section.get(), Set.of("failpoints", "arm", "chore_interval_ms",
+                "kept_entries", "max_hashes", "store_quota_bytes"));
+        String text = section.get().value("failpoints").orElse("false");
+        boolean isOn = switch (text) {
+            case "true" -> true;
+            case "false" -> false;
+            default ->
+                throw new ConfigException("test.failpoints is '" + text + "', but must be true or false");
+        };
+        List<String> armed = section.get().all("arm").stream().map(ConfigNode::text).toList();
+        if (!isOn && !armed.isEmpty()) {
+            throw new ConfigException("test.arm needs test.failpoints to be true; on a node that is not for tests,"
+                    + " remove the section test");
+        }
+        ChoreLimits usual = ChoreLimits.DEFAULT;
+        ConfigNode test = section.get();
+        return new NodeConfig.Test(isOn, armed, new ChoreLimits(
+                Duration.ofMillis(test.value("chore_interval_ms")
+                        .map(t -> number("test.chore_interval_ms", t, 10, 3_600_000))
+                        .orElse(usual.interval().toMillis())),
+                (int) (long) test.value("kept_entries")
+                        .map(t -> number("test.kept_entries", t, 0, 1_000_000))
+                        .orElse((long) usual.keptEntries()),
+                (int) (long) test.value("max_hashes")
+                        .map(t -> number("test.max_hashes", t, 1, 1_000_000))
+                        .orElse((long) usual.maxHashes())),
+                test.value("store_quota_bytes")
+                        .map(t -> number("test.store_quota_bytes", t, 1 << 20, Long.MAX_VALUE))
+                        .orElse(Long.MAX_VALUE));
+    }
+
+    private static int port(ConfigNode root, String key, int defaultPort) {
+        return root.value(key).map(text -> (int) number(key, text, 0, 65535)).orElse(defaultPort);
+    }
+
+    private static long bytes(ConfigNode root, String key, long defaultBytes) {
+        return root.value(key).map(text -> number(key, text, 1 << 20, 1L << 40)).orElse(defaultBytes);
+    }
+
+    /** @throws ConfigException unless it is one of ClickHouse's words for yes and no */
+    static boolean flag(String key, String text) {
+        return switch (text) {
+            case "1", "true" -> true;
+            case "0", "false" -> false;
+            default -> throw new ConfigException(key + " is '" + text + "', but must be 1 or 0");
+        };
+    }
+
+    /** @throws ConfigException unless it is one from {@code min} to {@code max} */
+    static long number(String key, String text, long min, long max) {
+        try {
+            long value = Long.parseLong(text.strip());
+            if (value >= min && value <= max) {
+                return value;
+            }
+        } catch (NumberFormatException e) {
+            throw new ConfigException(key + " is '" + text + "', but must be a whole number from " + min + " to " + max,
+                    e);
+        }
+        throw new ConfigException(key + " is " + text + ", but must be from " + min + " to " + max);
+    }
+}

@@ -1,0 +1,57 @@
+package io.millrace.server.config;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
+
+/**
+ * Which of the node's ports speak TLS. As in ClickHouse, who names a port with TLS has the plain one only by naming it too.
+ *
+ * @param https         HTTP over TLS; 0 takes a free one
+ * @param transfer      parts between nodes over TLS, for those with a certificate; 0 takes a free one
+ * @param transferHost  that other nodes reach {@code transfer} by; empty for the one of the plain port
+ * @param isHttpPlain   whether there is a port for HTTP without TLS
+ * @param isTransferPlain whether parts are given and taken without TLS
+ * @param isRpcSecure   whether the admin RPC is over TLS, and then over nothing else
+ */
+public record SecurePorts(OptionalInt https, OptionalInt transfer, Optional<String> transferHost, boolean isHttpPlain,
+        boolean isTransferPlain, boolean isRpcSecure) {
+
+    static SecurePorts parse(ConfigNode root) {
+        OptionalInt https = isUnopened(root, "http") ? OptionalInt.empty() : port(root, "https_port");
+        OptionalInt transfer = isUnopened(root, "interserver_http") ? OptionalInt.empty()
+                : port(root, "interserver_https_port");
+        return new SecurePorts(https, transfer, root.value("interserver_https_host"),
+                https.isEmpty() || root.child("http_port").isPresent(),
+                transfer.isEmpty() || root.child("interserver_http_port").isPresent(),
+                NodeConfigParser.flag("rpc_secure", root.value("rpc_secure").orElse("false")));
+    }
+
+    /** The ports with TLS that stay closed, because there is no certificate to show, and a port without TLS to go on with. */
+    public static List<String> unopened(ConfigNode root) {
+        return Stream.of("http", "interserver_http")
+                .filter(port -> isUnopened(root, port))
+                .map(port -> port + "s_port")
+                .toList();
+    }
+
+    private static boolean isUnopened(ConfigNode root, String port) {
+        boolean hasCertificate = root.child("openSSL")
+                .flatMap(section -> section.child("server"))
+                .flatMap(server -> server.value("certificateFile"))
+                .isPresent();
+        return !hasCertificate && root.child(port + "s_port").isPresent() && root.child(port + "_port").isPresent();
+    }
+
+    /** Whether the node shows a certificate to those who connect to it. */
+    public boolean isAny() {
+        return https.isPresent() || transfer.isPresent() || isRpcSecure;
+    }
+
+    private static OptionalInt port(ConfigNode root, String key) {
+        return root.value(key)
+                .map(text -> OptionalInt.of((int) NodeConfigParser.number(key, text, 0, 65_535)))
+                .orElse(OptionalInt.empty());
+    }
+}

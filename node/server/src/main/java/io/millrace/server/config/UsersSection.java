@@ -1,0 +1,172 @@
+package io.millrace.server.config;
+
+import io.millrace.sql.settings.KnownSettings;
+import io.millrace.values.error.UserException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The sections {@code users} and {@code profiles}, as they stand in the configuration or in ClickHouse's {@code users.xml}. */
+final class UsersSection {
+    private static final Map<String, Password.Kind> PASSWORDS = Map.of("password", Password.Kind.PLAIN,
+            "password_sha256_hex", Password.Kind.SHA256_HEX,
+            "password_double_sha1_hex", Password.Kind.DOUBLE_SHA1_HEX, "password_bcrypt", Password.Kind.BCRYPT);
+    private static final Set<String> KEYS = Set.of("password", "password_sha256_hex", "password_double_sha1_hex",
+            "password_bcrypt", "no_password", "networks", "profile");
+    private static final Pattern BCRYPT = Pattern.compile("\\$2[aby]\\$(0[4-9]|1[0-9])\\$[./A-Za-z0-9]{53}");
+    /** Ways to come in that ClickHouse has besides. */
+    private static final Set<String> NOT_SUPPORTED = Set.of("password_scram_sha256_hex", "ldap", "kerberos",
+            "ssl_certificates", "ssh_keys", "http_authentication");
+    private static final String DEFAULT = "default";
+
+    private final Map<String, Map<String, String>> profiles = new LinkedHashMap<>();
+    private final Map<String, User> users = new LinkedHashMap<>();
+
+    private UsersSection() {}
+
+    /** @throws ConfigException naming the key at fault */
+    static UsersSection parse(ConfigNode root) {
+        UsersSection section = new UsersSection();
+        root.child("profiles").ifPresent(all -> all.children().forEach(p -> section.profile(all, p, 0)));
+        root.child("users").ifPresent(all -> all.children().forEach(section::user));
+        if (section.users.isEmpty()) {
+            section.users.put(DEFAULT, new User(Password.NONE, Networks.THIS_MACHINE, Map.of()));
+        }
+        return section;
+    }
+
+    Map<String, String> defaultProfile() {
+        return profiles.getOrDefault(DEFAULT, Map.of());
+    }
+
+    Map<String, User> users() {
+        return users;
+    }
+
+    /** An element {@code profile} within a profile takes in another one, for what it does not say itself. */
+    private Map<String, String> profile(ConfigNode all, ConfigNode profile, int depth) {
+        String path = "profiles." + profile.name() + ".";
+        if (depth > all.children().size()) {
+            throw new ConfigException(path + "profile leads back to itself");
+        }
+        Map<String, String> settings = new LinkedHashMap<>();
+        for (ConfigNode child : profile.children()) {
+            if (child.name().equals("profile")) {
+                ConfigNode other = all.child(child.text())
+                        .orElseThrow(() -> new ConfigException(path + "profile names '" + child.text()
+                                + "', which is not in the section profiles"));
+                settings.putAll(profile(all, other, depth + 1));
+            }
+        }
+        for (ConfigNode child : profile.children()) {
+            if (child.name().equals("constraints")) {
+                throw new ConfigException(path + "constraints is not supported; remove it, or give the user a profile"
+                        + " with readonly");
+            }
+            if (!child.name().equals("profile")) {
+                try {
+                    settings.put(child.name(), KnownSettings.get().check(child.name(), child.text()));
+                } catch (UserException e) {
+                    throw new ConfigException(path + child.name() + ": " + e.getMessage(), e);
+                }
+            }
+        }
+        profiles.put(profile.name(), settings);
+        return settings;
+    }
+
+    private void user(ConfigNode user) {
+        String path = "users." + user.name() + ".";
+        user.children().stream().map(ConfigNode::name).filter(NOT_SUPPORTED::contains).forEach(way -> {
+            throw new ConfigException(
+                    path + way + " is not supported. Give the user a password or password_sha256_hex");
+        });
+        ConfigKeys.refuseUnknown(path, user, KEYS);
+        List<ConfigNode> passwords = user.children().stream().filter(c -> PASSWORDS.containsKey(c.name())).toList();
+        if (passwords.size() > 1) {
+            throw new ConfigException(path + passwords.get(1).name() + " stands beside " + passwords.getFirst().name()
+                    + "; a user has one password");
+        }
+        Password password = passwords.isEmpty() ? Password.NONE : password(path, passwords.getFirst());
+        Optional<String> open = user.value("no_password");
+        if (open.isPresent() && Set.of("0", "false").contains(open.get().strip())) {
+            // In ClickHouse the key alone opens, whatever its value; here nobody is let in who was not meant.
+            throw new ConfigException(path + "no_password is " + open.get() + "; remove it, and set a password");
+        }
+        boolean isOpen = user.child("no_password").isPresent();
+        if (isOpen && !password.isEmpty()) {
+            throw new ConfigException(path + "no_password stands beside " + passwords.getFirst().name()
+                    + "; remove one of them");
+        }
+        String profile = user.value("profile").orElse(DEFAULT);
+        Map<String, String> settings = profiles.get(profile);
+        if (settings == null && !profile.equals(DEFAULT)) {
+            throw new ConfigException(path + "profile names '" + profile + "', which is not in the section profiles");
+        }
+        // Nobody has written this user, or it is ClickHouse's own: no decision to let everybody in.
+        boolean isUndecided = user.name().equals(DEFAULT) && password.isEmpty() && !isOpen;
+        users.put(user.name(), new User(password,
+                networks(path, user, isUndecided ? Networks.THIS_MACHINE : Networks.ALL),
+                settings == null || profile.equals(DEFAULT) ? Map.of() : settings));
+    }
+
+    private static Password password(String path, ConfigNode node) {
+        Password.Kind kind = PASSWORDS.getOrDefault(node.name(), Password.Kind.PLAIN);
+        if (kind == Password.Kind.BCRYPT) {
+            Password password = new Password(kind, node.text().strip());
+            if (!BCRYPT.matcher(password.text()).matches()) {
+                throw new ConfigException(path + "password_bcrypt is no hash of bcrypt, which begins with $2a$, $2b$ or"
+                        + " $2y$, a cost from 04 to 19 and $, and has 60 characters");
+            }
+            if (password.matches("")) {
+                throw new ConfigException(path + "password_bcrypt is the hash of an empty password; write no_password"
+                        + " if that is meant");
+            }
+            return password;
+        }
+        if (kind == Password.Kind.PLAIN) {
+            return new Password(kind, node.text());
+        }
+        String hash = node.text().strip().toLowerCase(Locale.ROOT);
+        int digits = kind == Password.Kind.SHA256_HEX ? 64 : 40;
+        if (!hash.matches("[0-9a-f]{" + digits + "}")) {
+            throw new ConfigException(path + node.name() + " is no such hash, which has " + digits
+                    + " hexadecimal digits and nothing else; docs/security.md shows how to make it");
+        }
+        return new Password(kind, hash);
+    }
+
+    private static Networks networks(String path, ConfigNode user, Networks otherwise) {
+        Optional<ConfigNode> section = user.child("networks");
+        if (section.isEmpty()) {
+            return otherwise;
+        }
+        if (section.get().children().isEmpty()) {
+            throw new ConfigException(
+                    path + "networks has neither ip nor host nor host_regexp, so nobody could come in;"
+                            + " the ip ::/0 is everywhere");
+        }
+        return new Networks(section.get().children().stream().map(each -> origin(path, each)).toList());
+    }
+
+    private static Origin origin(String path, ConfigNode node) {
+        String key = path + "networks." + node.name();
+        try {
+            return switch (node.name()) {
+                case "ip" -> Origin.ofIp(node.text());
+                case "host" -> new Origin.Host(node.text());
+                case "host_regexp" -> new Origin.HostPattern(node.text());
+                default -> throw new ConfigException(key + " is not known; write ip, host or host_regexp");
+            };
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(key + " is '" + node.text() + "', but must be "
+                    + (node.name().equals("ip") ? "an address or a network such as 10.0.0.0/8"
+                            : "a regular expression: " + e.getMessage()),
+                    e);
+        }
+    }
+}

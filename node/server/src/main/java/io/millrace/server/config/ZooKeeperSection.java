@@ -1,0 +1,99 @@
+package io.millrace.server.config;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The section {@code zookeeper}: where the cluster's ZooKeeper is, and who this node is to it.
+ *
+ * @param servers      {@code host:port}
+ * @param root         the znode that the cluster lives below
+ * @param identity     {@code user:password}; never printed
+ * @param closesZnodes whether the znodes that the node makes are for that identity alone
+ * @param isSecure     whether connections are over TLS
+ */
+public record ZooKeeperSection(List<String> servers, String root, Duration sessionTimeout, Optional<String> identity,
+        boolean closesZnodes, boolean isSecure) {
+    public ZooKeeperSection {
+        servers = List.copyOf(servers);
+    }
+
+    public String connectString() {
+        return String.join(",", servers);
+    }
+
+    static Optional<ZooKeeperSection> parse(ConfigNode root) {
+        return root.child("zookeeper").map(ZooKeeperSection::section);
+    }
+
+    private static ZooKeeperSection section(ConfigNode section) {
+        ConfigKeys.refuseUnknown("zookeeper.", section,
+                Set.of("node", "root", "session_timeout_ms", "identity", "acl", "secure"));
+        List<ConfigNode> nodes = section.all("node");
+        if (nodes.isEmpty()) {
+            throw new ConfigException(
+                    "The zookeeper section names no node; add <node><host>…</host><port>2181</port></node>, or"
+                            + " leave the section out to run a ZooKeeper inside this node");
+        }
+        String root = section.value("root").orElse("/millrace");
+        if (!root.startsWith("/") || root.endsWith("/")) {
+            throw new ConfigException("zookeeper.root is '" + root + "', but must start with '/' and not end with it");
+        }
+        Optional<String> identity = section.value("identity").filter(text -> !text.isEmpty());
+        if (identity.isPresent() && identity.get().indexOf(':') < 1) {
+            throw new ConfigException("zookeeper.identity must have the form user:password");
+        }
+        return new ZooKeeperSection(nodes.stream().map(ZooKeeperSection::server).toList(), root,
+                Duration.ofMillis(NodeConfigParser.number("zookeeper.session_timeout_ms",
+                        section.value("session_timeout_ms").orElse("10000"), 1000, 3_600_000)),
+                identity, closesZnodes(section, identity), isSecure(section, nodes));
+    }
+
+    private static String server(ConfigNode node) {
+        ConfigKeys.refuseUnknown("zookeeper.node.", node, Set.of("host", "port", "index", "secure"));
+        String host = node.value("host")
+                .orElseThrow(() -> new ConfigException("zookeeper.node has no host; give each node a host and a port"));
+        return host + ":"
+                + NodeConfigParser.number("zookeeper.node.port", node.value("port").orElse("2181"), 1, 65535);
+    }
+
+    private static boolean closesZnodes(ConfigNode section, Optional<String> identity) {
+        String acl = section.value("acl").orElse(identity.isPresent() ? "closed" : "open");
+        return switch (acl) {
+            case "open" -> false;
+            case "closed" -> {
+                if (identity.isEmpty()) {
+                    throw new ConfigException("zookeeper.acl is 'closed', which needs zookeeper.identity: for whom?");
+                }
+                yield true;
+            }
+            default -> throw new ConfigException("zookeeper.acl is '" + acl + "', but must be open or closed");
+        };
+    }
+
+    /** ClickHouse has the key at each server; ZooKeeper's client speaks TLS to all of them or to none. */
+    private static boolean isSecure(ConfigNode section, List<ConfigNode> nodes) {
+        boolean all = NodeConfigParser.flag("zookeeper.secure", section.value("secure").orElse("0"));
+        List<Boolean> each = nodes.stream()
+                .map(node -> node.value("secure")
+                        .map(text -> NodeConfigParser.flag("zookeeper.node.secure", text))
+                        .orElse(all))
+                .distinct()
+                .toList();
+        if (each.size() > 1) {
+            throw new ConfigException("zookeeper.node.secure is 1 at some nodes and not at others; connections to"
+                    + " ZooKeeper are over TLS to all of them or to none");
+        }
+        return each.getFirst();
+    }
+
+    /** Without the password. */
+    @Override
+    public String toString() {
+        return "ZooKeeper[servers=" + servers + ", root=" + root + ", sessionTimeout=" + sessionTimeout + ", identity="
+                + identity.map(text -> text.substring(0, text.indexOf(':'))).orElse("none") + ", closesZnodes="
+                + closesZnodes + ", isSecure=" + isSecure + "]";
+    }
+}

@@ -1,0 +1,48 @@
+package io.millrace.server.ddl;
+
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.member.NodeBehind;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Keeps statements out of the log that nodes of an older release cannot apply. Any thread. */
+final class LevelCheck {
+    private final ClusterLevel cluster;
+
+    LevelCheck(ClusterLevel cluster) {
+        this.cluster = cluster;
+    }
+
+    /**
+     * The format level that a statement needs; all nodes have it.
+     *
+     * @throws UserException SUPPORT_IS_DISABLED (344) naming the nodes that are behind
+     */
+    int require(DdlStatement statement) {
+        Optional<String> feature = LaterFeatures.of(statement);
+        if (feature.isEmpty()) {
+            return FormatLevel.FIRST;
+        }
+        List<NodeBehind> behind;
+        try {
+            behind = cluster.behind(FormatLevel.CURRENT);
+        } catch (RetriableException e) {
+            throw new UserException(ErrorCode.KEEPER_EXCEPTION,
+                    "ZooKeeper cannot be reached, so the statement was not run on any node. It may be sent again. Cause: "
+                            + e.getMessage(),
+                    e);
+        }
+        if (!behind.isEmpty()) {
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, feature.get()
+                    + " can be used as soon as all nodes of the cluster understand it. These have to be upgraded first: "
+                    + behind.stream().map(NodeBehind::toString).collect(Collectors.joining(", ")));
+        }
+        return FormatLevel.CURRENT;
+    }
+}

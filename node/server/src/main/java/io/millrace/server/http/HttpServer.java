@@ -1,0 +1,391 @@
+package io.millrace.server.http;
+
+import io.millrace.server.config.ConfigException;
+import io.millrace.server.http.RequestTarget.Route;
+import io.millrace.server.meter.MeterList;
+import io.millrace.server.query.QueryService;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * ClickHouse's HTTP interface. {@link #start} binds; {@link #close} ends everything it started. Thread-safe.
+ *
+ * <p>Threads: {@code http-io-*} move bytes and never wait; {@code http-query-*} run one statement each;
+ * {@code http-meters-*} reads the meters, for one after the other who asks; {@code http-upkeep} forgets old sessions and kills statements whose client is gone.
+ */
+public final class HttpServer {
+    private static final Logger LOG = LoggerFactory.getLogger(HttpServer.class);
+    private static final int CHUNK_BYTES = 1 << 16;
+    private static final int IO_THREADS = 2;
+    private static final long PACE_CHECK_MS = 500;
+    private static final Duration KILL_AGAIN = Duration.ofMillis(500);
+    private static final Duration KILL_GRACE = Duration.ofSeconds(5);
+
+    private final HttpServerOptions options;
+    private final QueryService queries;
+    private final OutputEncodings encodings;
+    private final StaticPages pages;
+    private final RequestMeters requests;
+    private final SessionRegistry sessions = new SessionRegistry(System::nanoTime);
+    private final EventLoopGroup loops;
+    private final ThreadPoolExecutor workers;
+    /** A permit for each statement that may run; back before the end of the answer, since whoever has seen that may ask again. */
+    private final Semaphore statements;
+    /** Meters ask the disk, and every table. Holds one request of a connection at most. */
+    private final ThreadPoolExecutor meterReader;
+    private final ScheduledExecutorService upkeep;
+    private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
+    private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+    private final AtomicInteger open = new AtomicInteger();
+    private final Optional<HttpsPort> https;
+    /** By the words of {@link #ports}. Complete once the server has started. */
+    private final Map<String, Channel> listeners = new LinkedHashMap<>();
+    private boolean closed;
+
+    private HttpServer(HttpServerOptions options, QueryService queries, OutputEncodings encodings,
+            NodeHealth health, MeterList meters, Optional<HttpsPort> https) {
+        this.https = https;
+        this.options = options;
+        this.queries = queries;
+        this.encodings = encodings;
+        this.pages = new StaticPages(options, health, meters);
+        this.requests = new RequestMeters(meters);
+        this.loops = new MultiThreadIoEventLoopGroup(IO_THREADS, new DefaultThreadFactory("http-io"),
+                NioIoHandler.newFactory());
+        // Platform threads: a statement waits in native code, which would hold a virtual thread's carrier.
+        this.workers = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 60, TimeUnit.SECONDS,
+                new SynchronousQueue<>(), new DefaultThreadFactory("http-query"));
+        this.statements = new Semaphore(options.limits().maxStatements());
+        this.meterReader = new ThreadPoolExecutor(1, 1, 60, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
+                new DefaultThreadFactory("http-meters", true));
+        this.meterReader.allowCoreThreadTimeOut(true);
+        this.upkeep = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("http-upkeep", true));
+    }
+
+    /** Without TLS. */
+    public static HttpServer start(HttpServerOptions options, QueryService queries, OutputEncodings encodings,
+            NodeHealth health, MeterList meters) {
+        return start(options, queries, encodings, health, meters, Optional.empty());
+    }
+
+    /** @throws ConfigException when a port cannot be bound; says which key to change */
+    public static HttpServer start(HttpServerOptions options, QueryService queries, OutputEncodings encodings,
+            NodeHealth health, MeterList meters, Optional<HttpsPort> https) {
+        HttpServer server = new HttpServer(options, queries, encodings, health, meters, https);
+        try {
+            server.bind();
+        } catch (RuntimeException e) {
+            server.close(Duration.ZERO);
+            throw e;
+        }
+        return server;
+    }
+
+    private void bind() {
+        if (https.isEmpty() || !https.get().isAlone()) {
+            bind("http", options.port(), Optional.empty());
+        }
+        https.ifPresent(secure -> bind("https", secure.port(), https));
+        long sweepMs = 10_000;
+        var _ = upkeep.scheduleWithFixedDelay(sessions::expire, sweepMs, sweepMs, TimeUnit.MILLISECONDS);
+        var _ = upkeep.scheduleWithFixedDelay(() -> connections.forEach(HttpConnection::checkPace), PACE_CHECK_MS,
+                PACE_CHECK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    private void bind(String scheme, int port, Optional<HttpsPort> secure) {
+        ServerBootstrap bootstrap = new ServerBootstrap().group(loops)
+                .channel(NioServerSocketChannel.class)
+                .option(ChannelOption.SO_BACKLOG, 1024)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.SO_KEEPALIVE, true)
+                .childOption(ChannelOption.AUTO_READ, false)
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(1 << 17, 1 << 19))
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel channel) {
+                        ClientPace pace = new ClientPace(options.limits(), System::nanoTime);
+                        secure.ifPresent(tls -> channel.pipeline().addLast(tls.newHandler()));
+                        channel.pipeline()
+                                .addLast(pace)
+                                .addLast(new HttpRequestDecoder(new HttpDecoderConfig()
+                                        .setMaxInitialLineLength(options.limits().maxLineBytes())
+                                        .setMaxHeaderSize(options.limits().maxHeaderBytes())
+                                        .setMaxChunkSize(CHUNK_BYTES)))
+                                .addLast(new HeadOnlyResponse.Encoder())
+                                .addLast(requests.newHandler())
+                                .addLast(new HttpConnection(HttpServer.this, pace));
+                    }
+                });
+        ChannelFuture bound = bootstrap.bind(address(port)).awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            throw cannotBind(scheme + "_port", port, bound.cause());
+        }
+        listeners.put(scheme, bound.channel());
+        LOG.info("HTTP interface at {}://{}:{}", scheme, options.listenHost(), ports().get(scheme));
+    }
+
+    private InetSocketAddress address(int port) {
+        try {
+            return new InetSocketAddress(InetAddress.getByName(options.listenHost()), port);
+        } catch (UnknownHostException e) {
+            throw new ConfigException("listen_host is '" + options.listenHost()
+                    + "', which does not resolve. Set it to an address of this host, 127.0.0.1 or 0.0.0.0", e);
+        }
+    }
+
+    private ConfigException cannotBind(String key, int port, Throwable cause) {
+        String where = "Port " + port + " of " + options.listenHost();
+        if (!(cause instanceof BindException)) {
+            return new ConfigException(
+                    where + " cannot be opened: " + cause + ". It is set by " + key + " and listen_host",
+                    cause);
+        }
+        InetAddress address = address(port).getAddress();
+        try {
+            if (!address.isAnyLocalAddress() && NetworkInterface.getByInetAddress(address) == null) {
+                return new ConfigException("listen_host is '" + options.listenHost()
+                        + "', but no network interface of this host has that address. Set it to one that is, 127.0.0.1"
+                        + " or 0.0.0.0", cause);
+            }
+        } catch (SocketException e) {
+            cause.addSuppressed(e);
+        }
+        return new ConfigException(where + " is taken by another process"
+                + (port < 1024 ? " or, as it is below 1024, needs privileges" : "")
+                + ". Set " + key + " in the configuration to a free port (0 takes any), or stop the other process",
+                cause);
+    }
+
+    /** The ports that are bound, also when 0 was asked for: {@code http}, {@code https}, or both. */
+    public Map<String, Integer> ports() {
+        Map<String, Integer> ports = new LinkedHashMap<>();
+        listeners.forEach((scheme, listener) -> {
+            if (listener.localAddress() instanceof InetSocketAddress local) {
+                ports.put(scheme, local.getPort());
+            }
+        });
+        return ports;
+    }
+
+    /** The port without TLS. */
+    public int port() {
+        Integer port = ports().get("http");
+        if (port == null) {
+            throw new IllegalStateException("the HTTP server has no port without TLS, or is closed");
+        }
+        return port;
+    }
+
+    /**
+     * Takes no new request, lets running ones end until {@code deadline} from now, then kills them. Returns when all
+     * threads have ended, or are given up on with a line in the log. Idempotent.
+     */
+    public void close(Duration deadline) {
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            closed = true;
+        }
+        long endNs = System.nanoTime() + deadline.toNanos();
+        boolean interrupted = false;
+        listeners.values().forEach(listener -> listener.close().awaitUninterruptibly());
+        connections.forEach(HttpConnection::closeWhenIdle);
+        workers.shutdown();
+        try {
+            if (!workers.awaitTermination(endNs - System.nanoTime(), TimeUnit.NANOSECONDS)
+                    && workers.getActiveCount() > 0) {
+                LOG.warn("HTTP: {} statements still run at the deadline and are killed", workers.getActiveCount());
+            }
+        } catch (InterruptedException e) {
+            interrupted = true;
+        }
+        // Answers that are complete go out before their connections close.
+        channels.newCloseFuture().awaitUninterruptibly(Math.max(0, endNs - System.nanoTime()), TimeUnit.NANOSECONDS);
+        channels.close().awaitUninterruptibly(KILL_GRACE.toNanos(), TimeUnit.NANOSECONDS);
+        workers.shutdownNow();
+        try {
+            if (!workers.awaitTermination(KILL_GRACE.toNanos(), TimeUnit.NANOSECONDS)) {
+                LOG.error("HTTP: {} statements do not end though interrupted", workers.getActiveCount());
+            }
+        } catch (InterruptedException e) {
+            interrupted = true;
+        }
+        meterReader.shutdownNow();
+        upkeep.shutdown();
+        loops.shutdownGracefully(0, 5, TimeUnit.SECONDS).awaitUninterruptibly();
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    HttpServerOptions options() {
+        return options;
+    }
+
+    StaticPages pages() {
+        return pages;
+    }
+
+    /** Event loop. @return false when there are too many connections */
+    boolean admit(HttpConnection connection, Channel channel) {
+        connections.add(connection);
+        channels.add(channel);
+        return open.incrementAndGet() <= options.limits().maxConnections();
+    }
+
+    void forget(HttpConnection connection) {
+        if (connections.remove(connection)) {
+            open.decrementAndGet();
+        }
+    }
+
+    /** Event loop: a worker takes over. @return the answer if none does, else empty */
+    List<HttpObject> run(HttpExchange exchange, HttpConnection connection) {
+        if (!statements.tryAcquire()) {
+            return refusal(exchange, new UserException(ErrorCode.TOO_MANY_SIMULTANEOUS_QUERIES,
+                    "Too many simultaneous queries. Maximum: " + options.limits().maxStatements()));
+        }
+        StatementExchange statement = new StatementExchange(exchange, options, queries, encodings, sessions,
+                statements::release);
+        try {
+            workers.execute(() -> {
+                Duration delay = Duration.ZERO;
+                try {
+                    delay = statement.run();
+                } catch (RuntimeException | Error e) {
+                    connection.finish(false);
+                    throw e;
+                }
+                if (delay.isZero()) {
+                    answer(statement, connection);
+                } else {
+                    answerLater(statement, connection, delay);
+                }
+            });
+            return List.of();
+        } catch (RejectedExecutionException e) {
+            statements.release();
+            return refusal(exchange, new UserException(ErrorCode.ABORTED, "The server is stopping", e));
+        }
+    }
+
+    /** Event loop: as {@link #run}, for a page. */
+    List<HttpObject> page(HttpExchange exchange, Route route, HttpConnection connection) {
+        if (route != Route.METRICS) {
+            return pages.answer(exchange, route);
+        }
+        try {
+            meterReader.execute(() -> {
+                boolean isSent = false;
+                try {
+                    pages.answer(exchange, route).forEach(exchange.responses()::send);
+                    isSent = true;
+                } catch (ClientGoneException e) {
+                    LOG.debug("the meters: {}", e.getMessage());
+                } finally {
+                    connection.finish(isSent);
+                }
+            });
+            return List.of();
+        } catch (RejectedExecutionException e) {
+            return refusal(exchange, new UserException(ErrorCode.ABORTED, "The server is stopping", e));
+        }
+    }
+
+    private static void answer(StatementExchange statement, HttpConnection connection) {
+        boolean keepAlive = false;
+        try {
+            keepAlive = statement.answer();
+        } finally {
+            connection.finish(keepAlive);
+        }
+    }
+
+    /** Holds the connection meanwhile, but no thread and no permit. */
+    private void answerLater(StatementExchange statement, HttpConnection connection, Duration delay) {
+        try {
+            var _ = upkeep.schedule(() -> {
+                try {
+                    workers.execute(() -> answer(statement, connection));
+                } catch (RejectedExecutionException e) {
+                    LOG.debug("closing: a refusal is not sent", e);
+                    connection.finish(false);
+                }
+            }, delay.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("closing: a refusal does not wait", e);
+            answer(statement, connection);
+        }
+    }
+
+    private List<HttpObject> refusal(HttpExchange exchange, UserException why) {
+        return new AnswerHeaders(options).failure(exchange, ErrorReport.of(why, false));
+    }
+
+    /** Event loop: nobody waits for this statement any more. */
+    void clientGone(HttpExchange exchange) {
+        try {
+            upkeep.execute(() -> killUntilDone(exchange));
+        } catch (RejectedExecutionException e) {
+            LOG.debug("closing: workers are interrupted instead", e);
+        }
+    }
+
+    /** Again and again, because a statement may not have been registered when it was killed first. */
+    private void killUntilDone(HttpExchange exchange) {
+        String queryId = exchange.runningQueryId();
+        if (exchange.isDone()) {
+            return;
+        }
+        if (queryId != null) {
+            queries.kill(queryId);
+        }
+        if (!upkeep.isShutdown()) {
+            var _ = upkeep.schedule(() -> killUntilDone(exchange), KILL_AGAIN.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+}

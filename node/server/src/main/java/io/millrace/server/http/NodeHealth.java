@@ -1,0 +1,12 @@
+package io.millrace.server.http;
+
+import java.util.List;
+
+/** What {@code /ready} and {@code /replicas_status} ask. Called on an event loop: must not block. */
+public interface NodeHealth {
+    /** Why queries do not see all that they should, a line for each reason; empty when they do. */
+    List<String> missing();
+
+    /** The replicated tables. */
+    List<ReplicaDelay> replicas();
+}

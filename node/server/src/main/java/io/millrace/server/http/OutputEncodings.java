@@ -1,0 +1,11 @@
+package io.millrace.server.http;
+
+import io.millrace.server.query.EffectiveSettings;
+import io.millrace.values.column.Schema;
+
+/** All output formats, by name. Thread-safe. */
+public interface OutputEncodings {
+
+    /** @throws io.millrace.values.error.UserException UNKNOWN_FORMAT (73) */
+    OutputEncoding open(String format, Schema schema, EffectiveSettings settings);
+}

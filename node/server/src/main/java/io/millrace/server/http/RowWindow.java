@@ -1,0 +1,42 @@
+package io.millrace.server.http;
+
+import io.millrace.server.query.EffectiveSettings;
+import io.millrace.sql.settings.SettingType;
+import io.millrace.values.column.Block;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The rows of an answer that the settings {@code offset} and {@code limit} leave. Used by one thread. */
+final class RowWindow {
+    private final Supplier<@Nullable Block> rows;
+    private long toSkip;
+    private long toSend;
+
+    /** @param rows the answer, block by block; asked no more once there is enough */
+    RowWindow(EffectiveSettings settings, Supplier<@Nullable Block> rows) {
+        this.rows = rows;
+        this.toSkip = settings.text("offset").map(SettingType.Whole::toLong).orElse(0L);
+        long limit = settings.text("limit").map(SettingType.Whole::toLong).orElse(0L);
+        this.toSend = limit == 0 ? Long.MAX_VALUE : limit;
+    }
+
+    /** Null at the end. */
+    @Nullable
+    Block next() {
+        while (toSend > 0) {
+            Block block = rows.get();
+            if (block == null) {
+                return null;
+            }
+            if (block.rowCount() > toSkip) {
+                int from = (int) toSkip;
+                int endExclusive = (int) Math.min(block.rowCount(), from + Math.min(toSend, Integer.MAX_VALUE));
+                toSkip = 0;
+                toSend -= endExclusive - from;
+                return endExclusive - from == block.rowCount() ? block : block.slice(from, endExclusive);
+            }
+            toSkip -= block.rowCount();
+        }
+        return null;
+    }
+}

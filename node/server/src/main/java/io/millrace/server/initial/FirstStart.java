@@ -1,0 +1,166 @@
+package io.millrace.server.initial;
+
+import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.ephemeral.Hold;
+import io.millrace.coordination.ephemeral.HoldState;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.lease.Leases;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.Znodes;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.config.ConfigException;
+import io.millrace.server.query.QueryRequest;
+import io.millrace.server.query.QueryResult;
+import io.millrace.server.query.QueryService;
+import io.millrace.server.query.Session;
+import io.millrace.sql.syntax.SqlParser;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the steps that {@code package-info} tells. Used by the thread {@code startup}. */
+public final class FirstStart {
+    private static final Logger LOG = LoggerFactory.getLogger(FirstStart.class);
+    private static final String LEASE = "initial-statements";
+    private static final String USER = "default";
+
+    private final String node;
+    private final Znodes znodes;
+    private final Leases leases;
+    private final DdlLog log;
+    private final LongSupplier appliedIndex;
+    private final QueryService queries;
+
+    /** @param appliedIndex up to which statement of the DDL log this node has applied them */
+    public FirstStart(String node, Znodes znodes, Leases leases, DdlLog log, LongSupplier appliedIndex,
+            QueryService queries) {
+        this.node = node;
+        this.znodes = znodes;
+        this.leases = leases;
+        this.log = log;
+        this.appliedIndex = appliedIndex;
+        this.queries = queries;
+    }
+
+    /**
+     * Returns when all statements were run, here or elsewhere, or none is to be.
+     *
+     * @throws RetriableException not yet, for the reason that it tells; call again
+     * @throws ConfigException    a statement cannot be run
+     */
+    public void run(List<InitialStatement> statements) {
+        if (statements.isEmpty()) {
+            return;
+        }
+        // The log first: whoever appends to it for this has made the znode before. Step 1
+        boolean hasStatements = log.lastIndex().isPresent();
+        Optional<Versioned<InitialProgress>> progress = InitialProgress.read(znodes);
+        if (progress.isPresent() && progress.get().value().isComplete()) {
+            return;
+        }
+        if (progress.isEmpty() && hasStatements) {
+            LOG.info("The statements of {} are not run: the cluster has been started before, without them",
+                    statements.getFirst().file());
+            return;
+        }
+        // step 2
+        try (Hold lease = leases.contend(LEASE, node)) {
+            if (lease.state() != HoldState.HELD) {
+                throw new RetriableException(leases.holder(LEASE).orElse("another node") + " is running them");
+            }
+            requireCaughtUp();
+            runRest(statements);
+        }
+    }
+
+    /** What another node began to run is known here before it is gone on with. */
+    private void requireCaughtUp() {
+        OptionalLong last = log.lastIndex();
+        if (last.isPresent() && appliedIndex.getAsLong() < last.getAsLong()) {
+            throw new RetriableException("statements of the DDL log are still to be applied here");
+        }
+    }
+
+    private void runRest(List<InitialStatement> statements) {
+        if (InitialProgress.read(znodes).isEmpty()) {
+            InitialProgress.NONE.create(znodes); // step 3
+        }
+        Session session = new Session(Catalog.DEFAULT_DATABASE);
+        String file = "";
+        boolean isRunBefore = true;
+        for (int i = 0; i < statements.size(); i++) {
+            InitialStatement statement = statements.get(i);
+            if (!statement.file().equals(file)) {
+                file = statement.file();
+                session = new Session(Catalog.DEFAULT_DATABASE);
+            }
+            Versioned<InitialProgress> progress = InitialProgress.read(znodes)
+                    .orElseThrow(() -> new RetriableException(InitialProgress.PATH + " was deleted"));
+            if (progress.value().isComplete()) {
+                return;
+            }
+            List<String> hashes = progress.value().hashes();
+            isRunBefore &= i < hashes.size() && hashes.get(i).equals(statement.hash());
+            if (isRunBefore) {
+                if (isOfSession(statement)) {
+                    execute(statement, session);
+                }
+                continue;
+            }
+            LOG.info("Running {}", statement);
+            execute(statement, session); // step 4
+            progress.value().with(i, statement.hash()).replace(znodes, progress.version()); // step 5
+        }
+        Versioned<InitialProgress> last = InitialProgress.read(znodes)
+                .orElseThrow(() -> new RetriableException(InitialProgress.PATH + " was deleted"));
+        last.value().complete().replace(znodes, last.version()); // step 6
+        LOG.info("All {} statements of the first start are run", statements.size());
+    }
+
+    /** USE and SET count for what follows them in their file, also when that is run later. */
+    private static boolean isOfSession(InitialStatement statement) {
+        Statement parsed = SqlParser.parse(statement.text().getBytes(StandardCharsets.UTF_8), Map.of()).statement();
+        return parsed instanceof Statement.Use || parsed instanceof Statement.SetSettings;
+    }
+
+    private void execute(InitialStatement statement, Session session) {
+        byte[] text = statement.text().getBytes(StandardCharsets.UTF_8);
+        QueryRequest request = new QueryRequest(UUID.randomUUID().toString(), session, USER,
+                new ByteArrayInputStream(text),
+                Map.of("insert_deduplication_token",
+                        LEASE + "-" + statement.file() + "-" + statement.number() + "-" + statement.hash()),
+                Map.of(), false);
+        try (QueryResult result = queries.execute(request)) {
+            if (result instanceof QueryResult.Rows rows) {
+                while (rows.next() != null) {
+                    // a query is run for its errors, as by a client that nobody looks at
+                }
+            }
+        } catch (UserException e) {
+            if (e.code() == ErrorCode.TIMEOUT_EXCEEDED) {
+                LOG.warn("{} is logged, and not every node has run it yet: {}", statement, e.getMessage());
+                return;
+            }
+            if (isPassing(e.code())) {
+                throw new RetriableException(statement + ": " + e.getMessage(), e);
+            }
+            throw new ConfigException("The first start ends at " + statement + ": " + e.describe()
+                    + " Correct it and start again; what precedes it is not run once more", e);
+        }
+    }
+
+    private static boolean isPassing(ErrorCode code) {
+        return code == ErrorCode.KEEPER_EXCEPTION || code == ErrorCode.TABLE_IS_READ_ONLY
+                || code == ErrorCode.UNKNOWN_STATUS_OF_INSERT || code == ErrorCode.ABORTED;
+    }
+}

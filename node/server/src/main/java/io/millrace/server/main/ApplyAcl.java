@@ -1,0 +1,41 @@
+package io.millrace.server.main;
+
+import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.zookeeper.CuratorZnodes;
+import io.millrace.server.config.ConfigException;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.ZooKeeperSection;
+import java.io.PrintStream;
+import java.time.Duration;
+
+/** {@code millrace server --apply-acl}: gives the znodes that exist to those who may use the node's new ones, and ends. */
+final class ApplyAcl {
+    private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(10);
+    private static final long TOLD_EACH = 10_000;
+
+    private ApplyAcl() {}
+
+    /** @throws ConfigException without a ZooKeeper that other processes reach */
+    static int run(NodeConfig config, PrintStream out) {
+        ZooKeeperSection section = config.zooKeeper();
+        if (section == null) {
+            throw new ConfigException(
+                    "The ZooKeeper inside a node is for that node alone; --apply-acl needs the section"
+                            + " zookeeper in the configuration");
+        }
+        Logging.warningsOnly();
+        try (CuratorZnodes znodes = CuratorZnodes.connect(
+                ZooKeeperConnection.of(config, section.connectString(), OPERATION_TIMEOUT), Ticker.SYSTEM)) {
+            long[] toldAt = {0};
+            long done = znodes.changeAccess(count -> {
+                if (count - toldAt[0] >= TOLD_EACH) {
+                    toldAt[0] = count;
+                    out.println("millrace: " + count + " znodes …");
+                }
+            });
+            out.println("millrace: all " + done + " znodes below " + section.root() + " are now for "
+                    + (section.closesZnodes() ? "this identity alone" : "everyone"));
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.millrace.server.main;
+
+import io.millrace.server.config.ConfigException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.UUID;
+
+/** The random id of a data directory, made at its first start. */
+final class Installation {
+    private Installation() {}
+
+    static String id(Path directory) {
+        Path file = directory.resolve("installation_id");
+        try {
+            Files.createDirectories(directory);
+            if (!Files.exists(file)) {
+                Path made = directory.resolve("installation_id.new");
+                Files.writeString(made, UUID.randomUUID().toString(), StandardCharsets.UTF_8, StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+                Files.move(made, file);
+            }
+            return Files.readString(file, StandardCharsets.UTF_8).strip();
+        } catch (IOException e) {
+            throw new ConfigException("The data directory " + directory + " cannot be used: " + PathProblem.of(e)
+                    + ". Put that right, or set another path in the configuration", e);
+        }
+    }
+}

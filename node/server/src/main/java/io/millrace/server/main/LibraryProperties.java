@@ -1,0 +1,19 @@
+package io.millrace.server.main;
+
+/** What libraries are told by system properties before they are loaded, so that nodes start sooner. What the user has set stays. */
+final class LibraryProperties {
+    private LibraryProperties() {}
+
+    static void set() {
+        // Events of each buffer for flight recordings: their classes take longer to load than all of Netty's start.
+        setIfAbsent("io.netty.jfr.enabled", "false");
+        // gRPC would unpack and load a library for the few calls of its port.
+        setIfAbsent("io.netty.transport.noNative", "true");
+    }
+
+    private static void setIfAbsent(String name, String value) {
+        if (System.getProperty(name) == null) {
+            System.setProperty(name, value);
+        }
+    }
+}

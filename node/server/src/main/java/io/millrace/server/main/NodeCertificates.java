@@ -1,0 +1,142 @@
+package io.millrace.server.main;
+
+import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.tls.TlsException;
+import io.millrace.coordination.tls.TlsFiles;
+import io.millrace.coordination.tls.TlsRenewal;
+import io.millrace.coordination.tls.TlsSettings;
+import io.millrace.coordination.tls.TlsSettings.Check;
+import io.millrace.server.config.ConfigException;
+import io.millrace.server.config.ConfigInForce;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.SecurePorts;
+import io.millrace.server.http.HttpsPort;
+import io.millrace.server.rpc.CurrentSslContext;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The certificates that this node shows, as far as its configuration needs any: read at the start, again when their files change,
+ * and when the configuration is read again. Any thread.
+ */
+final class NodeCertificates implements AutoCloseable {
+    private static final Duration PAUSE = Duration.ofSeconds(10);
+    private static final String RECIPE = ". docs/security.md shows how to make certificates";
+
+    private final Optional<TlsFiles> server;
+    private final Optional<TlsFiles> client;
+    private final Optional<TlsRenewal> renewal;
+
+    private NodeCertificates(Optional<TlsFiles> server, Optional<TlsFiles> client, Threads threads) {
+        this.server = server;
+        this.client = client;
+        List<TlsFiles> files = Stream.of(server, client).flatMap(Optional::stream).toList();
+        this.renewal = files.isEmpty() ? Optional.empty() : Optional.of(new TlsRenewal(threads, files, PAUSE));
+    }
+
+    /** @throws ConfigException when one is missing or cannot be used; says what to do */
+    static NodeCertificates load(ConfigInForce inForce, Threads threads, Meters meters) {
+        NodeConfig config = inForce.get();
+        TlsSettings server = config.tls().server();
+        TlsSettings client = config.tls().client();
+        boolean isBetweenNodes = config.securePorts().transfer().isPresent();
+        if (config.securePorts().isAny()) {
+            require(server.certificate(), server.names().certificate(),
+                    "https_port, interserver_https_port or rpc_secure is set, and who connects there is shown one");
+        }
+        if (isBetweenNodes) {
+            String why = "interserver_https_port is set, and nodes show each other certificates there";
+            require(client.certificate(), client.names().certificate(),
+                    why + ", this one too when it connects to others");
+            require(server.authorities(), server.names().authorities(), why + ", signed by an authority in that file");
+            require(client.authorities(), client.names().authorities(), why + ", signed by an authority in that file");
+            if (client.check() == Check.NONE) {
+                throw new ConfigException("openSSL.client has others' certificates not checked (verificationMode or"
+                        + " invalidCertificateHandler), but interserver_https_port is set, and nodes always check each"
+                        + " other. Set verificationMode to relaxed");
+            }
+        }
+        boolean isShownToOthers = isBetweenNodes
+                || config.zooKeeper() != null && config.zooKeeper().isSecure() && client.certificate() != null;
+        NodeCertificates certificates = new NodeCertificates(
+                // Whether a client has to show a certificate is said port by port. One that is shown has to be good.
+                config.securePorts().isAny() ? Optional.of(read(server.withCheck(Check.STRICT))) : Optional.empty(),
+                isShownToOthers ? Optional.of(read(client)) : Optional.empty(), threads);
+        inForce.follow(next -> certificates.readAgain());
+        meters.gauges("millrace_certificate_end_seconds",
+                "When the node's certificate ends, as a Unix time: the one it shows as a server, and as a client of nodes and"
+                        + " ZooKeeper.",
+                to -> {
+                    certificates.server.flatMap(TlsFiles::certificateEnd).ifPresent(end -> tell(to, end, "server"));
+                    certificates.client.flatMap(TlsFiles::certificateEnd).ifPresent(end -> tell(to, end, "client"));
+                });
+        return certificates;
+    }
+
+    private static void tell(Meters.Reader to, Instant end, String side) {
+        to.value((double) end.getEpochSecond(), "side", side);
+    }
+
+    private static void require(@Nullable String file, String name, String why) {
+        if (file == null) {
+            throw new ConfigException(name + " is missing: " + why + RECIPE);
+        }
+    }
+
+    private static TlsFiles read(TlsSettings settings) {
+        try {
+            return TlsFiles.load(settings, InstantSource.system());
+        } catch (TlsException e) {
+            throw new ConfigException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private Runnable readAgain() {
+        List<Runnable> steps = new ArrayList<>();
+        try {
+            server.ifPresent(files -> steps.add(files.readAgain()));
+            client.ifPresent(files -> steps.add(files.readAgain()));
+        } catch (TlsException e) {
+            throw new ConfigException(String.valueOf(e.getMessage()), e);
+        }
+        return () -> steps.forEach(Runnable::run);
+    }
+
+    /** For those who connect to this node; empty if no port speaks TLS. */
+    Optional<TlsFiles> server() {
+        return server;
+    }
+
+    /** The port for HTTP over TLS, if the configuration has one. */
+    Optional<HttpsPort> https(NodeConfig config) {
+        SecurePorts ports = config.securePorts();
+        return ports.https().isEmpty() ? Optional.empty()
+                : server.map(files -> new HttpsPort(ports.https().getAsInt(), files, config.tls().server().check(),
+                        !ports.isHttpPlain()));
+    }
+
+    /** TLS of the admin RPC, if the configuration wants it. */
+    Optional<CurrentSslContext> rpc(NodeConfig config) {
+        return server.filter(_ -> config.securePorts().isRpcSecure())
+                .map(files -> CurrentSslContext.ofServer(files, config.tls().server().check()));
+    }
+
+    /** For connections to other nodes; empty if they are plain. */
+    Optional<TlsFiles> client() {
+        return client;
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        if (renewal.isPresent()) {
+            renewal.get().close();
+        }
+    }
+}

@@ -1,0 +1,292 @@
+package io.millrace.server.main;
+
+import io.millrace.coordination.commit.Committer;
+import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.ddl.DdlProgress;
+import io.millrace.coordination.ddl.DdlSnapshots;
+import io.millrace.coordination.ddl.DdlTruncation;
+import io.millrace.coordination.ephemeral.Ephemerals;
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.lease.Leases;
+import io.millrace.coordination.ledger.Ledgers;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.member.Members;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.znode.MeasuredZnodes;
+import io.millrace.coordination.znode.Znodes;
+import io.millrace.coordination.zookeeper.CuratorZnodes;
+import io.millrace.formats.FormatSettings;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.server.access.Authentication;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.config.ConfigException;
+import io.millrace.server.config.ConfigInForce;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.ddl.CatalogHolder;
+import io.millrace.server.ddl.CatalogSnapshot;
+import io.millrace.server.ddl.DdlApplier;
+import io.millrace.server.ddl.DdlService;
+import io.millrace.server.ddl.FirstCatalog;
+import io.millrace.server.failpoint.ArmedFailpoints;
+import io.millrace.server.failpoint.StartFailpoints;
+import io.millrace.server.initial.FirstStart;
+import io.millrace.server.initial.InitialStatement;
+import io.millrace.server.meter.MeterList;
+import io.millrace.server.rpc.AdminServer;
+import io.millrace.server.statement.StatementRunner;
+import io.millrace.server.system.SystemTables;
+import io.millrace.server.table.LiveTables;
+import io.millrace.server.table.Macros;
+import io.millrace.server.table.TableServices;
+import io.millrace.server.watch.KafkaGauges;
+import io.millrace.server.watch.TableGauges;
+import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.ServerVersion;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.SizeLimit;
+import io.millrace.storage.replica.BlockInserter;
+import io.millrace.storage.replica.Chores;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.replica.ReplicaMeters;
+import io.millrace.storage.replica.Replicas;
+import io.millrace.storage.replica.Scrub;
+import io.millrace.storage.replica.ScrubLimits;
+import io.millrace.storage.store.PartStore;
+import io.millrace.storage.table.TableStorage;
+import io.millrace.storage.transfer.TransferClient;
+import io.millrace.values.allowance.Allowance;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Steps 3 to 5 of the start. Used once, by the thread {@code startup}. */
+final class NodeParts {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeParts.class);
+    private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(10);
+    /** For all tables to be opened that a new node finds in the log, and for their logs. */
+    private static final Duration LEARNING_PATIENCE = Duration.ofMinutes(5);
+    private static final Duration VISIBLE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+    private final ConfigInForce inForce;
+    private final Authentication authentication;
+    private final NodeCertificates certificates;
+    /** As at the start. */
+    private final NodeConfig config;
+    private final PartStore store;
+    private final String installationId;
+    private final String instanceId;
+    private final String zooKeeperServers;
+    private final Map<String, Integer> httpPorts;
+    private final AwaitedQueries queries;
+    private final ProcessEnd end;
+    private final Optional<ArmedFailpoints> armed;
+    private final Failpoints failpoints;
+    private final MeterList meters;
+    private final Ticker ticker = Ticker.SYSTEM;
+    /** Of the default profile, for what belongs to no session. Follows the configuration. */
+    private volatile Map<String, String> serverSettings;
+
+    NodeParts(ConfigInForce inForce, Authentication authentication, NodeCertificates certificates, PartStore store,
+            String installationId, String instanceId, String zooKeeperServers, Map<String, Integer> httpPorts,
+            AwaitedQueries queries, ProcessEnd end, Optional<ArmedFailpoints> armed, MeterList meters) {
+        this.inForce = inForce;
+        this.authentication = authentication;
+        this.certificates = certificates;
+        this.config = inForce.get();
+        this.serverSettings = serverSettings(config);
+        this.store = store;
+        this.installationId = installationId;
+        this.instanceId = instanceId;
+        this.zooKeeperServers = zooKeeperServers;
+        this.httpPorts = Map.copyOf(httpPorts);
+        this.queries = queries;
+        this.end = end;
+        this.armed = armed;
+        this.meters = meters;
+        this.failpoints = armed.<Failpoints> map(f -> f).orElse(Failpoints.NONE);
+    }
+
+    /**
+     * @param initial for the cluster's first start
+     * @param keep    takes over each piece as it is started
+     */
+    void start(List<InitialStatement> initial, BooleanSupplier isStopping, Consumer<AutoCloseable> keep) {
+        try {
+            startPieces(initial, isStopping, keep);
+        } catch (RuntimeException | Error e) {
+            if (isStopping.getAsBoolean()) {
+                return;
+            }
+            switch (e) {
+                case ConfigException wrong -> end.cannotRun(String.valueOf(wrong.getMessage()));
+                case CorruptionException damaged -> end.cannotRun(String.valueOf(damaged.getMessage()));
+                default -> end.fault("starting", e);
+            }
+        }
+    }
+
+    private void startPieces(List<InitialStatement> initial, BooleanSupplier isStopping, Consumer<AutoCloseable> keep) {
+        PatientStart patient = new PatientStart(ticker, isStopping, queries::waitingFor);
+        String unreachable = "ZooKeeper at " + zooKeeperServers + " cannot be used yet";
+        // step 3
+        queries.waitingFor("there is no connection to ZooKeeper at " + zooKeeperServers + " yet");
+        Znodes znodes = new MeasuredZnodes(CuratorZnodes.connect(
+                ZooKeeperConnection.of(config, zooKeeperServers, OPERATION_TIMEOUT), ticker,
+                () -> isStopping.getAsBoolean() || Allowance.isCurrentOver()), ticker, InstantSource.system(), meters);
+        keep.accept(znodes);
+        failpoints.reach(StartFailpoints.BEFORE_FENCE);
+        WriterFence fence = patient.untilDone(unreachable,
+                () -> WriterFence.open(znodes, ticker, config.nodeName(), installationId, instanceId,
+                        OPERATION_TIMEOUT, failpoints));
+        failpoints.reach(StartFailpoints.AFTER_FENCE);
+        Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM);
+        ephemerals.start();
+        keep.accept(ephemerals);
+        Members members = new Members(znodes, ephemerals);
+        String clusterId = patient.untilDone(unreachable, () -> members.clusterId(UUID.randomUUID().toString()));
+        // step 4
+        TransferClient client = new TransferClient(clusterId, CONNECT_TIMEOUT, STALL_TIMEOUT,
+                TransferPorts.guard(inForce, certificates));
+        Committer committer = new Committer(znodes, fence, OPERATION_TIMEOUT, failpoints);
+        ReplicaContext context = new ReplicaContext(store, znodes, fence, committer, ephemerals, members, client,
+                ticker, Threads.PLATFORM, InstantSource.system(), TableStorage.randomPartIds(),
+                failpoints, end, new ReplicaMeters(meters));
+        Replicas replicas = new Replicas(context);
+        keep.accept(replicas);
+        TransferPorts transfer = TransferPorts.open(inForce, certificates, clusterId, replicas.source());
+        keep.accept(transfer);
+        Ledgers ledgers = new Ledgers(znodes, ticker, OPERATION_TIMEOUT, () -> UUID.randomUUID().toString());
+        LiveTables tables = tables(context, replicas, ledgers);
+        StoredCatalog stored = new StoredCatalog(store.space("catalog"));
+        DdlLog log = new DdlLog(znodes, fence);
+        DdlProgress progress = new DdlProgress(znodes, fence);
+        CatalogHolder catalog = new CatalogHolder(patient.untilDone(unreachable,
+                () -> FirstCatalog.load(stored, log, new DdlSnapshots(znodes, fence), progress)));
+        RunningNode running = new RunningNode(inForce, catalog, tables, replicas, members);
+        tables.systemTables(new SystemTables(running, meters));
+        KafkaGauges.showIn(meters, running, InstantSource.system());
+        TableGauges.showIn(meters, running, ticker);
+        AdminServer admin = AdminServer.start(config.listenHost(), config.rpcPort(),
+                new RunningNodeAdmin(running, ledgers, ticker), authentication, certificates.rpc(config), armed);
+        keep.accept(admin);
+        admin.followReadiness(() -> queries.readiness().missing().isEmpty());
+        Map<String, String> addresses = new HashMap<>(transfer.addresses());
+        httpPorts.forEach((scheme, port) -> addresses.put(scheme, address(port)));
+        addresses.put("rpc", address(admin.port()));
+        NodeInfo self = NodeInfo.of(config.nodeName(), installationId, instanceId, ServerVersion.build(),
+                System.currentTimeMillis(), addresses, config.macros());
+        keep.accept(patient.untilDone(unreachable, () -> members.register(self)));
+        failpoints.reach(StartFailpoints.AFTER_REGISTRATION);
+        // step 5
+        queries.waitingFor("the tables are being opened");
+        keep.accept(tables);
+        // The disk may be full, and opening puts right what the last run has left.
+        patient.untilDone("the tables cannot be opened yet", () -> {
+            tables.start(catalog.catalog());
+            return tables;
+        });
+        DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, stored, tables, end,
+                failpoints);
+        Thread ddl = Thread.ofPlatform().daemon().name("ddl").start(applier);
+        inForce.follow(_ -> applier::configurationChanged);
+        keep.accept(() -> {
+            applier.stop();
+            ddl.join(Duration.ofSeconds(15));
+        });
+        keep.accept(patient.untilDone(unreachable, () -> log.watch(applier::wake)));
+        ClusterLevel level = new ClusterLevel(znodes, members);
+        DdlTruncation truncation = new DdlTruncation(znodes, fence, level, config.test().chores().keptEntries());
+        keep.accept(patient.untilDone(unreachable,
+                () -> new Chores(replicas, context, new Leases(znodes, ephemerals),
+                        config.macros().getOrDefault("shard", ""), config.test().chores(),
+                        () -> truncation.run(() -> CatalogSnapshot.of(catalog.catalog())))));
+        keep.accept(new Scrub(replicas, context, ScrubLimits.DEFAULT));
+        DdlService ddlService = new DdlService(config.nodeName(), log, members, level, catalog, tables, applier, ticker,
+                end,
+                failpoints);
+        failpoints.reach(StartFailpoints.AFTER_TABLES);
+        StatementRunner statements = new StatementRunner(inForce, catalog, ddlService, tables,
+                new NodeCommands(inForce, catalog, replicas, ticker), meters);
+        FirstStart first = new FirstStart(config.nodeName(), znodes, new Leases(znodes, ephemerals), log,
+                () -> catalog.catalog().ddlIndex(), statements);
+        patient.untilDone("the statements of the first start are being run", () -> {
+            first.run(initial);
+            return first;
+        });
+        // A new or emptied node knows of no table yet, and would answer that there is nothing.
+        Readiness readiness = queries.readiness();
+        BooleanSupplier learn = () -> readiness.learn(log, catalog, replicas, Deadline.after(ticker, LEARNING_PATIENCE),
+                isStopping);
+        boolean isLearned = learn.getAsBoolean();
+        queries.ready(statements);
+        LOG.info("Ready");
+        while (!isLearned && !isStopping.getAsBoolean()) {
+            isLearned = learn.getAsBoolean();
+        }
+    }
+
+    private LiveTables tables(ReplicaContext context, Replicas replicas, Ledgers ledgers) {
+        TableServices services = new TableServices(config.nodeName(), instanceId, replicas,
+                new BlockInserter(context, VISIBLE_TIMEOUT), new Macros(config.macros()), ledgers,
+                FormatSettings.defaults(config.zone()), () -> KafkaSections.of(inForce.get().kafka()), kafkaDefaults(),
+                setting("max_partitions_per_insert_block"), config.zone(), serverContexts(), ticker, failpoints,
+                meters);
+        return new LiveTables(services);
+    }
+
+    private String address(int port) {
+        return config.advertisedHost() + ":" + port;
+    }
+
+    private long setting(String name) {
+        return Long.parseLong(config.profile().getOrDefault(name, KnownSettings.get().defaultText(name)));
+    }
+
+    private KafkaTableSettings.SessionDefaults kafkaDefaults() {
+        return new KafkaTableSettings.SessionDefaults(setting("kafka_disable_num_consumers_limit") == 1,
+                Duration.ofMillis(setting("stream_flush_interval_ms")),
+                Duration.ofMillis(setting("stream_poll_timeout_ms")),
+                setting("max_insert_block_size"), (int) setting("max_block_size"));
+    }
+
+    /** Surroundings of views, defaults and keys, which belong to no session. */
+    private Supplier<QueryContext> serverContexts() {
+        inForce.follow(next -> () -> serverSettings = serverSettings(next));
+        Instant startedAt = Instant.now();
+        return () -> QueryContext.builder()
+                .now(Instant.now())
+                .serverZone(config.zone())
+                .currentDatabase(Catalog.DEFAULT_DATABASE)
+                .hostName(config.nodeName())
+                .uptimeSeconds(Duration.between(startedAt, Instant.now()).toSeconds())
+                .settings(serverSettings)
+                .macros(config.macros())
+                .build();
+    }
+
+    private static Map<String, String> serverSettings(NodeConfig config) {
+        Map<String, String> settings = new HashMap<>();
+        KnownSettings.get().all().forEach(s -> settings.put(s.name(), s.defaultText()));
+        settings.putAll(config.profile());
+        // Limits are for statements: nothing of a block from Kafka may be left out, or keep it from being inserted.
+        settings.keySet().removeIf(SizeLimit::isSetting);
+        return settings;
+    }
+}

@@ -1,0 +1,226 @@
+package io.millrace.server.main;
+
+import io.millrace.coordination.embedded.EmbeddedZooKeeper;
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.server.access.Authentication;
+import io.millrace.server.access.UsersWithoutPassword;
+import io.millrace.server.config.Availability;
+import io.millrace.server.config.ConfigException;
+import io.millrace.server.config.ConfigInForce;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.ZooKeeperSection;
+import io.millrace.server.failpoint.ArmedFailpoints;
+import io.millrace.server.failpoint.FailpointRule;
+import io.millrace.server.http.FormatEncodings;
+import io.millrace.server.http.HttpServer;
+import io.millrace.server.http.HttpServerOptions;
+import io.millrace.server.http.MeterServer;
+import io.millrace.server.initial.InitialStatement;
+import io.millrace.server.meter.MeterList;
+import io.millrace.server.watch.ProcessGauges;
+import io.millrace.storage.store.PartStore;
+import io.millrace.storage.store.StoreOptions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A running node. What needs ZooKeeper is started by the thread {@code startup}, so that a node without it still says what is the
+ * matter. {@link #close} may be called at any time, once.
+ */
+final class NodeServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeServer.class);
+    private static final Duration STATEMENT_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(25);
+
+    private final ConfigInForce inForce;
+    private final Readiness readiness;
+    private final HttpServer http;
+    /** In the order of starting; closed in reverse. Guarded by itself. */
+    private final Deque<AutoCloseable> started = new ArrayDeque<>();
+    private final Thread startup;
+    private volatile boolean stopping;
+
+    private NodeServer(ConfigInForce inForce, Readiness readiness, HttpServer http, Deque<AutoCloseable> started,
+            Runnable startup) {
+        this.inForce = inForce;
+        this.readiness = readiness;
+        this.http = http;
+        this.started.addAll(started);
+        this.startup = Thread.ofPlatform().daemon().name("startup").unstarted(startup);
+    }
+
+    /** Without statements for the first start. */
+    static NodeServer start(ConfigInForce inForce, ProcessEnd end) {
+        return start(inForce, List.of(), end);
+    }
+
+    /**
+     * @param initial for the cluster's first start
+     * @throws ConfigException ports taken, directory in use: a sentence that says what to do
+     */
+    static NodeServer start(ConfigInForce inForce, List<InitialStatement> initial, ProcessEnd end) {
+        NodeConfig config = inForce.get();
+        LOG.info("Starting with {}", config);
+        UsersWithoutPassword.tell(config.users());
+        Deque<AutoCloseable> started = new ArrayDeque<>();
+        try {
+            Path path = config.path();
+            String installationId = Installation.id(path);
+            Optional<ArmedFailpoints> armed = armed(config.test());
+            PartStore store = PartStore.open(path.resolve("store"),
+                    new StoreOptions(config.blockCacheBytes(), 4L << 20, 512, config.test().storeQuotaBytes()),
+                    armed.<Failpoints> map(f -> f).orElse(Failpoints.NONE), InstantSource.system());
+            started.push(store);
+            MeterList meters = new MeterList();
+            Authentication authentication = new Authentication(inForce::users, Ticker.SYSTEM, meters);
+            ProcessGauges.showIn(meters, path);
+            store.showIn(meters);
+            AwaitedQueries queries = new AwaitedQueries(STATEMENT_PATIENCE, new Readiness(Ticker.SYSTEM,
+                    () -> inForce.get().availability().toleratedParts()));
+            NodeCertificates certificates = NodeCertificates.load(inForce, Threads.PLATFORM, meters);
+            started.push(certificates);
+            HttpServer http = HttpServer.start(HttpServerOptions.of(inForce, authentication), queries,
+                    new FormatEncodings(config.zone()), queries.readiness(), meters, certificates.https(config));
+            meters.gauge("millrace_ready",
+                    "1 while queries here see all that they should; /ready tells what is missing.",
+                    () -> queries.readiness().missing().isEmpty() ? 1 : 0);
+            ZooKeeperSection configured = config.zooKeeper();
+            String servers;
+            if (configured == null) {
+                EmbeddedZooKeeper embedded = embeddedZooKeeper(path);
+                started.push(embedded);
+                servers = embedded.connectString();
+            } else {
+                servers = configured.connectString();
+            }
+            config.prometheus()
+                    .ifPresent(section -> started.push(MeterServer.start(config.listenHost(), section, meters)));
+            NodeServer[] self = new NodeServer[1];
+            NodeParts parts = new NodeParts(inForce, authentication, certificates, store, installationId,
+                    UUID.randomUUID().toString(), servers,
+                    http.ports(),
+                    queries, end, armed, meters);
+            self[0] = new NodeServer(inForce, queries.readiness(), http, started,
+                    () -> parts.start(initial, () -> self[0].stopping, self[0]::keep));
+            self[0].startup.start();
+            return self[0];
+        } catch (RuntimeException | Error e) {
+            closeAll(started);
+            throw e;
+        }
+    }
+
+    private static Optional<ArmedFailpoints> armed(NodeConfig.Test test) {
+        if (!test.failpoints()) {
+            return Optional.empty();
+        }
+        LOG.warn("Failpoints can be armed at this node, because its configuration has test.failpoints");
+        ArmedFailpoints failpoints = new ArmedFailpoints();
+        for (String rule : test.armed()) {
+            try {
+                failpoints.arm(FailpointRule.parse(rule));
+            } catch (IllegalArgumentException e) {
+                throw new ConfigException("test.arm: " + e.getMessage(), e);
+            }
+        }
+        return Optional.of(failpoints);
+    }
+
+    private static EmbeddedZooKeeper embeddedZooKeeper(Path path) {
+        try {
+            return EmbeddedZooKeeper.start(path.resolve("zookeeper"), "127.0.0.1", 0);
+        } catch (IOException e) {
+            throw new ConfigException("The ZooKeeper inside the node cannot start: " + e.getMessage(), e);
+        }
+    }
+
+    /** Takes over what startup has started; closes it at once when the node is stopping already. */
+    private void keep(AutoCloseable resource) {
+        synchronized (started) {
+            if (!stopping) {
+                started.push(resource);
+                return;
+            }
+        }
+        close(resource);
+    }
+
+    int httpPort() {
+        return http.port();
+    }
+
+    /** Such as {@code https://127.0.0.1:8443}, one for each port. */
+    List<String> urls() {
+        return http.ports()
+                .entrySet()
+                .stream()
+                .map(port -> port.getKey() + "://" + inForce.get().listenHost() + ":" + port.getValue())
+                .toList();
+    }
+
+    /** How long {@link #handOver} and {@link #close} may take. */
+    Duration closeTimeout() {
+        Availability availability = inForce.get().availability();
+        return availability.handover().plus(availability.unfinished()).plus(CLOSE_PATIENCE);
+    }
+
+    /** Before {@link #close}, if the node could go on: tells load balancers, and serves while they turn away. */
+    void handOver() {
+        Duration handover = inForce.get().availability().handover();
+        readiness.stopping();
+        if (handover.isZero()) {
+            return;
+        }
+        LOG.info("Stopping; serving for another {} s (shutdown_handover)", handover.toSeconds());
+        try {
+            Thread.sleep(handover);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        LOG.info("Stopping");
+        readiness.stopping();
+        stopping = true;
+        startup.interrupt();
+        try {
+            startup.join(Duration.ofSeconds(10));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        http.close(inForce.get().availability().unfinished());
+        synchronized (started) {
+            closeAll(started);
+        }
+        LOG.info("Stopped");
+    }
+
+    private static void closeAll(Deque<AutoCloseable> resources) {
+        while (!resources.isEmpty()) {
+            close(resources.pop());
+        }
+    }
+
+    private static void close(AutoCloseable resource) {
+        try {
+            resource.close();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (Exception e) {
+            LOG.warn("Closing {} failed; going on with the rest", resource.getClass().getSimpleName(), e);
+        }
+    }
+}

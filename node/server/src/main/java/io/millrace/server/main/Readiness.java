@@ -1,0 +1,215 @@
+package io.millrace.server.main;
+
+import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.failure.ConflictException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.catalog.TableKind;
+import io.millrace.server.ddl.CatalogHolder;
+import io.millrace.server.http.NodeHealth;
+import io.millrace.server.http.ReplicaDelay;
+import io.millrace.storage.replica.Fetch;
+import io.millrace.storage.replica.ReplicaPhase;
+import io.millrace.storage.replica.Replicas;
+import io.millrace.storage.replica.TableReplica;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether queries here see what the cluster has. First the thread {@code startup} learns what there is: it waits until all
+ * that the logs name at the start is applied. From then on a part counts as missing when it was known of then, or for longer than
+ * a part is usually on its way. Parts that no replica has do not count: waiting brings none of them. Any thread may ask.
+ */
+final class Readiness implements NodeHealth {
+    /** Blocks come all the time, and each is here a moment after it was committed elsewhere. */
+    private static final long USUAL_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration PAUSE = Duration.ofMillis(20);
+    private static final Duration TABLE_PATIENCE = Duration.ofSeconds(10);
+
+    private final Ticker ticker;
+    private final IntSupplier toleratedParts;
+    private volatile String waitingFor = "the node is starting";
+    private volatile @Nullable Known known;
+    private volatile boolean wasReady;
+    private volatile boolean isStopping;
+    /** Whether the table that was waited for last has an error of its own. Of the thread that learns. */
+    private boolean isStuck;
+    /** How long tables without a replica are waited for. Likewise. */
+    private Deadline unopenedFor;
+
+    /** What is asked once the node has joined. */
+    private record Known(CatalogHolder catalog, Replicas replicas, long learnedAtNs) {}
+
+    /** @param toleratedParts with how many missing ones the node counts as ready */
+    Readiness(Ticker ticker, IntSupplier toleratedParts) {
+        this.ticker = ticker;
+        this.toleratedParts = toleratedParts;
+        this.unopenedFor = Deadline.after(ticker, TABLE_PATIENCE);
+    }
+
+    /** Until the node has joined: why it has not. */
+    void waitingFor(String what) {
+        waitingFor = what;
+    }
+
+    String waitingFor() {
+        return waitingFor;
+    }
+
+    /** From now on clients are to go to other nodes. */
+    void stopping() {
+        isStopping = true;
+    }
+
+    /**
+     * Waits until all tables and parts are known that the logs name now.
+     *
+     * @return false when the deadline came first, or nothing is left but tables that cannot go on; to be called again then
+     */
+    boolean learn(DdlLog ddl, CatalogHolder catalog, Replicas replicas, Deadline deadline, BooleanSupplier isStopping) {
+        unopenedFor = Deadline.after(ticker, TABLE_PATIENCE);
+        while (!isLearned(ddl, catalog, replicas)) {
+            if (isStuck || isStopping.getAsBoolean() || deadline.isPassed() || !deadline.sleep(PAUSE)) {
+                return false;
+            }
+        }
+        known = new Known(catalog, replicas, ticker.nanoTime());
+        return true;
+    }
+
+    private boolean isLearned(DdlLog ddl, CatalogHolder catalog, Replicas replicas) {
+        isStuck = false;
+        try {
+            long last = ddl.lastIndex().orElse(DdlLog.START);
+            long done = catalog.catalog().ddlIndex();
+            if (done < last) {
+                unopenedFor = Deadline.after(ticker, TABLE_PATIENCE);
+                waitingFor = "of the statements that made the tables, " + (done + 1) + " of " + (last + 1) + " are run";
+                return false;
+            }
+            // The catalog has a table before the table is opened. One that cannot be opened is not waited for long.
+            Optional<TableEntry> unopened = catalog.catalog()
+                    .tables()
+                    .filter(table -> table.kind() == TableKind.MERGE_TREE && !table.isDetached())
+                    .filter(table -> replicas.find(table.uuid()).isEmpty())
+                    .findFirst();
+            if (unopened.isPresent() && !unopenedFor.isPassed()) {
+                waitingFor = "table " + unopened.get().name() + " is being opened";
+                return false;
+            }
+            for (TableReplica replica : replicas.all()) {
+                waitingFor = "the log of " + name(catalog.catalog(), replica.tableId()) + " is being read";
+                long end = replica.log().lastIndex().orElse(-1);
+                ReplicaPhase phase = replica.view().phase();
+                if (phase != ReplicaPhase.GONE && phase != ReplicaPhase.CLOSED
+                        && !replica.awaitApplied(end, Deadline.after(ticker, TABLE_PATIENCE))) {
+                    isStuck = !replica.view().lastError().isEmpty();
+                    return false;
+                }
+            }
+            return true;
+        } catch (RetriableException | ConflictException e) {
+            waitingFor = "the logs in ZooKeeper cannot be read: " + e.getMessage();
+            return false;
+        }
+    }
+
+    @Override
+    public List<String> missing() {
+        if (isStopping) {
+            return List.of("Not ready: the node is stopping");
+        }
+        Known now = known;
+        if (now == null) {
+            return List.of("Not ready: " + waitingFor);
+        }
+        List<String> reasons = new ArrayList<>();
+        Map<UUID, Missing> missing = missingParts(now);
+        int tolerated = toleratedParts.getAsInt();
+        if (missing.values().stream().mapToInt(Missing::partCount).sum() > tolerated) {
+            missing.forEach((table, parts) -> reasons
+                    .add("Not ready: " + name(now.catalog.catalog(), table) + ": " + parts + " missing"));
+        }
+        if (!wasReady && tolerated == 0) {
+            Map<TableReplica, Long> queued = now.replicas.fetches()
+                    .stream()
+                    .collect(Collectors.groupingBy(Fetch::table, Collectors.counting()));
+            // What has been fetched is seen by queries a moment later. Later on, that is true of every new block.
+            now.replicas.all()
+                    .stream()
+                    .filter(replica -> replica.view().queueSize() > queued.getOrDefault(replica, 0L))
+                    .forEach(replica -> reasons.add("Not ready: " + name(now.catalog.catalog(), replica.tableId())
+                            + ": parts that have come are being put in their place"));
+            wasReady = reasons.isEmpty();
+        }
+        return reasons;
+    }
+
+    @Override
+    public List<ReplicaDelay> replicas() {
+        Known now = known;
+        if (now == null) {
+            return List.of(new ReplicaDelay("system", "replicas", 0, 0, "Not known yet: " + waitingFor));
+        }
+        Map<UUID, Missing> missing = missingParts(now);
+        List<ReplicaDelay> delays = new ArrayList<>();
+        for (TableReplica replica : now.replicas.all()) {
+            Missing parts = missing.get(replica.tableId());
+            String reason = replica.view().reason();
+            String problem = !reason.isEmpty() ? "Not known whether it is behind: " + reason
+                    : parts == null ? "" : parts + " missing";
+            long delaySeconds = parts == null ? 0 : TimeUnit.NANOSECONDS.toSeconds(ticker.nanoTime() - parts.sinceNs);
+            table(now.catalog.catalog(), replica.tableId()).ifPresent(table -> delays
+                    .add(new ReplicaDelay(table.database(), table.name().name(), delaySeconds, delaySeconds, problem)));
+        }
+        return delays;
+    }
+
+    private Map<UUID, Missing> missingParts(Known now) {
+        long nowNs = ticker.nanoTime();
+        Map<UUID, Missing> missing = new HashMap<>();
+        for (Fetch fetch : now.replicas.fetches()) {
+            boolean counts = fetch.queuedAtNs() - now.learnedAtNs <= 0 || nowNs - fetch.queuedAtNs() > USUAL_NS;
+            if (counts && !fetch.isLost()) {
+                missing.merge(fetch.table().tableId(), new Missing(1, fetch.part().rowCount(), fetch.queuedAtNs()),
+                        Missing::and);
+            }
+        }
+        return missing;
+    }
+
+    private static String name(Catalog catalog, UUID table) {
+        return table(catalog, table).map(entry -> entry.name().toString()).orElse("table " + table);
+    }
+
+    private static Optional<TableEntry> table(Catalog catalog, UUID id) {
+        return catalog.tables().filter(table -> table.uuid().equals(id)).findFirst();
+    }
+
+    /** Parts of one table that are not here, and since when. */
+    private record Missing(int partCount, long rowCount, long sinceNs) {
+        Missing and(Missing other) {
+            return new Missing(partCount + other.partCount, rowCount + other.rowCount,
+                    sinceNs - other.sinceNs < 0 ? sinceNs : other.sinceNs);
+        }
+
+        @Override
+        public String toString() {
+            return partCount + (partCount == 1 ? " part with " : " parts with ") + rowCount + " rows "
+                    + (partCount == 1 ? "is" : "are");
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.millrace.server.main;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.member.Members;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.ingest.consume.ConsumerStatus;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.catalog.TableKind;
+import io.millrace.server.config.ConfigInForce;
+import io.millrace.server.ddl.CatalogHolder;
+import io.millrace.server.system.NodeFacts;
+import io.millrace.server.table.LiveTables;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.storage.replica.Fetch;
+import io.millrace.storage.replica.Replicas;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.table.PartSnapshot;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The node as its system tables see it. Any thread. */
+record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables tables, Replicas replicas,
+        Members membership) implements NodeFacts {
+
+    @Override
+    public String nodeName() {
+        return inForce.get().nodeName();
+    }
+
+    @Override
+    public Catalog catalog() {
+        return holder.catalog();
+    }
+
+    @Override
+    public Optional<TableDefinition> definition(TableEntry table) {
+        return reasonNotUsable(table).isPresent()
+                ? Optional.empty()
+                : tables.find(table.uuid()).map(live -> live.source().definition());
+    }
+
+    @Override
+    public List<DdlStatement.ColumnDefinition> viewColumns(TableEntry view) {
+        return tables.viewColumns(view);
+    }
+
+    @Override
+    public List<TableDefinition> systemTables() {
+        return tables.systemTableDefinitions();
+    }
+
+    @Override
+    public Optional<String> reasonNotUsable(TableEntry table) {
+        return tables.reason(table);
+    }
+
+    @Override
+    public Optional<TableReplica> replica(UUID tableId) {
+        return replicas.find(tableId);
+    }
+
+    @Override
+    public List<Fetch> fetches() {
+        return replicas.fetches();
+    }
+
+    @Override
+    public List<ConsumerStatus> consumers() {
+        return tables.consumers();
+    }
+
+    @Override
+    public List<NodeInfo> members() {
+        try {
+            return membership.live();
+        } catch (RetriableException e) {
+            return List.of();
+        }
+    }
+
+    @Override
+    public Map<String, String> macros() {
+        return inForce.get().macros();
+    }
+
+    @Override
+    public Map<String, String> profile() {
+        return inForce.get().profile();
+    }
+
+    @Override
+    public Optional<RowsAndBytes> size(TableEntry table) {
+        if (table.kind() == TableKind.MEMORY) {
+            return tables.find(table.uuid())
+                    .flatMap(live -> live.source().exactRowCount())
+                    .map(rows -> new RowsAndBytes(rows, 0));
+        }
+        return replicas.find(table.uuid()).map(replica -> {
+            try (PartSnapshot snapshot = replica.storage().snapshot()) {
+                return new RowsAndBytes(snapshot.rowCount(),
+                        snapshot.parts().stream().mapToLong(part -> part.fact().sizeBytes()).sum());
+            }
+        });
+    }
+}

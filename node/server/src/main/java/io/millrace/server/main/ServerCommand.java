@@ -1,0 +1,161 @@
+package io.millrace.server.main;
+
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.server.config.ConfigException;
+import io.millrace.server.config.ConfigFiles;
+import io.millrace.server.config.ConfigInForce;
+import io.millrace.server.config.ConfigKeys;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.SecurePorts;
+import io.millrace.server.initial.InitialFiles;
+import io.millrace.server.initial.InitialStatement;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
+
+/** {@code millrace server}: one node, until SIGTERM or Ctrl-C. */
+final class ServerCommand {
+    private static final String USAGE = """
+            Usage: millrace server [--config FILE] [--init DIRECTORY]
+
+            Runs one node. FILE is XML or YAML of ClickHouse's shape; files in conf.d/ and config.d/ beside it are laid over it.
+            ClickHouse's own config.xml and users.xml will do; keys without a meaning here are named at the start.
+            Without --config the node keeps its data in ./data and runs a ZooKeeper inside itself.
+
+            With --apply-acl no node runs: the znodes of the cluster that exist are given to those who may use new ones (keys
+            zookeeper.identity and zookeeper.acl), and the command ends.
+
+            The statements of the .sql and .sql.gz files in DIRECTORY are run when the cluster starts for the first time: once, however
+            many of its nodes are started with them, and before any other statement.
+
+            Keys: display_name, path, listen_host, http_port (8123), https_port, interserver_http_port (9009), interserver_http_host,
+            interserver_https_port, interserver_https_host, interserver_http_credentials { user, password, old { user, password }, allow_empty },
+            openSSL { server, client }, rpc_port (9100), rpc_secure, zookeeper { node { host, port }, root, session_timeout_ms, identity, acl, secure }, macros, kafka { … }, profiles { default },
+            users { NAME { password, networks, profile } }, timezone, logger { level, log }, block_cache_size, distributed_ddl { task_timeout }; and
+            for tests of the distribution alone: test { failpoints, arm, chore_interval_ms, kept_entries, max_hashes, store_quota_bytes }.
+            """;
+
+    private static final Duration STOP_PATIENCE = Duration.ofSeconds(30);
+
+    private ServerCommand() {}
+
+    /** @return exit status: 0 stopped as asked, 1 cannot run, 2 wrong arguments, 3 another process is this node now, 4 a bug */
+    static int run(String[] args) {
+        Path file = null;
+        boolean appliesAcl = false;
+        Path initial = null;
+        for (int i = 0; i < args.length; i++) {
+            switch (args[i]) {
+                case "--help", "-h" -> {
+                    System.out.print(USAGE);
+                    return 0;
+                }
+                case "--config", "-C", "--config-file" -> {
+                    if (++i == args.length) {
+                        System.err.println("--config needs a file.");
+                        return 2;
+                    }
+                    file = Path.of(args[i]);
+                }
+                case "--init" -> {
+                    if (++i == args.length) {
+                        System.err.println("--init needs a directory.");
+                        return 2;
+                    }
+                    initial = Path.of(args[i]);
+                }
+                case "--apply-acl" -> appliesAcl = true;
+                default -> {
+                    System.err.println("Unknown argument '" + args[i] + "'.");
+                    System.err.print(USAGE);
+                    return 2;
+                }
+            }
+        }
+        Path main = file;
+        ConfigInForce config;
+        List<InitialStatement> statements;
+        try {
+            config = new ConfigInForce(() -> main == null ? ConfigFiles.empty() : ConfigFiles.load(main));
+            statements = InitialFiles.of(initial, System.getenv());
+            List<String> unused = ConfigKeys.withoutEffect(config.atStart());
+            if (!unused.isEmpty()) {
+                System.err.println(
+                        "millrace: these keys of ClickHouse have no effect here: " + String.join(", ", unused));
+            }
+            for (String port : SecurePorts.unopened(config.atStart())) {
+                System.err
+                        .println("millrace: " + port + " stays closed, because openSSL.server.certificateFile names no"
+                                + " certificate to show there");
+            }
+        } catch (ConfigException e) {
+            // there is no log yet, and the sentence says all
+            System.err.println("millrace: " + e.getMessage());
+            return 1;
+        }
+        try {
+            return appliesAcl ? ApplyAcl.run(config.get(), System.out) : serve(config, statements);
+        } catch (ConfigException | RetriableException | CorruptionException e) {
+            System.err.println("millrace: " + e.getMessage());
+            LoggerFactory.getLogger(ServerCommand.class).debug("Start failed", e);
+            return 1;
+        }
+    }
+
+    private static int serve(ConfigInForce inForce, List<InitialStatement> initial) {
+        NodeConfig config = inForce.get();
+        Logging.configure(config.logger());
+        inForce.follow(next -> Logging.followed(next.logger()));
+        ProcessEnd end = new ProcessEnd();
+        Thread.setDefaultUncaughtExceptionHandler(end::uncaught);
+        CountDownLatch closed = new CountDownLatch(1);
+        NodeServer server = NodeServer.start(inForce, initial, end);
+        Hangup.reloads(inForce);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            end.stop();
+            try {
+                // Not for the main thread's end: it waits for the hooks.
+                closed.await(server.closeTimeout().toMillis(), TimeUnit.MILLISECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }, "shutdown"));
+        System.out.println("millrace: node " + config.nodeName() + " listens on " + String.join(" and ", server.urls())
+                + " (HTTP)");
+        int status;
+        try {
+            status = end.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            status = ProcessEnd.STOPPED;
+        }
+        if (status != ProcessEnd.STOPPED) {
+            haltIfStuck(status);
+        }
+        try {
+            if (status == ProcessEnd.STOPPED) {
+                server.handOver();
+            }
+            server.close();
+        } finally {
+            closed.countDown();
+        }
+        return status;
+    }
+
+    /** After a fault nothing is certain, not even that the rest can be closed. */
+    private static void haltIfStuck(int status) {
+        Thread.ofPlatform().daemon().name("halt").start(() -> {
+            try {
+                Thread.sleep(STOP_PATIENCE);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            Runtime.getRuntime().halt(status);
+        });
+    }
+}

@@ -1,0 +1,89 @@
+package io.millrace.server.main;
+
+import io.millrace.server.config.ConfigException;
+import io.millrace.server.config.ConfigInForce;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.storage.transfer.ClientGuard;
+import io.millrace.storage.transfer.PeerAddress;
+import io.millrace.storage.transfer.TransferGuard;
+import io.millrace.storage.transfer.TransferServer;
+import io.millrace.storage.transfer.TransferSource;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Where other nodes fetch parts from this one: a plain port, one with TLS, or both. Owned by the thread that opens it. */
+final class TransferPorts implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TransferPorts.class);
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
+
+    private final Deque<TransferServer> open = new ArrayDeque<>();
+    private final Map<String, String> addresses = new LinkedHashMap<>();
+
+    private TransferPorts() {}
+
+    /** What this node wants of the others when it fetches parts. */
+    static ClientGuard guard(ConfigInForce inForce, NodeCertificates certificates) {
+        return new ClientGuard(() -> inForce.get().secret(),
+                inForce.get().securePorts().transfer().isPresent() ? certificates.client() : Optional.empty(),
+                inForce.get().securePorts().isTransferPlain());
+    }
+
+    /** @throws ConfigException when a port cannot be bound; says which key to change */
+    static TransferPorts open(ConfigInForce inForce, NodeCertificates certificates, String clusterId,
+            TransferSource source) {
+        NodeConfig config = inForce.get();
+        if (config.secret().allowsNone() && !config.secret().credentials().isEmpty()) {
+            LOG.warn("Parts are given to nodes without the secret, too, until allow_empty is removed from"
+                    + " interserver_http_credentials. Remove it when all nodes have the secret");
+        }
+        TransferPorts ports = new TransferPorts();
+        try {
+            if (config.securePorts().isTransferPlain()) {
+                int port = ports.open("interserver_http_port", config.listenHost(), config.transferPort(), clusterId,
+                        source, new TransferGuard(() -> inForce.get().secret(), Optional.empty()));
+                ports.addresses.put(PeerAddress.PLAIN, config.advertisedHost() + ":" + port);
+            }
+            if (config.securePorts().transfer().isPresent()) {
+                int port = ports.open("interserver_https_port", config.listenHost(),
+                        config.securePorts().transfer().getAsInt(), clusterId, source,
+                        new TransferGuard(() -> inForce.get().secret(), certificates.server()));
+                ports.addresses.put(PeerAddress.SECURE,
+                        config.securePorts().transferHost().orElse(config.advertisedHost()) + ":" + port);
+            }
+        } catch (ConfigException e) {
+            ports.close();
+            throw e;
+        }
+        return ports;
+    }
+
+    private int open(String key, String host, int port, String clusterId, TransferSource source, TransferGuard guard) {
+        try {
+            TransferServer server = TransferServer.start(host, port, clusterId, source, IDLE_TIMEOUT, guard);
+            open.push(server);
+            return server.port();
+        } catch (IOException e) {
+            throw new ConfigException(e.getMessage() + ". Set " + key
+                    + " in the configuration to a free port (0 takes any), or stop the other process", e);
+        }
+    }
+
+    /** {@code host:port} by what nodes call the port among their addresses. */
+    Map<String, String> addresses() {
+        return Map.copyOf(addresses);
+    }
+
+    @Override
+    public void close() {
+        while (!open.isEmpty()) {
+            open.pop().close();
+        }
+    }
+}

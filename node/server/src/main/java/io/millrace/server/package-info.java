@@ -1,0 +1,5 @@
+/** One node: its catalog, tables and statements, HTTP and the admin RPC, and the wiring of the modules below. */
+@NullMarked
+package io.millrace.server;
+
+import org.jspecify.annotations.NullMarked;

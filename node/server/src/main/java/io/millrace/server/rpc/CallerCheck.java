@@ -1,0 +1,92 @@
+package io.millrace.server.rpc;
+
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthGrpc;
+import io.millrace.server.access.Authentication;
+import io.millrace.server.access.Credentials;
+import io.millrace.server.access.Verdict;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Lets through whom the node's users say, by Basic in the metadata {@code authorization}. Everybody may ask for health; a user
+ * with a readonly profile may ask for lists. Runs on the call's own virtual thread, so that a refusal can wait in it.
+ */
+final class CallerCheck implements ServerInterceptor {
+    static final Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization",
+            Metadata.ASCII_STRING_MARSHALLER);
+    private static final String HOW = "Send it by Basic in the metadata authorization; 'millrace admin' has --user and"
+            + " --password for it";
+    /** How the names of calls begin that change nothing. */
+    private static final String LIST = "List";
+    private static final String REFLECTION = "grpc.reflection.";
+
+    private final Authentication authentication;
+
+    CallerCheck(Authentication authentication) {
+        this.authentication = authentication;
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(ServerCall<Q, A> call, Metadata headers,
+            ServerCallHandler<Q, A> next) {
+        MethodDescriptor<Q, A> method = call.getMethodDescriptor();
+        if (HealthGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+            return next.startCall(call, headers);
+        }
+        Verdict verdict;
+        try {
+            verdict = verdict(headers, call);
+        } catch (UserException e) {
+            return refuse(call, e);
+        }
+        return switch (verdict) {
+            case Verdict.Known known when known.user().isReadOnly() && !isForLooking(method) -> refuse(call,
+                    new UserException(ErrorCode.READONLY, "User " + known.name() + " has a readonly profile, and "
+                            + method.getBareMethodName() + " changes something. Ask as another user"));
+            case Verdict.Known known -> next.startCall(call, headers);
+            case Verdict.Refused refused -> {
+                await(refused.delay());
+                yield refuse(call, refused.why());
+            }
+        };
+    }
+
+    private Verdict verdict(Metadata headers, ServerCall<?, ?> call) {
+        if (!(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress caller)) {
+            throw new IllegalStateException("a call without an address");
+        }
+        Optional<Credentials> offered = Optional.ofNullable(headers.get(AUTHORIZATION)).map(Credentials::ofBasic);
+        return authentication.check(offered, caller.getAddress(), HOW);
+    }
+
+    static boolean isForLooking(MethodDescriptor<?, ?> method) {
+        return String.valueOf(method.getBareMethodName()).startsWith(LIST)
+                || String.valueOf(method.getServiceName()).startsWith(REFLECTION);
+    }
+
+    private static void await(Duration delay) {
+        try {
+            Thread.sleep(delay);
+        } catch (InterruptedException e) {
+            // the server is closing; the refusal is due all the same
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static <Q, A> ServerCall.Listener<Q> refuse(ServerCall<Q, A> call, UserException why) {
+        StatusRuntimeException status = CallErrors.toStatus(call.getMethodDescriptor().getFullMethodName(), why);
+        Metadata trailers = status.getTrailers();
+        call.close(status.getStatus(), trailers == null ? new Metadata() : trailers);
+        return new ServerCall.Listener<>() {};
+    }
+}

@@ -1,0 +1,278 @@
+package io.millrace.server.statement;
+
+import io.millrace.formats.BlockBuilder;
+import io.millrace.formats.FormatSettings;
+import io.millrace.formats.InputFormats;
+import io.millrace.formats.OmittedMask;
+import io.millrace.formats.RowDecoder;
+import io.millrace.formats.StreamDecoder;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.ddl.CatalogHolder;
+import io.millrace.server.query.EffectiveSettings;
+import io.millrace.server.query.QueryProgress;
+import io.millrace.server.query.QueryResult;
+import io.millrace.server.table.LiveTables;
+import io.millrace.server.table.TableWriter;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.execution.SelectResult;
+import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.Block;
+import io.millrace.values.column.Field;
+import io.millrace.values.column.Schema;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** INSERT. Stateless; any thread. */
+final class Inserts {
+    private static final int CHUNK_BYTES = 64 << 10;
+    private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(60);
+
+    private final CatalogHolder catalog;
+    private final LiveTables tables;
+
+    Inserts(CatalogHolder catalog, LiveTables tables) {
+        this.catalog = catalog;
+        this.tables = tables;
+    }
+
+    QueryResult run(Statement.Insert insert, SentStatement text, EffectiveSettings settings,
+            QueryContext context) {
+        if (!(insert.target() instanceof Statement.InsertTarget.Table target)) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "INSERT INTO FUNCTION is not supported");
+        }
+        TableEntry table = catalog.catalog().require(target.name().inDatabase(context.currentDatabase()));
+        List<ColumnDefinition> columns = columns(insert, tables.definition(table), table);
+        TableWriter writer = tables.writer(table, options(insert.source(), settings));
+        switch (insert.source()) {
+            case Statement.InsertSource.FromQuery q -> fromQuery(q.query(), columns, writer, settings, context);
+            case Statement.InsertSource.InlineData d ->
+                fromData(d.format(), text, columns, writer, settings, context);
+        }
+        return new QueryResult.Done(new QueryProgress(context.readRows(), context.readBytes(), writer.writtenRows(),
+                writer.writtenBytes(), writer.writtenRows(), writer.writtenBytes(), context.elapsedNs()));
+    }
+
+    /** The rows of CREATE TABLE … AS SELECT. */
+    void fill(QualifiedName name, Query query, EffectiveSettings settings, QueryContext context) {
+        TableEntry table = catalog.catalog().require(name);
+        List<ColumnDefinition> columns = tables.definition(table)
+                .columns()
+                .stream()
+                .filter(ColumnDefinition::isOrdinary)
+                .toList();
+        TableWriter writer = tables.writer(table, options(new Statement.InsertSource.FromQuery(query), settings));
+        fromQuery(query, columns, writer, settings, context);
+    }
+
+    private static List<ColumnDefinition> columns(Statement.Insert insert, TableDefinition definition,
+            TableEntry table) {
+        if (!insert.columns().isEmpty()) {
+            List<ColumnDefinition> named = new ArrayList<>();
+            Set<String> seen = new HashSet<>();
+            for (String name : insert.columns()) {
+                ColumnDefinition column = definition.column(name)
+                        .orElseThrow(() -> new UserException(ErrorCode.NO_SUCH_COLUMN_IN_TABLE,
+                                "No such column " + name + " in table " + table.name()));
+                if (column.kind() == ColumnDefinition.Kind.MATERIALIZED
+                        || column.kind() == ColumnDefinition.Kind.ALIAS) {
+                    throw new UserException(ErrorCode.ILLEGAL_COLUMN,
+                            "Cannot insert column " + name + ", because it is " + column.kind() + " column");
+                }
+                if (!seen.add(name)) {
+                    throw new UserException(ErrorCode.DUPLICATE_COLUMN, "Column " + name + " in table " + table.name()
+                            + " specified more than once");
+                }
+                named.add(column);
+            }
+            return named;
+        }
+        return definition.columns()
+                .stream()
+                .filter(c -> c.isOrdinary() && !insert.exceptColumns().contains(c.name()))
+                .toList();
+    }
+
+    /**
+     * Rows of a SELECT are deduplicated only by a token, or when ORDER BY ALL makes the same rows the same block, as
+     * deduplicate_insert_select = 'enable_when_possible' says: two equal answers are no sign of a repeated INSERT.
+     */
+    private static TableWriter.Options options(Statement.InsertSource source, EffectiveSettings settings) {
+        String token = text(settings, "insert_deduplication_token");
+        boolean isRepeatable = !(source instanceof Statement.InsertSource.FromQuery selected)
+                || !token.isEmpty()
+                || selected.query() instanceof Query.Select select && ordersByAll(select);
+        return new TableWriter.Options(isRepeatable && text(settings, "insert_deduplicate").equals("1"), token,
+                number(settings, "max_partitions_per_insert_block"), commitTimeout(settings));
+    }
+
+    private static Duration commitTimeout(EffectiveSettings settings) {
+        Duration limit = Duration.ofMillis(Math.round(Double.parseDouble(text(settings, "max_execution_time")) * 1e3));
+        return limit.isZero() || limit.compareTo(COMMIT_TIMEOUT) > 0 ? COMMIT_TIMEOUT : limit;
+    }
+
+    private static boolean ordersByAll(Query.Select select) {
+        return select.orderBy().size() == 1
+                && select.orderBy().getFirst().expression() instanceof Expression.Identifier name
+                && name.joined().equals("ALL");
+    }
+
+    private static String text(EffectiveSettings settings, String name) {
+        return settings.text(name).orElseGet(() -> KnownSettings.get().defaultText(name));
+    }
+
+    private static long number(EffectiveSettings settings, String name) {
+        return Long.parseLong(text(settings, name));
+    }
+
+    private static Schema schema(List<ColumnDefinition> columns) {
+        return new Schema(columns.stream().map(c -> new Field(c.name(), c.type())).toList());
+    }
+
+    private void fromQuery(Query query, List<ColumnDefinition> columns, TableWriter writer, EffectiveSettings settings,
+            QueryContext context) {
+        Schema target = schema(columns);
+        long blockRows = number(settings, "min_insert_block_size_rows");
+        long blockBytes = Math.min(number(settings, "min_insert_block_size_bytes"), mostBlockBytes(context));
+        try (SelectResult result = SelectExecutor.execute(query, context, tables)) {
+            SelectedColumns selected = new SelectedColumns(result.schema(), target,
+                    text(settings, "insert_null_as_default").equals("1"), context.serverZone());
+            BlockGatherer gathered = new BlockGatherer(target, context.allowance());
+            OmittedMask omitted = mask(columns);
+            for (Block block = result.next(); block != null; block = result.next()) {
+                gathered.add(selected.apply(block, omitted, gathered.rowCount()));
+                if (gathered.rowCount() >= blockRows || gathered.sizeBytes() >= blockBytes) {
+                    write(gathered, omitted, writer);
+                    omitted = mask(columns);
+                }
+            }
+            write(gathered, omitted, writer);
+        }
+    }
+
+    private static void write(BlockGatherer gathered, @Nullable OmittedMask omitted, TableWriter writer) {
+        write(gathered.take(), omitted, writer);
+        gathered.clear();
+    }
+
+    /** With the sorted copy and the parts, a block on its way to disk takes several times its size. */
+    private static long mostBlockBytes(QueryContext context) {
+        return Math.max(1 << 20, context.allowance().budgetBytes() / 8);
+    }
+
+    private static void write(Block block, @Nullable OmittedMask omitted, TableWriter writer) {
+        Allowance.leaving(written -> 0, () -> {
+            Allowance.ask(block.sizeBytes());
+            writer.write(block, omitted);
+            return block;
+        });
+    }
+
+    private void fromData(String format, SentStatement text, List<ColumnDefinition> columns, TableWriter writer,
+            EffectiveSettings settings, QueryContext context) {
+        Schema schema = schema(columns);
+        Map<String, String> formatSettings = new HashMap<>();
+        settings.values().forEach((name, value) -> {
+            if (FormatSettings.isKnown(name)) {
+                formatSettings.put(name, value);
+            }
+        });
+        FormatSettings options = FormatSettings.defaults(context.serverZone()).with(formatSettings);
+        Supplier<BlockBuilder> blocks = () -> new BlockBuilder(schema, 1024, mask(columns));
+        long maxRows = number(settings, "max_insert_block_size");
+        if (text.isWhole()) {
+            RowDecoder decoder = InputFormats.decoder(format, schema, options, new ValuesExpressions(context));
+            fromMemory(decoder, text, blocks.get(), maxRows, writer);
+        } else {
+            int blockRows = Math.clamp(maxRows, 1, StreamDecoder.Limits.DEFAULT.rowCount());
+            long mostBytes = mostBlockBytes(context);
+            StreamDecoder.Limits limits = new StreamDecoder.Limits(blockRows,
+                    Math.min(mostBytes, StreamDecoder.Limits.DEFAULT.blockSizeBytes()),
+                    (int) Math.min(mostBytes, StreamDecoder.Limits.DEFAULT.rowSizeBytes()));
+            fromStream(new StreamDecoder(format, schema, options, limits, blocks, new ValuesExpressions(context)),
+                    text.data(), writer, context);
+        }
+    }
+
+    /** Short data: nothing is inserted when any row of them is bad. */
+    private static void fromMemory(RowDecoder decoder, SentStatement text, BlockBuilder builder, long maxRows,
+            TableWriter writer) {
+        int offset = text.parsed().dataOffset();
+        decoder.decode(text.bytes(), offset, text.bytes().length - offset, builder);
+        OmittedMask omitted = builder.omitted();
+        Block all = builder.build();
+        if (all.rowCount() <= maxRows) {
+            write(all, omitted, writer);
+            return;
+        }
+        if (omitted != null && hasOmitted(omitted, all.schema().size())) {
+            write(all, omitted, writer); // the mask speaks of rows of the whole block
+            return;
+        }
+        for (int from = 0; from < all.rowCount(); from += (int) maxRows) {
+            write(all.slice(from, (int) Math.min(all.rowCount(), from + maxRows)), null, writer);
+        }
+    }
+
+    /** Long data: blocks before a bad row are inserted, as ClickHouse does; sent again, they are found to be duplicates. */
+    private static void fromStream(StreamDecoder decoder, InputStream data, TableWriter writer, QueryContext context) {
+        byte[] chunk = new byte[CHUNK_BYTES];
+        try {
+            for (int length = data.read(chunk); length >= 0; length = data.read(chunk)) {
+                decoder.feed(chunk, 0, length);
+                writeAll(decoder, writer, context);
+                context.allowance().checkRunning();
+            }
+        } catch (IOException e) {
+            throw SentStatement.unreadable(e);
+        }
+        decoder.finish();
+        writeAll(decoder, writer, context);
+    }
+
+    private static void writeAll(StreamDecoder decoder, TableWriter writer, QueryContext context) {
+        for (BlockBuilder full = decoder.next(); full != null; full = decoder.next()) {
+            OmittedMask omitted = full.omitted();
+            write(full.build(), omitted, writer);
+            context.allowance().nextBatch();
+        }
+    }
+
+    private static boolean hasOmitted(OmittedMask omitted, int columnCount) {
+        for (int i = 0; i < columnCount; i++) {
+            if (omitted.hasOmitted(i)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Tracks omitted cells of columns that have a DEFAULT; null when there is none. */
+    private static @Nullable OmittedMask mask(List<ColumnDefinition> columns) {
+        boolean[] tracked = new boolean[columns.size()];
+        boolean isNeeded = false;
+        for (int i = 0; i < tracked.length; i++) {
+            tracked[i] = columns.get(i).kind() == ColumnDefinition.Kind.DEFAULT;
+            isNeeded |= tracked[i];
+        }
+        return isNeeded ? new OmittedMask(tracked) : null;
+    }
+}

@@ -1,0 +1,344 @@
+package io.millrace.server.statement;
+
+import io.millrace.coordination.meter.Meters;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.ddl.CatalogHolder;
+import io.millrace.server.ddl.DdlService;
+import io.millrace.server.query.EffectiveSettings;
+import io.millrace.server.query.QueryProgress;
+import io.millrace.server.query.QueryRequest;
+import io.millrace.server.query.QueryResult;
+import io.millrace.server.query.QueryService;
+import io.millrace.server.table.LiveTables;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.SettingType;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.ParsedStatement;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.Setting;
+import io.millrace.sql.syntax.SqlParser;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.syntax.TypeName;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.allowance.MemoryBudget;
+import io.millrace.values.column.Field;
+import io.millrace.values.column.Schema;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** One statement in, one result out. Thread-safe; each call runs on the caller's thread. */
+public final class StatementRunner implements QueryService {
+    /** Longer data of an INSERT are inserted as they come, block by block. */
+    private static final int MAX_HELD_BYTES = 4 << 20;
+
+    private final Supplier<NodeConfig> config;
+    private final CatalogHolder catalog;
+    private final DdlService ddl;
+    private final LiveTables tables;
+    private final Shows shows;
+    private final Inserts inserts;
+    private final SystemCommands systemCommands;
+    private final MemoryBudget memory = MemoryBudget.ofHeap();
+    private final Instant startedAt = Instant.now();
+    private final Map<String, QueryContext> running = new ConcurrentHashMap<>();
+    private final QueryMeters meters;
+
+    public StatementRunner(Supplier<NodeConfig> config, CatalogHolder catalog, DdlService ddl, LiveTables tables,
+            SystemCommands systemCommands, Meters meters) {
+        this.config = config;
+        this.catalog = catalog;
+        this.ddl = ddl;
+        this.tables = tables;
+        this.shows = new Shows(catalog, tables);
+        this.inserts = new Inserts(catalog, tables);
+        this.systemCommands = systemCommands;
+        this.meters = new QueryMeters(meters);
+        meters.gauge("ClickHouseMetrics_Query", "Statements that run now.", running::size);
+    }
+
+    @Override
+    public QueryResult execute(QueryRequest request) {
+        QueryMeters.Measured measured = meters.newStatement();
+        boolean isGood = false;
+        try {
+            QueryResult result = execute(request, measured);
+            isGood = true;
+            return result;
+        } finally {
+            if (!isGood) {
+                measured.failed();
+            }
+        }
+    }
+
+    private QueryResult execute(QueryRequest request, QueryMeters.Measured measured) {
+        Map<String, String> profile = config.get().profile();
+        Map<String, String> settings = new HashMap<>(profile);
+        settings.putAll(request.session().settings());
+        request.settings().forEach((name, value) -> settings.put(name, KnownSettings.get().check(name, value)));
+        boolean isReadOnly = request.readOnly() || isReadOnly(profile)
+                || isReadOnly(request.session().settings())
+                || isReadOnly(settings);
+        SentStatement text = read(request, settings);
+        ParsedStatement parsed = text.parsed();
+        merge(settings, parsed.settings());
+        if (parsed.statement() instanceof Statement.Insert insert) {
+            // SETTINGS at the end of the SELECT count for all of the statement.
+            if (insert.source() instanceof Statement.InsertSource.FromQuery source) {
+                mergeOf(source.query(), settings);
+            }
+            merge(settings, insert.settings());
+        }
+        if (parsed.statement() instanceof Statement.SelectStatement select) {
+            mergeOf(select.query(), settings);
+        }
+        if (isReadOnly || isReadOnly(settings)) {
+            requireReadOnly(parsed.statement());
+        }
+        Allowance allowance = allowance(settings);
+        QueryContext context = context(request, settings, allowance);
+        if (running.putIfAbsent(request.queryId(), context) != null) {
+            throw new UserException(ErrorCode.QUERY_WITH_SAME_ID_IS_ALREADY_RUNNING,
+                    "Query with id = " + request.queryId() + " is already running");
+        }
+        measured.begin(parsed.statement());
+        boolean isHandedOver = false;
+        QueryProgress progress = QueryProgress.NONE;
+        try {
+            QueryResult result = allowance.during(() -> run(text, request, settings, context));
+            progress = result.progress();
+            if (result instanceof RowsResult rows) {
+                rows.onClose(() -> {
+                    if (rows.hasFailed()) {
+                        measured.failed();
+                    }
+                    measured.end(rows.progress());
+                    end(request, context);
+                });
+                isHandedOver = true;
+            }
+            return result;
+        } finally {
+            if (!isHandedOver) {
+                measured.end(progress);
+                end(request, context);
+            }
+        }
+    }
+
+    private void end(QueryRequest request, QueryContext context) {
+        running.remove(request.queryId(), context);
+        context.allowance().close();
+    }
+
+    private Allowance allowance(Map<String, String> settings) {
+        long limitNs = Math.round(Double.parseDouble(text(settings, "max_execution_time")) * 1e9);
+        return new Allowance(memory, number(settings, "max_memory_usage"), limitNs,
+                text(settings, "timeout_overflow_mode").equals("break"));
+    }
+
+    @Override
+    public boolean kill(String queryId) {
+        QueryContext context = running.get(queryId);
+        if (context != null) {
+            context.cancel();
+        }
+        return context != null;
+    }
+
+    private SentStatement read(QueryRequest request, Map<String, String> settings) {
+        try (Allowance parsing = allowance(settings)) {
+            return parsing.during(() -> SentStatement.read(request.text(), MAX_HELD_BYTES,
+                    number(settings, "max_query_size"), request.parameters()));
+        }
+    }
+
+    /** No later level takes back what an earlier one has forbidden. */
+    private static boolean isReadOnly(Map<String, String> settings) {
+        return !settings.getOrDefault("readonly", "0").equals("0");
+    }
+
+    private static void mergeOf(Query query, Map<String, String> settings) {
+        if (query instanceof Query.Select select) {
+            merge(settings, select.settings());
+        }
+    }
+
+    private static void merge(Map<String, String> settings, List<Setting> clause) {
+        for (Setting setting : clause) {
+            String name = setting.name();
+            settings.put(name, setting.value() == null
+                    ? KnownSettings.get().defaultText(name)
+                    : KnownSettings.get().check(name, io.millrace.sql.settings.Settings.text(setting.value())));
+        }
+    }
+
+    private static void requireReadOnly(Statement statement) {
+        boolean isReading = switch (statement) {
+            case Statement.Insert s -> false;
+            case Statement.Use s -> true;
+            case Statement.SetSettings s -> true;
+            case Statement.Kill s -> false;
+            case Statement.SystemCommand s -> false;
+            case DdlStatement s -> false;
+            default -> true;
+        };
+        if (!isReading) {
+            throw new UserException(ErrorCode.READONLY,
+                    "Cannot execute query in readonly mode: the user's profile, the session or the query has the setting"
+                            + " readonly, or it came over HTTP by another method than POST, which implies readonly");
+        }
+    }
+
+    private QueryContext context(QueryRequest request, Map<String, String> settings, Allowance allowance) {
+        String zone = settings.getOrDefault("session_timezone", "");
+        return QueryContext.builder()
+                .now(Instant.now())
+                .serverZone(zone.isEmpty() ? config.get().zone() : ZoneId.of(zone))
+                .currentDatabase(request.session().database())
+                .currentUser(request.user())
+                .hostName(config.get().nodeName())
+                .queryId(request.queryId())
+                .uptimeSeconds(Duration.between(startedAt, Instant.now()).toSeconds())
+                .settings(withDefaults(settings))
+                .parameters(request.parameters())
+                .macros(config.get().macros())
+                .allowance(allowance)
+                .build();
+    }
+
+    private static Map<String, String> withDefaults(Map<String, String> settings) {
+        Map<String, String> defaults = KnownSettings.get().defaults();
+        if (settings.isEmpty()) {
+            return defaults;
+        }
+        Map<String, String> all = new HashMap<>(defaults);
+        all.putAll(settings);
+        return all;
+    }
+
+    static long number(Map<String, String> settings, String name) {
+        return SettingType.Whole.toLong(text(settings, name));
+    }
+
+    private static String text(Map<String, String> settings, String name) {
+        return settings.getOrDefault(name, KnownSettings.get().defaultText(name));
+    }
+
+    private QueryResult run(SentStatement text, QueryRequest request, Map<String, String> settings,
+            QueryContext context) {
+        ParsedStatement parsed = text.parsed();
+        EffectiveSettings effective = new EffectiveSettings(settings);
+        @Nullable
+        String format = parsed.format();
+        return switch (parsed.statement()) {
+            case Statement.SelectStatement s -> select(s.query(), format, effective, context);
+            case Statement.Insert s -> inserts.run(s, text, effective, context);
+            case Statement.Use s -> {
+                if (!tables.databaseExists(s.database())) {
+                    throw new UserException(ErrorCode.UNKNOWN_DATABASE, "Database " + s.database() + " does not exist");
+                }
+                request.session().use(s.database());
+                yield done(context);
+            }
+            case Statement.SetSettings s -> {
+                Map<String, String> set = new HashMap<>();
+                merge(set, s.settings());
+                request.session().settings().putAll(set);
+                yield done(context);
+            }
+            case Statement.Kill s -> throw unsupported("KILL");
+            case Statement.Explain s -> throw unsupported("EXPLAIN");
+            case Statement.SystemCommand s -> {
+                SystemCommands.Answer answer = systemCommands.run(s, context);
+                yield answer.columns().isEmpty() ? done(context)
+                        : rows(Shows.texts(answer.columns(), answer.rows()), format, effective, context);
+            }
+            case Statement.ShowTables s -> rows(shows.tables(s, context), format, effective, context);
+            case Statement.ShowDatabases s -> rows(shows.databases(s), format, effective, context);
+            case Statement.ShowCreate s -> rows(shows.create(s, context), format, effective, context);
+            case Statement.ShowColumns s -> throw unsupported("SHOW COLUMNS; use DESCRIBE TABLE");
+            case Statement.ShowOther s -> throw unsupported("SHOW " + s.subject());
+            case Statement.Describe s -> rows(shows.describe(s, effective, context), format, effective, context);
+            case Statement.Exists s -> rows(shows.exists(s, context), format, effective, context);
+            case DdlStatement s -> {
+                runDdl(s, request, settings, context, effective);
+                yield done(context);
+            }
+        };
+    }
+
+    private static UserException unsupported(String what) {
+        return new UserException(ErrorCode.NOT_IMPLEMENTED, what + " is not supported");
+    }
+
+    private QueryResult select(Query query, @Nullable String format, EffectiveSettings settings, QueryContext context) {
+        return new RowsResult(SelectExecutor.execute(query, context, tables), Optional.ofNullable(format), settings,
+                context);
+    }
+
+    private static QueryResult rows(Shows.Answer answer, @Nullable String format, EffectiveSettings settings,
+            QueryContext context) {
+        return new RowsResult(answer.stream(), Optional.ofNullable(format), settings, context);
+    }
+
+    private static QueryResult done(QueryContext context) {
+        return new QueryResult.Done(new QueryProgress(0, 0, 0, 0, 0, 0, context.elapsedNs()));
+    }
+
+    private void runDdl(DdlStatement statement, QueryRequest request, Map<String, String> settings,
+            QueryContext context,
+            EffectiveSettings effective) {
+        String database = request.session().database();
+        if (!(statement instanceof DdlStatement.CreateDatabase) && !(statement instanceof DdlStatement.Drop)
+                && !tables.databaseExists(database)) {
+            throw new UserException(ErrorCode.UNKNOWN_DATABASE, "Database " + database + " does not exist");
+        }
+        if (statement instanceof DdlStatement.Attach attach && attach.kind() == DdlStatement.EntityKind.DATABASE) {
+            throw unsupported("ATTACH DATABASE");
+        }
+        Duration timeout = settings.containsKey("distributed_ddl_task_timeout")
+                ? Duration.ofSeconds(Math.max(1, number(settings, "distributed_ddl_task_timeout")))
+                : config.get().ddlTimeout();
+        // IF NOT EXISTS leaves a table that is there alone, with its rows.
+        boolean isThere = statement instanceof DdlStatement.CreateTable create && create.ifNotExists()
+                && catalog.catalog().entry(create.name().inDatabase(database)).isPresent();
+        ddl.execute(statement, database, timeout, query -> columns(query, context));
+        if (!isThere && statement instanceof DdlStatement.CreateTable create
+                && create.as() instanceof DdlStatement.CreateSource.OfQuery query) {
+            inserts.fill(create.name().inDatabase(database), query.query(), effective, context);
+        }
+    }
+
+    /** The result columns of a query as they would be written in CREATE TABLE. */
+    private List<DdlStatement.ColumnDefinition> columns(Query query, QueryContext context) {
+        Schema schema = SelectExecutor.describe(query, context, tables);
+        return schema.fields().stream().map(StatementRunner::column).toList();
+    }
+
+    private static DdlStatement.ColumnDefinition column(Field field) {
+        TypeName type = SqlParser.parseType(field.type().text());
+        return DdlStatement.ColumnDefinition.of(field.name(), type);
+    }
+
+    /** Running statements, by id. */
+    public int runningCount() {
+        return running.size();
+    }
+
+    CatalogHolder catalog() {
+        return catalog;
+    }
+}

@@ -1,0 +1,54 @@
+package io.millrace.server.system;
+
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.ingest.consume.ConsumerStatus;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.storage.replica.Fetch;
+import io.millrace.storage.replica.TableReplica;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/** What system tables ask the running node. Any thread. */
+public interface NodeFacts {
+    String nodeName();
+
+    Catalog catalog();
+
+    /** What queries know of a table; empty while it cannot be used. */
+    Optional<TableDefinition> definition(TableEntry table);
+
+    /** The columns that a view answers now; none when it cannot be told. */
+    List<ColumnDefinition> viewColumns(TableEntry view);
+
+    /** The tables of database {@code system}. */
+    List<TableDefinition> systemTables();
+
+    /** Why an attached table cannot be used on this node now; empty when it can. */
+    Optional<String> reasonNotUsable(TableEntry table);
+
+    /** The replica of a MergeTree table that is open. */
+    Optional<TableReplica> replica(UUID tableId);
+
+    /** Parts being fetched, oldest first. */
+    List<Fetch> fetches();
+
+    List<ConsumerStatus> consumers();
+
+    /** Live nodes as ZooKeeper lists them; this one alone when it cannot be asked. */
+    List<NodeInfo> members();
+
+    Map<String, String> macros();
+
+    /** Settings of the default profile. */
+    Map<String, String> profile();
+
+    /** Rows and bytes of a table on this node, when they can be told without reading. */
+    Optional<RowsAndBytes> size(TableEntry table);
+
+    record RowsAndBytes(long rows, long bytes) {}
+}

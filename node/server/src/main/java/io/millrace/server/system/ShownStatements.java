@@ -1,0 +1,129 @@
+package io.millrace.server.system;
+
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.CatalogColumn;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.catalog.TableKind;
+import io.millrace.server.catalog.UnreadDefinition;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
+import io.millrace.sql.syntax.DdlStatement.TableElements;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.SecretText;
+import io.millrace.sql.syntax.Setting;
+import io.millrace.sql.syntax.SqlParser;
+import io.millrace.sql.syntax.SqlText;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * CREATE statements as people may see them, in ClickHouse's form: without UUID, with ClickHouse's names of types, and with secrets
+ * hidden. What is shown can be run again.
+ */
+public final class ShownStatements {
+    private static final Literal HIDDEN = new Literal.StringLiteral("[HIDDEN]");
+    private static final String GRANULARITY = "index_granularity";
+
+    private final Catalog catalog;
+    private final Function<TableEntry, List<ColumnDefinition>> viewColumns;
+
+    /** @param viewColumns what a view answers now; nothing when it cannot be told */
+    public ShownStatements(Catalog catalog, Function<TableEntry, List<ColumnDefinition>> viewColumns) {
+        this.catalog = catalog;
+        this.viewColumns = viewColumns;
+    }
+
+    /** What SHOW CREATE prints, over several lines. */
+    public String text(TableEntry table) {
+        UnreadDefinition unread = table.unread();
+        return unread == null ? SqlText.format(shown(table))
+                : SecretText.hide(unread.create());
+    }
+
+    /** The same as {@code system.tables} has it. */
+    String line(TableEntry table) {
+        return line(text(table));
+    }
+
+    /** Line ends inside literals are escaped, so every one that is left is layout. */
+    static String line(String text) {
+        return text.replaceAll("\\(\\s*\\n\\s*", "(")
+                .replaceAll("\\s*\\n\\s*\\)", ")")
+                .replaceAll("\\s*\\n\\s*", " ");
+    }
+
+    private DdlStatement shown(TableEntry table) {
+        return switch (table.create()) {
+            case DdlStatement.CreateTable s ->
+                new DdlStatement.CreateTable(DdlStatement.CreateMode.CREATE, s.temporary(), false, s.name(), null, null,
+                        new TableElements(columns(table), s.definition().indexes(), s.definition().constraints()),
+                        storage(s.storage(), table.kind()), null, s.comment());
+            case DdlStatement.CreateView s ->
+                new DdlStatement.CreateView(false, false, s.name(), null, null, viewElements(table), s.query(),
+                        s.comment());
+            case DdlStatement.CreateMaterializedView s -> {
+                Optional<TableEntry> inner = table.innerTable().flatMap(catalog::entry);
+                yield new DdlStatement.CreateMaterializedView(false, s.name(), null, null,
+                        inner.isPresent() ? null : s.target(), viewElements(table),
+                        inner.map(t -> storage(t.storage(), t.kind())).orElse(DdlStatement.Storage.NONE), false,
+                        s.query(), s.comment());
+            }
+            default -> table.create();
+        };
+    }
+
+    private TableElements viewElements(TableEntry view) {
+        return new TableElements(view.columns().isEmpty() ? viewColumns.apply(view) : columns(view), List.of(),
+                List.of());
+    }
+
+    private static List<ColumnDefinition> columns(TableEntry table) {
+        return table.columns().stream().map(ShownStatements::column).toList();
+    }
+
+    private static ColumnDefinition column(CatalogColumn column) {
+        ColumnDefinition w = column.written();
+        return new ColumnDefinition(w.name(), SqlParser.parseType(column.type().text()), null, w.defaultKind(),
+                w.defaultExpression(), w.comment(), w.codecs().stream().map(ShownStatements::codec).toList(), w.ttl());
+    }
+
+    /** With the level that ClickHouse takes when none is written. */
+    private static Expression codec(Expression codec) {
+        return codec instanceof Expression.Identifier name && name.joined().equals("ZSTD")
+                ? Expression.FunctionCall.of("ZSTD", new Literal.IntegerLiteral(BigInteger.ONE))
+                : codec;
+    }
+
+    /** The text from the engine's name on, as {@code system.tables.engine_full} has it. */
+    String engineFull(TableEntry table) {
+        if (table.unread() != null || !(shown(table) instanceof DdlStatement.CreateTable s)) {
+            return "";
+        }
+        DdlStatement.CreateTable bare = new DdlStatement.CreateTable(s.mode(), false, false, s.name(), null, null,
+                TableElements.NONE, s.storage(), null, null);
+        String text = line(SqlText.format(bare));
+        return text.substring(text.indexOf("ENGINE = ") + "ENGINE = ".length());
+    }
+
+    private static DdlStatement.Storage storage(DdlStatement.Storage s, TableKind kind) {
+        List<Setting> settings = new ArrayList<>(s.settings()
+                .stream()
+                .map(setting -> SecretText.isSecret(setting.name()) ? new Setting(setting.name(), HIDDEN) : setting)
+                .toList());
+        boolean isMergeTree = kind == TableKind.MERGE_TREE;
+        if (isMergeTree && settings.stream().noneMatch(setting -> setting.name().equals(GRANULARITY))) {
+            settings.add(new Setting(GRANULARITY, new Literal.IntegerLiteral(BigInteger.valueOf(8192))));
+        }
+        DdlStatement.Engine engine = s.engine();
+        return new DdlStatement.Storage(
+                engine == null || !engine.argumentList().isEmpty() ? engine
+                        : new DdlStatement.Engine(engine.name(), null),
+                s.partitionBy(), s.primaryKey(), s.orderBy() == null ? s.primaryKey() : s.orderBy(), s.sampleBy(),
+                s.ttl(),
+                settings);
+    }
+}

@@ -1,0 +1,361 @@
+package io.millrace.server.table;
+
+import io.millrace.coordination.table.TablePath;
+import io.millrace.ingest.consume.ConsumerStatus;
+import io.millrace.ingest.consume.Departure;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.CatalogStep;
+import io.millrace.server.catalog.CatalogStep.Effect;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.catalog.TableKind;
+import io.millrace.server.catalog.ViewSources;
+import io.millrace.server.ddl.TableHost;
+import io.millrace.server.system.SystemTables;
+import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SqlParser;
+import io.millrace.sql.syntax.TypeName;
+import io.millrace.sql.table.BuiltInTables;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.column.DataType;
+import io.millrace.values.column.DataTypes;
+import io.millrace.values.column.Field;
+import io.millrace.values.column.Schema;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The tables that run on this node. The thread {@code ddl} changes it, and the start before that thread is there; everybody
+ * reads. Nothing here is durable: it is made of the catalog.
+ */
+public final class LiveTables implements TableHost, TableResolver, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LiveTables.class);
+
+    private final TableServices services;
+    private final Map<UUID, LiveTable> tables = new ConcurrentHashMap<>();
+    /** Why attached tables do not run. */
+    private final Map<UUID, UserException> failures = new ConcurrentHashMap<>();
+    private final TableOpener opener;
+    private final Consumption consumption;
+    private volatile Catalog catalog = Catalog.EMPTY;
+    private volatile @Nullable SystemTables systemTables;
+    /** Plans of the present catalog, made when first wanted. */
+    private volatile Map<UUID, InsertPlan> plans = new ConcurrentHashMap<>();
+
+    public LiveTables(TableServices services) {
+        this.services = services;
+        this.opener = new TableOpener(services, this);
+        this.consumption = new Consumption(services, this::planOf);
+    }
+
+    /** Names the system tables, which themselves look at this. */
+    public void systemTables(SystemTables system) {
+        this.systemTables = system;
+    }
+
+    /**
+     * Opens everything that the catalog has; the node starts with this. A table that cannot run says so in the log.
+     *
+     * @throws io.millrace.coordination.failure.RetriableException a table cannot be opened now, as when the disk is full; called
+     *                                                             again, it goes on with that one
+     */
+    public void start(Catalog initial) {
+        catalog = initial;
+        initial.tables().filter(t -> !t.isDetached() && !tables.containsKey(t.uuid())).forEach(table -> {
+            try {
+                open(table);
+                table.ignoredPromise()
+                        .ifPresent(what -> LOG.warn("Table {} runs without a part of its definition: {}", table.name(),
+                                what));
+            } catch (UserException e) {
+                LOG.error("Table {} cannot be opened: {}", table.name(), e.describe());
+            } catch (IllegalArgumentException | IllegalStateException | NullPointerException | IndexOutOfBoundsException
+                    | ClassCastException | ArithmeticException | UnsupportedOperationException e) {
+                // A bug, but one that this table alone has to bear.
+                failures.put(table.uuid(),
+                        new UserException(ErrorCode.LOGICAL_ERROR, String.valueOf(e.getMessage()), e));
+                LOG.error("Table {} cannot be opened", table.name(), e);
+            }
+        });
+        consumption.follow(initial, tables);
+    }
+
+    @Override
+    public void check(Catalog before, CatalogStep step) {
+        CatalogCheck after = new CatalogCheck(before, step.next(), tables, services, opener, this);
+        for (Effect effect : step.effects()) {
+            switch (effect) {
+                case Effect.Appeared e -> {
+                    after.check(e.table());
+                    if (before.entry(e.table().name()).filter(t -> t.uuid().equals(e.table().uuid())).isEmpty()) {
+                        after.checkKeys(e.table());
+                    }
+                }
+                case Effect.Altered e -> after.check(e.after());
+                case Effect.Detached e -> {
+                    // always possible
+                }
+                case Effect.Dropped e -> {
+                    // always possible
+                }
+                case Effect.Renamed e -> {
+                    // the step saw to the names
+                }
+            }
+        }
+    }
+
+    @Override
+    public TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> columns) {
+        Schema schema = new Schema(columns.stream()
+                .map(c -> new Field(c.name(), DataTypes.parse(String.valueOf(c.type()))))
+                .toList());
+        DataType type = CompiledExpressions.compile(List.of(expression), schema, services.contexts())
+                .fields()
+                .getFirst()
+                .type();
+        return SqlParser.parseType(type.text());
+    }
+
+    @Override
+    public void follow(CatalogStep step) {
+        UserException failure = null;
+        for (Effect effect : step.effects()) {
+            try {
+                follow(effect);
+            } catch (UserException e) {
+                failure = e;
+            }
+        }
+        catalog = step.next();
+        plans = new ConcurrentHashMap<>();
+        consumption.follow(catalog, tables);
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    @Override
+    public void followConfiguration() {
+        for (LiveTable table : List.copyOf(tables.values())) {
+            if (table instanceof KafkaTable kafka) {
+                try {
+                    if (kafka.access().isOutdated() && opener.open(kafka.entry(), kafka) instanceof KafkaTable next) {
+                        Consumption.check(next, services);
+                        consumption.stop(kafka.entry().uuid(), Departure.RETURN);
+                        tables.put(kafka.entry().uuid(), next);
+                        closeAccess(kafka);
+                        LOG.info("{} connects to Kafka as the configuration says now", kafka.entry().name());
+                    }
+                } catch (UserException e) {
+                    LOG.error("{} stays connected to Kafka as it was, because the new configuration cannot be used: {}",
+                            kafka.entry().name(), e.describe());
+                }
+            }
+        }
+        consumption.follow(catalog, tables);
+    }
+
+    private void follow(Effect effect) {
+        switch (effect) {
+            case Effect.Appeared e -> open(e.table());
+            case Effect.Detached e -> close(e.table());
+            case Effect.Dropped e -> drop(e.table());
+            case Effect.Altered e -> alter(e.after());
+            case Effect.Renamed e -> alter(e.after());
+        }
+    }
+
+    private void open(TableEntry entry) {
+        failures.remove(entry.uuid());
+        try {
+            tables.put(entry.uuid(), opener.open(entry, null));
+        } catch (UserException e) {
+            failures.put(entry.uuid(), e);
+            throw e;
+        }
+    }
+
+    private void close(TableEntry entry) {
+        if (entry.kind() == TableKind.KAFKA) {
+            consumption.stop(entry.uuid());
+        }
+        LiveTable table = tables.remove(entry.uuid());
+        closeAccess(table);
+        if (table instanceof MergeTreeTable) {
+            services.replicas().close(entry.uuid());
+        }
+    }
+
+    private void drop(TableEntry entry) {
+        if (entry.kind() == TableKind.KAFKA) {
+            consumption.stop(entry.uuid());
+        }
+        closeAccess(tables.remove(entry.uuid()));
+        failures.remove(entry.uuid());
+        if (entry.kind() == TableKind.MERGE_TREE || entry.kind() == TableKind.UNREADABLE) {
+            services.replicas()
+                    .drop(entry.uuid(), MergeTreeDefinition.path(entry, services.macros()).orElseGet(() -> {
+                        LOG.warn("It cannot be told where {} is in ZooKeeper, so what it has there stays",
+                                entry.name());
+                        return TablePath.of(entry.uuid(), services.macros().shard());
+                    }));
+        }
+    }
+
+    private static void closeAccess(@Nullable LiveTable table) {
+        if (table instanceof KafkaTable kafka) {
+            kafka.access().close();
+        }
+    }
+
+    private void alter(TableEntry after) {
+        LiveTable before = tables.get(after.uuid());
+        if (before != null) {
+            tables.put(after.uuid(), opener.open(after, before));
+            closeAccess(before);
+        }
+    }
+
+    // ------------------------------------------------------------------------------------------------ what others ask
+
+    /** The table behind an attached entry. @throws UserException why it cannot run here */
+    private LiveTable liveOf(TableEntry entry) {
+        LiveTable table = tables.get(entry.uuid());
+        if (table == null) {
+            entry.requireReadable();
+            UserException failure = failures.get(entry.uuid());
+            throw new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + entry.name()
+                    + " could not be opened on this node" + (failure == null ? "" : ": " + failure.getMessage()));
+        }
+        return table;
+    }
+
+    /** The same for rows that go into it, which must not miss a view. */
+    private LiveTable writable(TableEntry entry) {
+        catalog.unreadableViewOf(entry.name()).ifPresent(view -> {
+            throw new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + entry.name()
+                    + " takes no rows on this node, since " + view.name() + " may have to see them. "
+                    + reason(view).orElse(""));
+        });
+        return liveOf(entry);
+    }
+
+    /** Why an attached table cannot be used now; empty when it can. */
+    public Optional<String> reason(TableEntry entry) {
+        try {
+            TableSource source = liveOf(entry).source();
+            if (entry.kind() == TableKind.VIEW) {
+                source.definition();
+            } else if (entry.kind() == TableKind.MATERIALIZED_VIEW) {
+                catalog.require(entry.target().orElseThrow());
+                QualifiedName read = ViewSources.of(entry).orElseThrow();
+                if (!SystemTables.DATABASE.equals(read.database())) {
+                    catalog.require(read);
+                }
+            }
+            return Optional.empty();
+        } catch (UserException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private InsertPlan planOf(TableEntry entry) {
+        Map<UUID, InsertPlan> now = plans;
+        InsertPlan known = now.get(entry.uuid());
+        if (known == null) {
+            known = new InsertPlanner(catalog, this::writable, this, services.zone(), services.contexts()).plan(entry);
+            now.put(entry.uuid(), known);
+        }
+        return known;
+    }
+
+    /** Starts an INSERT. @throws UserException when the table or one of its views cannot take rows */
+    public TableWriter writer(TableEntry entry, TableWriter.Options options) {
+        return new TableWriter(planOf(entry), services.inserter(), options, services.ticker());
+    }
+
+    /** The columns that an INSERT without a list, or with one, may name, and those that it fills by default. */
+    public TableDefinition definition(TableEntry entry) {
+        if (entry.kind() == TableKind.MATERIALIZED_VIEW) {
+            return definition(catalog.require(entry.target().orElseThrow()));
+        }
+        return liveOf(entry).source().definition();
+    }
+
+    public Optional<LiveTableView> find(UUID table) {
+        return Optional.ofNullable(tables.get(table)).map(t -> new LiveTableView(t.source()));
+    }
+
+    /** A table as system tables see it. */
+    public record LiveTableView(TableSource source) {}
+
+    public List<ConsumerStatus> consumers() {
+        return consumption.status();
+    }
+
+    public Consumption consumption() {
+        return consumption;
+    }
+
+    @Override
+    public Optional<TableSource> table(String database, String name) {
+        if (database.equals(SystemTables.DATABASE)) {
+            SystemTables system = systemTables;
+            Optional<TableSource> own = system == null ? Optional.empty() : system.table(name);
+            return own.isPresent() ? own : BuiltInTables.system(database, name);
+        }
+        return catalog.attached(QualifiedName.of(database, name)).map(entry -> liveOf(entry).source());
+    }
+
+    /** The tables of database {@code system}, by name. */
+    public List<TableDefinition> systemTableDefinitions() {
+        SystemTables system = systemTables;
+        Stream<TableSource> own = system == null ? Stream.empty() : system.all().stream();
+        Stream<TableSource> builtIn = Stream.of("numbers", "zeros")
+                .flatMap(name -> BuiltInTables.system(SystemTables.DATABASE, name).stream());
+        return Stream.concat(own, builtIn)
+                .map(TableSource::definition)
+                .sorted(Comparator.comparing(TableDefinition::name))
+                .toList();
+    }
+
+    /** The columns that a view's query answers now, as they would be written; none when it cannot run. */
+    public List<DdlStatement.ColumnDefinition> viewColumns(TableEntry view) {
+        try {
+            return SelectExecutor.describe(view.query().orElseThrow(), services.contexts().get(), this)
+                    .fields()
+                    .stream()
+                    .map(f -> DdlStatement.ColumnDefinition.of(f.name(), SqlParser.parseType(f.type().text())))
+                    .toList();
+        } catch (UserException e) {
+            return List.of(); // reason() tells why
+        }
+    }
+
+    @Override
+    public boolean databaseExists(String database) {
+        return database.equals(SystemTables.DATABASE) || catalog.database(database).isPresent();
+    }
+
+    @Override
+    public void close() {
+        consumption.close();
+        tables.values().forEach(LiveTables::closeAccess);
+    }
+}

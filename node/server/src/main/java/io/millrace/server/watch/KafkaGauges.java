@@ -1,0 +1,132 @@
+package io.millrace.server.watch;
+
+import io.millrace.coordination.ledger.Counters;
+import io.millrace.coordination.meter.Meters;
+import io.millrace.ingest.consume.ConsumerState;
+import io.millrace.ingest.consume.ConsumerStatus;
+import io.millrace.ingest.consume.ConsumerStatus.Assignment;
+import io.millrace.ingest.consume.ConsumerStatus.Standing;
+import io.millrace.ingest.fetch.LogBounds;
+import io.millrace.server.system.NodeFacts;
+import java.time.InstantSource;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/** How far this node's consumers are in each topic partition that they have. Any thread. */
+public final class KafkaGauges {
+    private final NodeFacts node;
+    private final InstantSource clock;
+
+    private KafkaGauges(NodeFacts node, InstantSource clock) {
+        this.node = node;
+        this.clock = clock;
+    }
+
+    /** Shows them in {@code meters}, for as long as the node runs. */
+    public static void showIn(Meters meters, NodeFacts node, InstantSource clock) {
+        KafkaGauges gauges = new KafkaGauges(node, clock);
+        meters.gauges("millrace_kafka_lag_messages",
+                "Messages in the topic partition that are not committed yet, as far as its consumer on this node knows.",
+                gauges.ofPartitions(gauges::lagMessages));
+        meters.gauges("millrace_kafka_lag_seconds",
+                "How old the oldest message is that is not committed yet; near 0 when there is none.",
+                gauges.ofPartitions((committed, standing) -> gauges.lagMs(standing) / 1000.0));
+        meters.gauges("millrace_kafka_retention_left_seconds",
+                "Time until the topic deletes messages that are not committed yet, by its retention.ms.",
+                gauges.ofPartitions((committed, standing) -> standing.retentionMs().isEmpty() ? Double.NaN
+                        : (standing.retentionMs().getAsLong() - gauges.lagMs(standing)) / 1000.0));
+        meters.gauges("millrace_kafka_retention_left_messages",
+                "Messages that the topic still has before the next one to be committed; at 0 it deletes what nobody has read.",
+                gauges.ofPartitions((committed, standing) -> standing.log().isEmpty() ? Double.NaN
+                        : (double) Math.max(0, committed - standing.log().get().startOffset())));
+        meters.gauges("millrace_kafka_messages_total",
+                "What became of a topic partition's messages since the group first read it, on whichever node: inserted,"
+                        + " filtered by the views, skipped as broken, dead_lettered, or missed because the topic had deleted them.",
+                gauges::messages);
+        meters.gauges("millrace_kafka_consumers", "Consumers of this node by what they do.", gauges::consumers);
+        meters.gauge("ClickHouseMetrics_KafkaConsumers", "Consumers of this node.", () -> node.consumers().size());
+        meters.gauge("ClickHouseMetrics_KafkaConsumersWithAssignment", "Consumers that have a topic partition.",
+                () -> node.consumers().stream().filter(c -> !c.assignments().isEmpty()).count());
+        meters.gauge("ClickHouseMetrics_KafkaAssignedPartitions", "Topic partitions that consumers of this node have.",
+                () -> node.consumers().stream().mapToLong(c -> c.assignments().size()).sum());
+    }
+
+    /** A number of one topic partition whose ledger its consumer has. */
+    private interface Question {
+        double answer(long committedOffset, Standing standing);
+    }
+
+    private Meters.Series ofPartitions(Question question) {
+        return to -> eachPartition((consumer, partition, committed) -> to.value(
+                question.answer(committed, partition.standing()), labels(consumer, partition)));
+    }
+
+    private double lagMessages(long committed, Standing standing) {
+        return standing.log()
+                .map(LogBounds::endOffsetExclusive)
+                .map(end -> (double) Math.max(0, end - committed))
+                .orElse(Double.NaN);
+    }
+
+    /** {@link Double#NaN} while it is not known. */
+    private double lagMs(Standing standing) {
+        return standing.upToDateMs() < 0 ? Double.NaN : (double) Math.max(0, clock.millis() - standing.upToDateMs());
+    }
+
+    private interface Visitor {
+        void visit(ConsumerStatus consumer, Assignment partition, long committedOffset);
+    }
+
+    private void eachPartition(Visitor visitor) {
+        for (ConsumerStatus consumer : node.consumers()) {
+            for (Assignment partition : consumer.assignments()) {
+                OptionalLong committed = partition.committedOffset();
+                if (committed.isPresent()) {
+                    visitor.visit(consumer, partition, committed.getAsLong());
+                }
+            }
+        }
+    }
+
+    private static String[] labels(ConsumerStatus consumer, Assignment partition) {
+        return new String[] {"database", consumer.database(), "table", consumer.table(), "topic", partition.topic(),
+            "partition", Integer.toString(partition.topicPartition())};
+    }
+
+    private void messages(Meters.Reader to) {
+        eachPartition((consumer, partition, _) -> {
+            Counters counters = partition.standing().counters();
+            outcome(to, consumer, partition, "inserted", counters.inserted());
+            outcome(to, consumer, partition, "filtered", counters.filtered());
+            outcome(to, consumer, partition, "skipped", counters.skipped());
+            outcome(to, consumer, partition, "dead_lettered", counters.deadLettered());
+            outcome(to, consumer, partition, "missed", counters.gap());
+        });
+    }
+
+    private static void outcome(Meters.Reader to, ConsumerStatus consumer, Assignment partition, String outcome,
+            long count) {
+        to.value((double) count, "database", consumer.database(), "table", consumer.table(), "topic", partition.topic(),
+                "partition", Integer.toString(partition.topicPartition()), "outcome", outcome);
+    }
+
+    /** Each table has all states, so that an alert sees one end. */
+    private void consumers(Meters.Reader to) {
+        Map<List<String>, Map<ConsumerState, Integer>> counts = new HashMap<>();
+        for (ConsumerStatus consumer : node.consumers()) {
+            counts.computeIfAbsent(List.of(consumer.database(), consumer.table()),
+                    _ -> new EnumMap<>(ConsumerState.class))
+                    .merge(consumer.state(), 1, Integer::sum);
+        }
+        counts.forEach((table, states) -> {
+            for (ConsumerState state : ConsumerState.values()) {
+                to.value(states.getOrDefault(state, 0), "database", table.get(0), "table", table.get(1), "state",
+                        state.name().toLowerCase(Locale.ROOT));
+            }
+        });
+    }
+}

@@ -1,0 +1,49 @@
+package io.millrace.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class ZooKeeperSectionTest {
+    private static ZooKeeperSection parse(String yaml) {
+        return ZooKeeperSection.parse(YamlText.read("zookeeper: " + yaml, "clickhouse",
+                new Attributes(Path.of("config.yaml"), name -> Optional.empty()))).orElseThrow();
+    }
+
+    @Test
+    void whoHasAnIdentityClosesZnodesUnlessToldOtherwise() {
+        ZooKeeperSection closed = parse("{node: {host: zk1}, identity: 'millrace:se:cret'}");
+        assertThat(closed.identity()).hasValue("millrace:se:cret");
+        assertThat(closed.closesZnodes()).isTrue();
+        assertThat(closed.toString()).contains("millrace").doesNotContain("cret");
+        assertThat(parse("{node: {host: zk1}, identity: 'm:s', acl: open}").closesZnodes()).isFalse();
+        assertThat(parse("{node: {host: zk1}}").closesZnodes()).isFalse();
+    }
+
+    @Test
+    void tlsIsForAllServersOrForNone() {
+        assertThat(parse("{node: [{host: a, secure: 1}, {host: b, secure: 1}]}").isSecure()).isTrue();
+        assertThat(parse("{node: [{host: a}, {host: b}], secure: true}").isSecure()).isTrue();
+        assertThat(parse("{node: [{host: a}, {host: b}]}").isSecure()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+        "{node: {host: a}, identity: secret}             | user:password",
+        "{node: {host: a}, acl: closed}                  | for whom",
+        "{node: {host: a}, acl: shut}                    | open or closed",
+        "{node: [{host: a, secure: 1}, {host: b}]}       | all of them or to none",
+        "{node: {host: a}, secure: maybe}                | 1 or 0",
+        "{identity: 'a:b'}                               | names no node",
+    })
+    void refusesWhatMakesNoSense(String yaml, String message) {
+        assertThatThrownBy(() -> parse(yaml)).isInstanceOf(ConfigException.class)
+                .hasMessageContaining(message)
+                .hasMessageNotContaining("secret");
+    }
+}

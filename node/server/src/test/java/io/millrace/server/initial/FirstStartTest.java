@@ -1,0 +1,184 @@
+package io.millrace.server.initial;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.ddl.LoggedStatement;
+import io.millrace.coordination.ephemeral.Ephemerals;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.lease.Leases;
+import io.millrace.coordination.memory.ManualTicker;
+import io.millrace.coordination.memory.MemoryZnodes;
+import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.memory.Transit;
+import io.millrace.coordination.memory.ZnodeCall;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.server.config.ConfigException;
+import io.millrace.server.query.QueryProgress;
+import io.millrace.server.query.QueryRequest;
+import io.millrace.server.query.QueryResult;
+import io.millrace.server.query.QueryService;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+final class FirstStartTest {
+    private static final List<InitialStatement> FILES = List.of(new InitialStatement("a.sql", 1, "USE x"),
+            new InitialStatement("a.sql", 2, "CREATE TABLE t (a UInt8) ENGINE = Null"),
+            new InitialStatement("b.sql", 1, "DROP TABLE IF EXISTS t"));
+
+    private final MemoryZooKeeper zooKeeper = new MemoryZooKeeper(() -> Instant.EPOCH);
+    private final ManualTicker ticker = new ManualTicker();
+    /** What was run, with the node and the database that USE had named. */
+    private final List<String> run = new ArrayList<>();
+
+    @Test
+    void theWholeClusterRunsEachStatementOnce() {
+        Node a = new Node("a");
+        Node b = new Node("b");
+        a.start.run(FILES);
+        b.start.run(FILES);
+        a.start.run(FILES);
+        assertThat(run).containsExactly("a default USE x", "a x CREATE TABLE t (a UInt8) ENGINE = Null",
+                "a default DROP TABLE IF EXISTS t");
+    }
+
+    @Test
+    void whoComesSecondWaitsUntilAllIsRun() {
+        Node a = new Node("a");
+        Node b = new Node("b");
+        a.before = () -> assertThatThrownBy(() -> b.start.run(FILES)).isInstanceOf(RetriableException.class)
+                .hasMessageContaining("a is running them");
+        a.start.run(FILES);
+        b.start.run(FILES);
+        assertThat(run).hasSize(3).allMatch(each -> each.startsWith("a "));
+    }
+
+    @Test
+    void anotherNodeGoesOnBehindACrashInTheDatabaseThatWasInUse() {
+        Node a = new Node("a");
+        a.failure = new IllegalStateException("crash");
+        a.failsAt = "CREATE";
+        assertThatThrownBy(() -> a.start.run(FILES)).hasMessage("crash");
+        a.znodes.expire();
+        run.clear();
+        new Node("b").start.run(FILES);
+        assertThat(run).containsExactly("b default USE x", "b x CREATE TABLE t (a UInt8) ENGINE = Null",
+                "b default DROP TABLE IF EXISTS t");
+    }
+
+    @Test
+    void aStatementThatIsRefusedEndsTheStartAndIsRunAgainWhenItIsCorrected() {
+        Node a = new Node("a");
+        a.failure = new UserException(ErrorCode.SYNTAX_ERROR, "no such engine");
+        a.failsAt = "DROP";
+        assertThatThrownBy(() -> a.start.run(FILES)).isInstanceOf(ConfigException.class)
+                .hasMessageContaining("statement 1 of b.sql")
+                .hasMessageContaining("no such engine");
+        run.clear();
+        a.failure = null;
+        List<InitialStatement> corrected = List.of(FILES.get(0), FILES.get(1),
+                new InitialStatement("b.sql", 1, "DROP TABLE t"));
+        a.start.run(corrected);
+        assertThat(run).containsExactly("a default USE x", "a default DROP TABLE t");
+    }
+
+    @Test
+    void aPassingFailureIsTriedAgain() {
+        Node a = new Node("a");
+        a.failure = new UserException(ErrorCode.KEEPER_EXCEPTION, "no connection");
+        a.failsAt = "CREATE";
+        assertThatThrownBy(() -> a.start.run(FILES)).isInstanceOf(RetriableException.class);
+        a.failure = null;
+        a.start.run(FILES);
+        assertThat(run).contains("a default DROP TABLE IF EXISTS t");
+    }
+
+    @Test
+    void aClusterThatHasHadStatementsIsLeftAlone() {
+        Node a = new Node("a");
+        a.log("CREATE DATABASE x");
+        a.start.run(FILES);
+        assertThat(run).isEmpty();
+    }
+
+    @Test
+    void theZnodeIsReadAsItWasWrittenByTheFirstRelease() {
+        InitialProgress progress = new InitialProgress(List.of("0123456789abcdef"), true);
+        String golden = """
+                {"millrace":"initial-statements/1","hashes":["0123456789abcdef"],"complete":true}
+                #43e9d492""";
+        assertThat(progress.encode()).isEqualTo(golden);
+        assertThat(InitialProgress.decode(golden)).isEqualTo(progress);
+    }
+
+    /** Runs statements by remembering them; those but USE come into the DDL log. */
+    private final class Node implements QueryService {
+        final String name;
+        final MemoryZnodes znodes = zooKeeper.connect(new Transit() {
+            @Override
+            public void request(ZnodeCall call) {}
+        });
+        final DdlLog log;
+        final FirstStart start;
+        Runnable before = () -> {};
+        String failsAt = "";
+        @Nullable
+        RuntimeException failure;
+
+        Node(String name) {
+            this.name = name;
+            this.log = new DdlLog(znodes, WriterFence.open(znodes, ticker, name, name, name, Duration.ofSeconds(5)));
+            Leases leases = new Leases(znodes, new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM));
+            this.start = new FirstStart(name, znodes, leases, log, () -> log.lastIndex().orElse(DdlLog.START), this);
+        }
+
+        void log(String text) {
+            log.append(LoggedStatement.of(UUID.randomUUID().toString(), name, text, Map.of()),
+                    Deadline.after(ticker, Duration.ofSeconds(5)));
+        }
+
+        @Override
+        public QueryResult execute(QueryRequest request) {
+            before.run();
+            String text = text(request);
+            RuntimeException now = failure;
+            if (now != null && text.startsWith(failsAt)) {
+                throw now;
+            }
+            run.add(name + " " + request.session().database() + " " + text);
+            if (text.startsWith("USE ")) {
+                request.session().use(text.substring(4));
+            } else {
+                log(text);
+            }
+            return new QueryResult.Done(new QueryProgress(0, 0, 0, 0, 0, 0, 0));
+        }
+
+        private static String text(QueryRequest request) {
+            try {
+                return new String(request.text().readAllBytes(), StandardCharsets.UTF_8);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
+        public boolean kill(String queryId) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.server.config.ConfigFiles;
+import io.millrace.server.config.ConfigInForce;
+import io.millrace.server.main.StatementRecords.Step;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Statements with tables, on a whole node, against what they must answer; {@link StatementRecords} tells the form of the
+ * files in {@code statements/}. Each case has a database of its own.
+ */
+final class RecordedStatementsIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Pattern CODE = Pattern.compile("Code: (\\d+)\\.");
+
+    @TempDir
+    private static Path dir;
+
+    private static NodeServer node;
+    private static HttpClient client;
+
+    @BeforeAll
+    static void start() throws IOException {
+        Path config = Files.writeString(dir.resolve("config.yaml"),
+                "display_name: n1\npath: " + dir.resolve("data")
+                        + "\nhttp_port: 0\ninterserver_http_port: 0\nrpc_port: 0\n");
+        node = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
+        client = HttpClient.newHttpClient();
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        node.close();
+    }
+
+    @TestFactory
+    Stream<DynamicTest> answersAsRecorded() throws Exception {
+        List<DynamicTest> tests = new ArrayList<>();
+        Path files = Path.of(RecordedStatementsIT.class.getResource("statements").toURI());
+        try (Stream<Path> all = Files.list(files)) {
+            for (Path file : all.sorted().toList()) {
+                for (StatementRecords.Case recorded : StatementRecords.read(file)) {
+                    String database = "case" + tests.size();
+                    tests.add(DynamicTest.dynamicTest(file.getFileName() + ": " + recorded.name(),
+                            () -> check(database, recorded)));
+                }
+            }
+        }
+        assertThat(tests).isNotEmpty();
+        return tests.stream();
+    }
+
+    private static void check(String database, StatementRecords.Case recorded) throws Exception {
+        assertThat(answer("default", "CREATE DATABASE " + database)).isEmpty();
+        for (Step step : recorded.steps()) {
+            Optional<String> refusal = step.lines().stream().filter(line -> line.startsWith("  !! ")).findFirst();
+            List<String> answer = answer(database, step.statement());
+            if (refusal.isPresent()) {
+                assertRefused(step.statement(), refusal.get().substring("  !! ".length()), answer);
+            } else {
+                assertThat(answer).as(step.statement()).isEqualTo(step.lines());
+            }
+        }
+        assertThat(answer("default", "DROP DATABASE " + database)).isEmpty();
+    }
+
+    private static void assertRefused(String statement, String expected, List<String> answer) {
+        String message = String.join("\n", answer);
+        Matcher code = CODE.matcher(message);
+        assertThat(code.find()).as("%s is refused, but came %s", statement, message).isTrue();
+        String[] codeAndText = expected.split(" ", 2);
+        assertThat(code.group(1)).as("%s: %s", statement, message).isEqualTo(codeAndText[0]);
+        if (codeAndText.length == 2) {
+            assertThat(message).as(statement).contains(codeAndText[1]);
+        }
+    }
+
+    /** The answer's lines, marked as rows or as refusal. */
+    private static List<String> answer(String database, String statement) throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + node.httpPort() + "/?database=" + database);
+        HttpResponse<String> response = client.send(HttpRequest.newBuilder(uri)
+                .timeout(PATIENCE)
+                .POST(BodyPublishers.ofString(statement))
+                .build(), BodyHandlers.ofString());
+        String mark = response.statusCode() == 200 ? "  => " : "  !! ";
+        return response.body().lines().map(line -> mark + line).toList();
+    }
+}

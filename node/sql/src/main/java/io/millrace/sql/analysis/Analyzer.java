@@ -1,0 +1,252 @@
+package io.millrace.sql.analysis;
+
+import io.millrace.sql.cast.Casts;
+import io.millrace.sql.expression.Batch;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.Parts;
+import io.millrace.sql.function.FunctionDefinition;
+import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.plan.LimitByNode;
+import io.millrace.sql.plan.Operator;
+import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.plan.ProjectNode;
+import io.millrace.sql.plan.Run;
+import io.millrace.sql.plan.SettingsNode;
+import io.millrace.sql.plan.UnionNode;
+import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.Settings;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.SizeLimit;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.type.Supertype;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.Columns;
+import io.millrace.values.column.DataType;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Plans one query with all its subqueries. Used once, by one thread. */
+public final class Analyzer {
+    private static final int MAX_DEPTH = 100;
+    /** What the plan of a subquery holds at least, and for each of its columns. */
+    private static final int SUBQUERY_BYTES = 4096;
+    private static final int OUTPUT_BYTES = 256;
+
+    private final QueryContext context;
+    private final TableResolver resolver;
+    private int nextSlot;
+    private int nextParameter;
+    private int depth;
+    private boolean perQuery;
+
+    public Analyzer(QueryContext context, TableResolver resolver) {
+        this.context = context;
+        this.resolver = resolver;
+    }
+
+    /** @throws UserException whatever is wrong with the query */
+    public PlannedQuery plan(Query query) {
+        return plan(query, null);
+    }
+
+    /** Whether constants of the plan hold for this query only: the clock, or rows of other tables, were looked at. */
+    public boolean isPerQuery() {
+        return perQuery;
+    }
+
+    void notePerQuery() {
+        perQuery = true;
+    }
+
+    QueryContext context() {
+        return context;
+    }
+
+    TableResolver resolver() {
+        return resolver;
+    }
+
+    Bound.Slot newSlot(DataType type, String name) {
+        return new Bound.Slot(nextSlot++, type, name);
+    }
+
+    Bound.Parameter newParameter(DataType type) {
+        return new Bound.Parameter(nextParameter++, type);
+    }
+
+    /** Numbers go to the next lambda, so that two that read alike are equal; only nested ones have to differ. */
+    void freeParameters(int count) {
+        nextParameter -= count;
+    }
+
+    /**
+     * Goes into a lambda's body with expressions from outside: the numbers of their own lambdas' parameters are not given again in it.
+     *
+     * @return what {@link #leave} takes
+     */
+    int enterWith(List<Bound> expressions) {
+        int before = nextParameter;
+        expressions.forEach(expression -> Parts.each(expression, part -> {
+            if (part instanceof Bound.HigherOrder call) {
+                call.parameters().forEach(p -> nextParameter = Math.max(nextParameter, p.id() + 1));
+            }
+        }));
+        return before;
+    }
+
+    void leave(int before) {
+        nextParameter = before;
+    }
+
+    FunctionDefinition function(String name) {
+        FunctionDefinition found = FunctionRegistry.builtIn().find(name);
+        if (found == null) {
+            throw new IllegalStateException("function " + name + " is not registered");
+        }
+        return found;
+    }
+
+    /** @param outer the scope whose WITH the query may use; null at the top */
+    PlannedQuery plan(Query query, @Nullable SelectScope outer) {
+        if (++depth > MAX_DEPTH) {
+            throw new UserException(ErrorCode.TOO_DEEP_RECURSION, "Too deep subqueries or views: over " + MAX_DEPTH);
+        }
+        // Names in WITH and views are planned wherever they are used: a short statement may stand for millions of subqueries.
+        context.checkRunning();
+        try {
+            PlannedQuery planned = switch (query) {
+                case Query.Select select -> select(select, outer);
+                case Query.Union union -> union(union, outer);
+            };
+            context.allowance().hold(SUBQUERY_BYTES + (long) OUTPUT_BYTES * planned.outputs().size());
+            return planned;
+        } finally {
+            depth--;
+        }
+    }
+
+    private PlannedQuery select(Query.Select select, @Nullable SelectScope outer) {
+        PlannedQuery planned = new SelectAnalyzer(this, select, outer).plan();
+        Map<String, String> settings = Settings.texts(select.settings());
+        settings.replaceAll(KnownSettings.get()::spelled);
+        return settings.isEmpty() ? planned
+                : new PlannedQuery(new SettingsNode(planned.node(), settings), planned.outputs(), planned.names());
+    }
+
+    private PlannedQuery union(Query.Union union, @Nullable SelectScope outer) {
+        // A DISTINCT makes everything to its left distinct.
+        PlannedQuery result = plan(union.members().getFirst(), outer);
+        List<PlannedQuery> pending = new ArrayList<>(List.of(result));
+        for (int i = 1; i < union.members().size(); i++) {
+            pending.add(plan(union.members().get(i), outer));
+            boolean distinct = switch (union.modes().get(i - 1)) {
+                case ALL -> false;
+                case DISTINCT -> true;
+                case UNSPECIFIED -> unspecified(union);
+            };
+            if (distinct) {
+                PlannedQuery all = concatenate(pending);
+                PlanNode node = new LimitByNode(all.node(), all.outputs(), 1, 0);
+                pending = new ArrayList<>(List.of(new PlannedQuery(node, all.outputs(), all.names())));
+            }
+        }
+        return concatenate(pending);
+    }
+
+    private boolean unspecified(Query.Union union) {
+        return switch (context.setting("union_default_mode").orElse("")) {
+            case "ALL" -> false;
+            case "DISTINCT" -> true;
+            default -> throw new UserException(ErrorCode.EXPECTED_ALL_OR_DISTINCT,
+                    "Expected ALL or DISTINCT in SelectWithUnion query, because setting (union_default_mode) is empty: "
+                            + "While processing " + QueryLine.of(union));
+        };
+    }
+
+    private PlannedQuery concatenate(List<PlannedQuery> queries) {
+        if (queries.size() == 1) {
+            return queries.getFirst();
+        }
+        PlannedQuery first = queries.getFirst();
+        int width = first.outputs().size();
+        for (PlannedQuery q : queries) {
+            if (q.outputs().size() != width) {
+                throw new UserException(ErrorCode.UNION_ALL_RESULT_STRUCTURES_MISMATCH,
+                        "Different number of columns in UNION ALL elements: " + String.join(", ", first.names())
+                                + " and "
+                                + String.join(", ", q.names()));
+            }
+        }
+        List<Bound.Slot> outputs = new ArrayList<>();
+        for (int c = 0; c < width; c++) {
+            int at = c;
+            DataType type = Supertype.of(queries.stream().map(q -> q.outputs().get(at).type()).toList());
+            outputs.add(newSlot(type, first.names().get(c)));
+        }
+        Layout layout = new Layout(outputs);
+        List<PlanNode> inputs = new ArrayList<>();
+        for (PlannedQuery q : queries) {
+            List<Bound> expressions = new ArrayList<>();
+            for (int c = 0; c < width; c++) {
+                expressions.add(cast(q.outputs().get(c), outputs.get(c).type()));
+            }
+            inputs.add(new ProjectNode(q.node(), expressions, layout));
+        }
+        return new PlannedQuery(new UnionNode(inputs, layout), outputs, first.names());
+    }
+
+    /** The expression in another type, by CAST. */
+    Bound cast(Bound value, DataType type) {
+        if (value.type().equals(type)) {
+            return value;
+        }
+        var conversion = Casts.of(value.type(), type, context.serverZone());
+        if (value instanceof Bound.Constant c) {
+            return new Bound.Constant(type, Columns.full(conversion.apply(c.value())));
+        }
+        return new Bound.Call(function("_CAST"), List.of(value), type, (columns, n) -> conversion.apply(columns[0]));
+    }
+
+    /** Runs a query now. One column per output, all rows. */
+    Column[] run(PlannedQuery query, long mostRows) {
+        perQuery = true;
+        Run run = new Run(context);
+        List<List<Column>> parts = new ArrayList<>();
+        query.outputs().forEach(o -> parts.add(new ArrayList<>()));
+        long rows = 0;
+        long bytes = 0;
+        SizeLimit limit = SizeLimit.of(SizeLimit.Kind.SET, context);
+        try (Operator operator = query.node().open(run)) {
+            Batch batch;
+            while ((batch = operator.next()) != null) {
+                rows += batch.rowCount();
+                if (rows > mostRows) {
+                    throw new UserException(ErrorCode.INCORRECT_RESULT_OF_SCALAR_SUBQUERY,
+                            "Scalar subquery returned more than one row");
+                }
+                for (int i = 0; i < parts.size(); i++) {
+                    Column column = Columns.full(batch.column(query.outputs().get(i).id()));
+                    // Constants of the plan, which stays as long as the statement.
+                    context.allowance().hold(column.sizeBytes());
+                    bytes += column.sizeBytes();
+                    parts.get(i).add(column);
+                }
+                if (!limit.allows(rows, bytes)) {
+                    break;
+                }
+            }
+        }
+        Column[] out = new Column[parts.size()];
+        for (int i = 0; i < out.length; i++) {
+            DataType type = query.outputs().get(i).type();
+            out[i] = parts.get(i).isEmpty() ? type.newBuilder(0).build() : Columns.concat(type, parts.get(i));
+        }
+        return out;
+    }
+}

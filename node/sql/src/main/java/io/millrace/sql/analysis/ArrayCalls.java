@@ -1,0 +1,202 @@
+package io.millrace.sql.analysis;
+
+import io.millrace.sql.aggregate.AggregateFunction;
+import io.millrace.sql.aggregate.AggregateRegistry;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.FunctionDefinition;
+import io.millrace.sql.function.HigherOrderFunction;
+import io.millrace.sql.function.Resolved;
+import io.millrace.sql.function.Trait;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Expression.FunctionCall;
+import io.millrace.sql.syntax.SqlParser;
+import io.millrace.sql.type.TypeTraits;
+import io.millrace.values.column.ArrayType;
+import io.millrace.values.column.DataType;
+import io.millrace.values.column.TupleType;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/** Calls that run a lambda or an aggregate function over the elements of arrays. */
+final class ArrayCalls {
+    private final SelectScope scope;
+    private final Analyzer analyzer;
+    private final ExpressionBinder binder;
+    private final CallBinder calls;
+
+    ArrayCalls(SelectScope scope, ExpressionBinder binder, CallBinder calls) {
+        this.scope = scope;
+        this.analyzer = scope.analyzer();
+        this.binder = binder;
+        this.calls = calls;
+    }
+
+    /** A function that looks at a lambda's results for all elements. */
+    Bound higherOrder(FunctionCall call, HigherOrderFunction function) {
+        Expression first = call.arguments().getFirst().withoutAlias();
+        boolean withLambda = first instanceof Expression.Lambda;
+        List<Bound> arrays = binder
+                .bindAll(withLambda ? call.arguments().subList(1, call.arguments().size()) : call.arguments());
+        List<DataType> elements = new ArrayList<>();
+        for (int i = 0; i < arrays.size(); i++) {
+            if (arrays.get(i).type() instanceof ArrayType type) {
+                elements.add(TypeTraits.withoutLowCardinality(type.element()));
+            } else {
+                throw calls.inScope(new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                        "Argument " + (i + 2) + " of function " + call
+                                .name() + " must be array. Found " + arrays.get(i).type().text() + " instead"));
+            }
+        }
+        if (arrays.isEmpty()) {
+            throw calls.inScope(new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH, "Function " + call.name()
+                    + " needs at least one array argument"));
+        }
+        if (!withLambda && function.needsLambda()) {
+            throw calls.inScope(new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH, "Function " + call.name()
+                    + " needs at least 2 arguments, passed " + arrays.size()));
+        }
+        List<Bound.Parameter> parameters = elements.stream().map(analyzer::newParameter).toList();
+        Bound body = parameters.getFirst();
+        if (first instanceof Expression.Lambda lambda) {
+            List<Bound> given = List.copyOf(parameters);
+            if (given.size() == 1 && elements.getFirst() instanceof TupleType tuple
+                    && tuple.elements().size() == lambda.parameters().size() && tuple.elements().size() > 1) {
+                // One array of tuples is taken for as many arrays.
+                given = calls.tupleElements(parameters.getFirst());
+            }
+            if (lambda.parameters().size() != given.size()) {
+                throw calls.inScope(new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
+                        "Function " + call.name()
+                                + " needs a lambda of as many arguments as arrays: " + lambda.parameters().size()
+                                + " and "
+                                + arrays
+                                        .size()));
+            }
+            body = lambdaBody(lambda, given);
+        }
+        List<Bound> plain = arrays.stream()
+                .map(a -> analyzer.cast(a, TypeTraits.withoutLowCardinality(a.type())))
+                .toList();
+        DataType result;
+        try {
+            result = function.resultType(call.name(), body.type(), elements.getFirst());
+        } catch (UserException e) {
+            throw calls.inScope(e);
+        }
+        return new Bound.HigherOrder(call.name().toLowerCase(Locale.ROOT), function, parameters, body, plain, result);
+    }
+
+    private Bound lambdaBody(Expression.Lambda lambda, List<? extends Bound> parameters) {
+        Map<String, Bound> names = new HashMap<>();
+        for (int i = 0; i < parameters.size(); i++) {
+            names.put(lambda.parameters().get(i), parameters.get(i));
+        }
+        scope.enterLambda(names);
+        try {
+            return binder.bind(lambda.body());
+        } finally {
+            scope.leaveLambda();
+        }
+    }
+
+    /** {@code arrayFold((accumulator, element, …) -> …, array, …, initial)}. */
+    Bound fold(FunctionCall call) {
+        List<Expression> written = call.arguments();
+        if (written.size() < 3 || !(written.getFirst().withoutAlias() instanceof Expression.Lambda lambda)) {
+            throw calls.inScope(new UserException(ErrorCode.TOO_FEW_ARGUMENTS_FOR_FUNCTION,
+                    "Function arrayFold requires as arguments a lambda function, at least one array and an accumulator"));
+        }
+        int arrayCount = written.size() - 2;
+        if (lambda.parameters().size() != arrayCount + 1) {
+            throw calls.inScope(new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                    "First argument of function arrayFold must be a lambda function with " + (arrayCount + 1)
+                            + " arguments, found " + lambda.parameters().size()));
+        }
+        List<Bound> arguments = new ArrayList<>();
+        for (Bound argument : binder.bindAll(written.subList(1, written.size()))) {
+            arguments.add(analyzer.cast(argument, TypeTraits.withoutLowCardinality(argument.type())));
+        }
+        DataType type = arguments.getLast().type();
+        List<Bound.Parameter> parameters = new ArrayList<>(List.of(analyzer.newParameter(type)));
+        for (int i = 0; i < arrayCount; i++) {
+            if (!(arguments.get(i).type() instanceof ArrayType array)) {
+                throw calls.inScope(new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Argument " + (i + 2)
+                        + " of function arrayFold must be an array, got " + arguments.get(i).type().text()));
+            }
+            parameters.add(analyzer.newParameter(array.element()));
+        }
+        Bound body = lambdaBody(lambda, parameters);
+        if (!body.type().equals(type)) {
+            throw calls.inScope(new UserException(ErrorCode.TYPE_MISMATCH,
+                    "Return type of lambda function must be the same as the accumulator type, inferred return type of "
+                            + "lambda: " + body.type().text() + ", inferred type of accumulator: " + type.text()));
+        }
+        ArrayFold fold = ArrayFold.of(body, parameters);
+        arguments.addAll(fold.captured());
+        // Two folds over the same arrays are the same only with the same lambda.
+        String name = "arrayFold(" + QueryLine.of(lambda) + ")";
+        return calls.call(definition(name, new Resolved(type, fold), body.isVolatile()), arguments);
+    }
+
+    /** {@code arrayReduce('aggregate(parameters)', array, …)}. */
+    Bound reduce(FunctionCall call) {
+        List<Bound> arguments = binder.bindAll(call.arguments());
+        if (arguments.size() < 2) {
+            throw calls.inScope(new UserException(ErrorCode.TOO_FEW_ARGUMENTS_FOR_FUNCTION, "Number of arguments for "
+                    + "function arrayReduce doesn't match: passed " + arguments.size() + ", should be at least 2"));
+        }
+        if (!(arguments.getFirst() instanceof Bound.Constant c) || !TypeTraits.isStringLike(c.type())) {
+            throw calls.inScope(new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                    "First argument for function arrayReduce must be constant string: name of aggregate function"));
+        }
+        String text = new Argument(c.type(), c.value()).string();
+        if (text.isBlank()) {
+            throw calls.inScope(new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "First argument for function arrayReduce (name of aggregate function) cannot be empty"));
+        }
+        List<DataType> elements = new ArrayList<>();
+        for (Bound array : arguments.subList(1, arguments.size())) {
+            if (!(array.type() instanceof ArrayType a)) {
+                throw calls.inScope(new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                        "Argument " + elements.size() + " for function arrayReduce must be an array but it has type "
+                                + array.type().text()));
+            }
+            elements.add(TypeTraits.withoutLowCardinality(a.element()));
+        }
+        // The text is an aggregate function without its arguments; its parameters stand where arguments would.
+        List<Argument> parameters = List.of();
+        String name = text.strip();
+        if (SqlParser.parseExpression(text) instanceof FunctionCall function) {
+            name = function.name();
+            parameters = calls.parameters(function.arguments());
+        }
+        String canonical = AggregateRegistry.builtIn().canonicalName(name);
+        if (canonical == null) {
+            throw calls.inScope(new UserException(ErrorCode.UNKNOWN_AGGREGATE_FUNCTION,
+                    "Unknown aggregate function " + name));
+        }
+        AggregateFunction aggregate;
+        try {
+            aggregate = AggregateRegistry.builtIn().bind(canonical, parameters, elements);
+        } catch (UserException e) {
+            throw calls.inScope(e);
+        }
+        Resolved resolved = new Resolved(aggregate.type(), new ArrayReduction(aggregate));
+        return calls.call(definition("arrayReduce(" + text + ")", resolved, false),
+                arguments.subList(1, arguments.size()));
+    }
+
+    private static FunctionDefinition definition(String name, Resolved resolved, boolean isVolatile) {
+        Set<Trait> traits = isVolatile
+                ? Set.of(Trait.HANDLES_NULLS, Trait.PLAIN_RESULT, Trait.MAY_THROW, Trait.VOLATILE)
+                : Set.of(Trait.HANDLES_NULLS, Trait.PLAIN_RESULT, Trait.MAY_THROW);
+        return new FunctionDefinition(name, traits, (arguments, context) -> resolved);
+    }
+}

@@ -1,0 +1,43 @@
+package io.millrace.sql.analysis;
+
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.type.TypeTraits;
+import io.millrace.values.column.DataType;
+import io.millrace.values.column.NumberType;
+import io.millrace.values.column.SimpleType;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+
+/** Constants as Java values: what table functions take. */
+final class ConstantValues {
+    private ConstantValues() {}
+
+    static Object of(Bound bound, Expression.FunctionCall call) {
+        if (!(bound instanceof Bound.Constant c) || c.value().isNull(0)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Table function " + call.name()
+                    + " takes constants that are not NULL: " + QueryLine.of(call));
+        }
+        Argument argument = new Argument(c.type(), c.value());
+        DataType type = TypeTraits.plain(c.type());
+        if (type == SimpleType.BOOL) {
+            return argument.integer() != 0;
+        }
+        if (TypeTraits.isStringLike(type)) {
+            return argument.string();
+        }
+        if (type == NumberType.UINT64 && argument.integer() < 0) {
+            return new java.math.BigInteger(Long.toUnsignedString(argument.integer()));
+        }
+        if (TypeTraits.isInteger(type)) {
+            return argument.integer();
+        }
+        if (TypeTraits.isFloating(type)) {
+            return argument.number();
+        }
+        throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                "Table function " + call.name() + " takes no argument of type " + type
+                        .text());
+    }
+}

@@ -1,0 +1,75 @@
+package io.millrace.sql.analysis;
+
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.plan.ValuesNode;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.column.DataType;
+import io.millrace.values.column.Field;
+import io.millrace.values.column.Schema;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Binds expressions over the columns of one schema, without a query around them: defaults, keys. Used once, by one thread. */
+public final class ExpressionAnalyzer {
+    private static final TableResolver NO_TABLES = new TableResolver() {
+        @Override
+        public Optional<TableSource> table(String database, String name) {
+            return Optional.empty();
+        }
+
+        @Override
+        public boolean databaseExists(String database) {
+            return true;
+        }
+    };
+
+    private final Analyzer analyzer;
+    private final SelectScope scope;
+    private final ExpressionBinder binder;
+    private final List<Bound.Slot> slots = new ArrayList<>();
+
+    public ExpressionAnalyzer(Schema schema, QueryContext context) {
+        this.analyzer = new Analyzer(context, NO_TABLES);
+        this.scope = new SelectScope(analyzer, null, null);
+        List<NamedColumn> columns = new ArrayList<>();
+        for (Field field : schema.fields()) {
+            Bound.Slot slot = analyzer.newSlot(field.type(), field.name());
+            slots.add(slot);
+            columns.add(new NamedColumn(field.name(), field.type(), true, () -> slot));
+        }
+        scope.use(FromClause.of(new ScopeTable("table", List.of(), "", columns), (filter, limit) -> ValuesNode.oneRow(),
+                slot -> true, null));
+        this.binder = new ExpressionBinder(scope);
+    }
+
+    /** The slot of each field, in order. */
+    public List<Bound.Slot> slots() {
+        return slots;
+    }
+
+    /** @throws UserException what is wrong with it; aggregates and arrayJoin are refused */
+    public Bound bind(Expression expression) {
+        Bound bound = scope.withoutAggregates("in an expression without a query", () -> binder.bind(expression));
+        if (!scope.unfoldings().isEmpty()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "arrayJoin makes several rows, which only a query can have: " + QueryLine.of(expression));
+        }
+        return bound;
+    }
+
+    /** By CAST. */
+    public Bound cast(Bound value, DataType type) {
+        return analyzer.cast(value, type);
+    }
+
+    /** Whether what was bound holds only for now: the clock was looked at. */
+    public boolean isPerQuery() {
+        return analyzer.isPerQuery();
+    }
+}

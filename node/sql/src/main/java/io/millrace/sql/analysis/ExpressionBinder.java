@@ -1,0 +1,194 @@
+package io.millrace.sql.analysis;
+
+import io.millrace.formats.ValueText;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.type.Supertype;
+import io.millrace.sql.type.TypeTraits;
+import io.millrace.sql.value.ColumnShapes;
+import io.millrace.values.column.ArrayType;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.Columns;
+import io.millrace.values.column.DataType;
+import io.millrace.values.column.DataTypes;
+import io.millrace.values.column.EnumType;
+import io.millrace.values.column.NumberType;
+import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Expressions of one scope into typed ones. */
+final class ExpressionBinder {
+    private final SelectScope scope;
+    private final Analyzer analyzer;
+    private final Identifiers identifiers;
+    private final CallBinder calls;
+    private final Matchers matchers;
+    private final NamedLambdas lambdas;
+
+    ExpressionBinder(SelectScope scope) {
+        this.scope = scope;
+        this.analyzer = scope.analyzer();
+        this.identifiers = new Identifiers(scope, this);
+        this.calls = new CallBinder(scope, this);
+        this.matchers = new Matchers(scope);
+        this.lambdas = new NamedLambdas(scope, this);
+    }
+
+    SelectScope scope() {
+        return scope;
+    }
+
+    CallBinder calls() {
+        return calls;
+    }
+
+    Matchers matchers() {
+        return matchers;
+    }
+
+    Bound bind(Expression expression) {
+        return switch (expression) {
+            case Literal l -> Literals.of(l);
+            case Expression.Identifier i -> identifiers.resolve(i);
+            case Expression.Aliased a -> aliased(a);
+            case Expression.FunctionCall c -> call(
+                    new Expression.FunctionCall(c.name(), c.parameters(), matchers.arguments(c)));
+            case Expression.Cast c -> cast(c);
+            case Expression.ArrayExpression a -> array(matchers.expand(a.elements()));
+            case Expression.TupleExpression t -> calls.call("tuple", bindAll(matchers.expand(t.elements())));
+            case Expression.Lambda l -> throw new UserException(ErrorCode.UNEXPECTED_EXPRESSION, "Unexpected lambda "
+                    + QueryLine.of(l) + ": only a function over arrays takes one. In scope " + scope.line());
+            case Expression.Subquery s -> scalar(s);
+            case Expression.Asterisk a -> throw misplaced(a);
+            case Expression.ColumnsMatching m -> throw misplaced(m);
+            case Expression.ColumnsListed l -> throw misplaced(l);
+            case Expression.QueryParameter p -> parameter(p);
+        };
+    }
+
+    List<Bound> bindAll(List<Expression> expressions) {
+        return expressions.stream().map(this::bind).toList();
+    }
+
+    private UserException misplaced(Expression matcher) {
+        return new UserException(ErrorCode.UNSUPPORTED_METHOD, "Matcher " + QueryLine.of(matcher)
+                + " is allowed only in the list of SELECT and among arguments. In scope " + scope.line());
+    }
+
+    static UserException notSupported(String what) {
+        return new UserException(ErrorCode.NOT_IMPLEMENTED, "Not supported: " + what);
+    }
+
+    private Bound aliased(Expression.Aliased a) {
+        return scope.bindAlias(a.alias(), a.expression(), this::bind);
+    }
+
+    private Bound call(Expression.FunctionCall c) {
+        Bound called = lambdas.call(c);
+        return called != null ? called : calls.bind(lambdas.written(c));
+    }
+
+    private Bound cast(Expression.Cast c) {
+        Bound value = bind(c.value());
+        DataType type = DataTypes.parse(SqlText.type(c.type()));
+        Bound text = new Bound.Constant(SimpleType.STRING, ColumnShapes.string(type.text()));
+        return calls.call("CAST", List.of(value, text));
+    }
+
+    Bound array(List<Expression> elements) {
+        List<Bound> values = bindAll(elements);
+        DataType element = Supertype.of(values.stream().map(Bound::type).toList());
+        if (values.stream().allMatch(v -> v instanceof Bound.Constant)) {
+            var builder = element.newBuilder(values.size());
+            for (Bound v : values) {
+                builder.appendFrom(((Bound.Constant) analyzer.cast(v, element)).value(), 0);
+            }
+            Column array = new io.millrace.values.column.ArrayColumn(new int[] {0, values.size()}, 0, 1,
+                    builder.build());
+            return new Bound.Constant(new ArrayType(element), array);
+        }
+        return calls.call("array", values.stream().map(v -> analyzer.cast(v, element)).toList());
+    }
+
+    private Bound parameter(Expression.QueryParameter p) {
+        DataType type = DataTypes.parse(SqlText.type(p.type()));
+        String text = analyzer.context()
+                .parameter(p.name())
+                .orElseThrow(() -> new UserException(
+                        ErrorCode.UNKNOWN_QUERY_PARAMETER, "Substitution `" + p.name() + "` is not set"));
+        if (text.equals("\\N") && type.isNullable()) {
+            return new Bound.Constant(type, Columns.defaults(type, 1).single());
+        }
+        try {
+            byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+            // Clients escape texts as in tab-separated files. Other types have no escapes, or read their own.
+            StringColumnBuilder given = new StringColumnBuilder(1);
+            given.append(isText(TypeTraits.plain(type)) ? ValueText.unescaped(bytes) : bytes);
+            return analyzer.cast(new Bound.Constant(SimpleType.STRING, given.build()), type);
+        } catch (UserException e) {
+            throw new UserException(ErrorCode.BAD_QUERY_PARAMETER,
+                    "Value " + text + " cannot be parsed as " + type.text()
+                            + " for query parameter '" + p.name() + "'",
+                    e);
+        }
+    }
+
+    private static boolean isText(DataType plain) {
+        return TypeTraits.isStringLike(plain) || plain instanceof EnumType;
+    }
+
+    /** The one value of a subquery; NULL when it has no rows. */
+    private Bound scalar(Expression.Subquery s) {
+        PlannedQuery planned = analyzer.plan(s.query(), scope);
+        if (planned.outputs().size() != 1) {
+            throw notSupported("a scalar subquery with " + planned.outputs().size() + " columns");
+        }
+        Column[] columns = analyzer.run(planned, 1);
+        DataType type = TypeTraits.asNullable(planned.outputs().getFirst().type());
+        if (columns[0].rowCount() == 0) {
+            if (!type.isNullable()) {
+                throw new UserException(ErrorCode.INCORRECT_RESULT_OF_SCALAR_SUBQUERY,
+                        "Scalar subquery returned empty result of type "
+                                + type.text() + " which cannot be Nullable");
+            }
+            return new Bound.Constant(type, Columns.defaults(type, 1).single());
+        }
+        return analyzer.cast(new Bound.Constant(planned.outputs().getFirst().type(), columns[0]), type);
+    }
+
+    /** Whether a subquery has rows. */
+    Bound exists(Expression.Subquery s) {
+        PlannedQuery planned = analyzer.plan(s.query(), scope);
+        boolean any = analyzer
+                .run(new PlannedQuery(new io.millrace.sql.plan.LimitNode(planned.node(), 1, 0), planned
+                        .outputs(), planned.names()), Long.MAX_VALUE)[0]
+                .rowCount() > 0;
+        return new Bound.Constant(NumberType.UINT8,
+                ColumnShapes.ofLongs(NumberType.UINT8, new long[] {any ? 1 : 0}, 1));
+    }
+
+    /** An integer that is known before the query runs, as LIMIT wants it. */
+    long constantInteger(Expression expression, String clause) {
+        Bound bound = bind(expression);
+        if (bound instanceof Bound.Constant c && TypeTraits.isInteger(TypeTraits.plain(c.type()))
+                && !c.value().isNull(0)) {
+            long value = io.millrace.sql.value.LongInput
+                    .of(ColumnShapes.withoutNulls(c.value()), TypeTraits.plain(c.type()))
+                    .at(0);
+            if (value < 0) {
+                throw notSupported("a negative number in " + clause);
+            }
+            return value;
+        }
+        throw new UserException(ErrorCode.INVALID_LIMIT_EXPRESSION,
+                "The value " + QueryLine.of(expression) + " of " + clause
+                        + " expression is not representable as UInt64");
+    }
+
+}

@@ -1,0 +1,33 @@
+package io.millrace.sql.execution;
+
+import io.millrace.sql.analysis.Analyzer;
+import io.millrace.sql.analysis.PlannedQuery;
+import io.millrace.sql.plan.Run;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.values.column.Schema;
+
+/** Runs queries. Stateless. */
+public final class SelectExecutor {
+    private SelectExecutor() {}
+
+    /**
+     * Plans and opens. Rows are read as the result is pulled, on the caller's thread.
+     *
+     * @throws io.millrace.values.error.UserException what is wrong with the query; also while rows are pulled
+     */
+    public static SelectResult execute(Query query, QueryContext context, TableResolver resolver) {
+        return context.allowance().during(() -> {
+            PlannedQuery planned = new Analyzer(context, resolver).plan(query);
+            Run run = new Run(context);
+            return new SelectResult(planned.names(), ResultColumns.ofAnswer(planned), run, planned.node().open(run));
+        });
+    }
+
+    /** Names and types of the result without running the query (scalar and IN subqueries do run). */
+    public static Schema describe(Query query, QueryContext context, TableResolver resolver) {
+        return context.allowance()
+                .during(() -> ResultColumns.ofTable(new Analyzer(context, resolver).plan(query)).schema());
+    }
+}

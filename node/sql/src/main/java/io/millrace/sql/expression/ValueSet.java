@@ -1,0 +1,66 @@
+package io.millrace.sql.expression;
+
+import io.millrace.sql.value.KeyIndex;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.DataType;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The right side of IN: combinations of values. Filled once, then only read; equal when the same combinations are in it. */
+public final class ValueSet {
+    private final List<DataType> types;
+    private final KeyIndex index;
+    private final Column[] values;
+    private final int rowCount;
+    private final int size;
+
+    /** Columns of the given types, one per member of the tuple. */
+    public ValueSet(List<DataType> types, Column[] columns, int rowCount) {
+        this.types = List.copyOf(types);
+        this.index = new KeyIndex(types);
+        this.index.add(columns, rowCount);
+        this.values = columns.clone();
+        this.rowCount = rowCount;
+        this.size = index.size();
+    }
+
+    public List<DataType> types() {
+        return types;
+    }
+
+    /** The members as they were given, perhaps repeated. */
+    public Column values(int position) {
+        return values[position];
+    }
+
+    /** 1 where the row is in the set. Columns are of {@link #types()}. */
+    synchronized byte[] contains(Column[] columns, int rowCount) {
+        int[] numbers = index.find(columns, rowCount);
+        byte[] out = new byte[rowCount];
+        for (int i = 0; i < rowCount; i++) {
+            out[i] = (byte) (numbers[i] >= 0 ? 1 : 0);
+        }
+        return out;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        if (this == other) {
+            return true;
+        }
+        if (!(other instanceof ValueSet that) || size != that.size || !types.equals(that.types)) {
+            return false;
+        }
+        for (byte found : contains(that.values, that.rowCount)) {
+            if (found == 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public int hashCode() {
+        return types.hashCode() * 31 + size;
+    }
+}

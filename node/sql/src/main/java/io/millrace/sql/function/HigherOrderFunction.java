@@ -1,0 +1,26 @@
+package io.millrace.sql.function;
+
+import io.millrace.values.column.ArrayColumn;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.DataType;
+
+/**
+ * A function over arrays with a lambda as its first argument. The lambda is evaluated once over all elements of all rows; the
+ * function only looks at its results.
+ */
+public interface HigherOrderFunction {
+
+    /** The result type, from the lambda's type and the first array's element type. */
+    DataType resultType(String name, DataType lambdaType, DataType elementType);
+
+    /**
+     * @param results the lambda's value per element, full, at the same places as the array's elements
+     * @param array the first array, compact: its elements start at 0
+     */
+    Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType);
+
+    /** Whether it cannot be called with arrays alone, whose first one would stand for the lambda's results. */
+    default boolean needsLambda() {
+        return false;
+    }
+}

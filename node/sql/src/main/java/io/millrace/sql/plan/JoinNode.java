@@ -1,0 +1,78 @@
+package io.millrace.sql.plan;
+
+import io.millrace.sql.expression.Batch;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Layout;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A hash join: the right side is read whole into memory, then the left side streams by (the other way round for RIGHT).
+ *
+ * @param leftKeys as many as {@code rightKeys}, of the same types; empty for CROSS
+ * @param pairCondition what two rows must fulfil besides equal keys, over both sides' slots; null when that is all
+ * @param layout slots of the left side, then of the right, then perhaps one per key (the joined value, as USING shows it)
+ */
+public record JoinNode(PlanNode left, PlanNode right, List<Bound> leftKeys, List<Bound> rightKeys,
+        @Nullable Bound pairCondition, Kind kind, Layout layout) implements PlanNode {
+
+    /** Which rows come out. ANY: at most one match per row; SEMI: rows with a match; ANTI: rows without one. */
+    public enum Kind {
+        INNER, INNER_ANY, LEFT, LEFT_ANY, LEFT_SEMI, LEFT_ANTI, RIGHT, RIGHT_ANY, RIGHT_SEMI, RIGHT_ANTI, FULL, CROSS;
+
+        /** Whether the left side is the one that is held in memory. */
+        boolean isSwapped() {
+            return this == RIGHT || this == RIGHT_ANY || this == RIGHT_SEMI || this == RIGHT_ANTI;
+        }
+
+        /** Whether rows of the stream come out that have no match. */
+        boolean keepsUnmatched() {
+            return this == LEFT || this == LEFT_ANY || this == LEFT_ANTI || this == FULL;
+        }
+
+        /** The same, seen from the side that streams by. */
+        Kind fromStream() {
+            return switch (this) {
+                case RIGHT -> LEFT;
+                case RIGHT_ANY -> LEFT_ANY;
+                case RIGHT_SEMI -> LEFT_SEMI;
+                case RIGHT_ANTI -> LEFT_ANTI;
+                default -> this;
+            };
+        }
+    }
+
+    public JoinNode {
+        leftKeys = List.copyOf(leftKeys);
+        rightKeys = List.copyOf(rightKeys);
+        if (leftKeys.size() != rightKeys.size()) {
+            throw new IllegalArgumentException("leftKeys=" + leftKeys.size() + " rightKeys=" + rightKeys.size());
+        }
+        if (pairCondition != null && (kind == Kind.INNER_ANY || kind == Kind.CROSS)) {
+            throw new IllegalArgumentException("a condition on pairs of " + kind);
+        }
+    }
+
+    @Override
+    public List<PlanNode> inputs() {
+        return List.of(left, right);
+    }
+
+    @Override
+    public Operator open(Run run) {
+        boolean swapped = kind.isSwapped();
+        return new HashJoin(run, swapped ? right : left, swapped ? left : right, swapped ? rightKeys : leftKeys,
+                swapped ? leftKeys
+                        : rightKeys,
+                kind.fromStream(), this);
+    }
+
+    /** Puts the columns of both sides in the layout's order. */
+    Batch output(List<io.millrace.values.column.Column> streamed, List<io.millrace.values.column.Column> held,
+            List<io.millrace.values.column.Column> keys, int rowCount) {
+        List<io.millrace.values.column.Column> all = new java.util.ArrayList<>(kind.isSwapped() ? held : streamed);
+        all.addAll(kind.isSwapped() ? streamed : held);
+        all.addAll(keys.subList(0, layout.size() - all.size()));
+        return new Batch(layout, all, rowCount);
+    }
+}

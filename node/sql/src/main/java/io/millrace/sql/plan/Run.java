@@ -1,0 +1,48 @@
+package io.millrace.sql.plan;
+
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.allowance.Allowance;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** One execution of a plan. Owned by the thread that runs the query. */
+public final class Run {
+    private final QueryContext context;
+    /** The run that this one is a part of; null at the top. */
+    private final @Nullable Run whole;
+    private long rowsBeforeLimit = -1;
+
+    public Run(QueryContext context) {
+        this(context, null);
+    }
+
+    private Run(QueryContext context, @Nullable Run whole) {
+        this.context = context;
+        this.whole = whole;
+    }
+
+    public QueryContext context() {
+        return context;
+    }
+
+    /** A part of this run under settings of its own. */
+    Run withSettings(Map<String, String> settings) {
+        return new Run(context.withSettings(settings), this);
+    }
+
+    Allowance allowance() {
+        return context.allowance();
+    }
+
+    /** Rows that reached the outermost LIMIT, -1 when there was none. */
+    public long rowsBeforeLimit() {
+        return rowsBeforeLimit;
+    }
+
+    void countBeforeLimit(long rows) {
+        if (whole != null) {
+            whole.countBeforeLimit(rows);
+        }
+        rowsBeforeLimit = rows;
+    }
+}

@@ -1,0 +1,35 @@
+package io.millrace.sql.syntax;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Statements as text, which others may read: passwords are hidden, also where the text cannot be parsed. Pure. */
+public final class SecretText {
+    /** The name, and the content of the literal behind it, up to its end or the text's. Possessive: a text may be long. */
+    private static final Pattern SECRET = Pattern
+            .compile("(?is)(kafka_sasl_password[`\"]?[\\s=]*+')((?:[^'\\\\]++|\\\\.|'')++)");
+
+    private SecretText() {}
+
+    /** Whether nobody may see the value of a setting of that name. */
+    public static boolean isSecret(String setting) {
+        return setting.equalsIgnoreCase("kafka_sasl_password");
+    }
+
+    public static String hide(String statement) {
+        return SECRET.matcher(statement).replaceAll("$1[HIDDEN]");
+    }
+
+    /** With every byte in its place, for who counts them. */
+    static byte[] cover(byte[] statement) {
+        // One char for each byte, whatever the text means.
+        Matcher secrets = SECRET.matcher(new String(statement, StandardCharsets.ISO_8859_1));
+        byte[] covered = statement.clone();
+        while (secrets.find()) {
+            Arrays.fill(covered, secrets.start(2), secrets.end(2), (byte) '*');
+        }
+        return covered;
+    }
+}

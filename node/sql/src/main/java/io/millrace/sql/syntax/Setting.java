@@ -1,0 +1,12 @@
+package io.millrace.sql.syntax;
+
+import org.jspecify.annotations.Nullable;
+
+/** {@code name = value}; a null value is the word DEFAULT. */
+public record Setting(String name, @Nullable Literal value) {
+    /** Without a password. */
+    @Override
+    public String toString() {
+        return name + (SecretText.isSecret(name) ? "" : " = " + value);
+    }
+}

@@ -1,0 +1,217 @@
+package io.millrace.sql.table;
+
+import io.millrace.sql.function.FunctionContext;
+import io.millrace.sql.settings.SettingType;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One query's surroundings. Built by the face or the consumer that runs the query; read by its thread. {@link #cancel} and
+ * the counters may be used from any thread.
+ */
+public final class QueryContext implements FunctionContext {
+    private final Builder made;
+    private final Map<String, String> settings;
+    /** The query that this one is a part of, with settings of its own; null at the top. */
+    private final @Nullable QueryContext whole;
+    private final LongAdder readRows = new LongAdder();
+    private final LongAdder readBytes = new LongAdder();
+
+    private QueryContext(Builder made, Map<String, String> settings, @Nullable QueryContext whole) {
+        this.made = made;
+        this.settings = settings;
+        this.whole = whole;
+    }
+
+    /** The surroundings of a subquery with a SETTINGS clause. What it reads counts here too. */
+    public QueryContext withSettings(Map<String, String> changed) {
+        Map<String, String> merged = new HashMap<>(settings);
+        merged.putAll(changed);
+        return new QueryContext(made, Map.copyOf(merged), this);
+    }
+
+    /** Memory and time of the query. */
+    public Allowance allowance() {
+        return made.allowance;
+    }
+
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    @Override
+    public Instant now() {
+        return made.now;
+    }
+
+    @Override
+    public ZoneId serverZone() {
+        return made.serverZone;
+    }
+
+    @Override
+    public String currentDatabase() {
+        return made.currentDatabase;
+    }
+
+    @Override
+    public String currentUser() {
+        return made.currentUser;
+    }
+
+    @Override
+    public String hostName() {
+        return made.hostName;
+    }
+
+    @Override
+    public String queryId() {
+        return made.queryId;
+    }
+
+    @Override
+    public long uptimeSeconds() {
+        return made.uptimeSeconds;
+    }
+
+    @Override
+    public Optional<String> setting(String name) {
+        return Optional.ofNullable(settings.get(name));
+    }
+
+    @Override
+    public Optional<String> macro(String name) {
+        return Optional.ofNullable(made.macros.get(name));
+    }
+
+    /** A setting's value as a number, or {@code otherwise} when it is not set. */
+    public long settingLong(String name, long otherwise) {
+        String text = settings.get(name);
+        try {
+            return text == null ? otherwise : SettingType.Whole.toLong(text.trim());
+        } catch (NumberFormatException e) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Setting " + name + " is not a number: " + text, e);
+        }
+    }
+
+    /** The text given for {@code {name:Type}}; empty when none was. */
+    public Optional<String> parameter(String name) {
+        return Optional.ofNullable(made.parameters.get(name));
+    }
+
+    /** Counts rows and bytes that a scan read. */
+    public void addRead(long rows, long bytes) {
+        readRows.add(rows);
+        readBytes.add(bytes);
+        if (whole != null) {
+            whole.addRead(rows, bytes);
+        }
+    }
+
+    public long readRows() {
+        return readRows.sum();
+    }
+
+    public long readBytes() {
+        return readBytes.sum();
+    }
+
+    public long elapsedNs() {
+        return made.allowance.elapsedNs();
+    }
+
+    /** Asks the query to stop at its next block. */
+    public void cancel() {
+        made.allowance.cancel();
+    }
+
+    /** @throws UserException QUERY_WAS_CANCELLED (394), TIMEOUT_EXCEEDED (159) */
+    public void checkRunning() {
+        made.allowance.checkRunning();
+    }
+
+    /** Collects; spent after {@link #build}. */
+    public static final class Builder {
+        private Instant now = Instant.now();
+        private ZoneId serverZone = ZoneId.of("UTC");
+        private String currentDatabase = "default";
+        private String currentUser = "default";
+        private String hostName = "localhost";
+        private String queryId = "";
+        private long uptimeSeconds;
+        private Map<String, String> settings = Map.of();
+        private Map<String, String> parameters = Map.of();
+        private Map<String, String> macros = Map.of();
+        private Allowance allowance = Allowance.unlimited();
+
+        private Builder() {}
+
+        public Builder now(Instant value) {
+            this.now = value;
+            return this;
+        }
+
+        public Builder serverZone(ZoneId value) {
+            this.serverZone = value;
+            return this;
+        }
+
+        public Builder currentDatabase(String value) {
+            this.currentDatabase = value;
+            return this;
+        }
+
+        public Builder currentUser(String value) {
+            this.currentUser = value;
+            return this;
+        }
+
+        public Builder hostName(String value) {
+            this.hostName = value;
+            return this;
+        }
+
+        public Builder queryId(String value) {
+            this.queryId = value;
+            return this;
+        }
+
+        public Builder uptimeSeconds(long value) {
+            this.uptimeSeconds = value;
+            return this;
+        }
+
+        public Builder settings(Map<String, String> value) {
+            this.settings = Map.copyOf(value);
+            return this;
+        }
+
+        public Builder parameters(Map<String, String> value) {
+            this.parameters = Map.copyOf(value);
+            return this;
+        }
+
+        public Builder macros(Map<String, String> value) {
+            this.macros = Map.copyOf(value);
+            return this;
+        }
+
+        /** What the query may use; whoever made it closes it. */
+        public Builder allowance(Allowance value) {
+            this.allowance = value;
+            return this;
+        }
+
+        public QueryContext build() {
+            return new QueryContext(this, settings, null);
+        }
+    }
+}

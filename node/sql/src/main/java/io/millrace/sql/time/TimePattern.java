@@ -1,0 +1,289 @@
+package io.millrace.sql.time;
+
+import io.millrace.values.calendar.ZoneClock;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/**
+ * Reads dates and times that are written by a pattern: MySQL's ({@code %Y-%m-%d}) or Joda's ({@code yyyy-MM-dd}). Used by one
+ * thread; a successful parse leaves its result in it.
+ */
+public final class TimePattern {
+    /** Reads its part at {@link #at} and moves on. */
+    private interface Step {
+        boolean read();
+    }
+
+    private final String function;
+    private final List<Step> steps = new ArrayList<>();
+    private final ParsedTime time = new ParsedTime();
+    private byte[] bytes = new byte[0];
+    private int at;
+    private int end;
+
+    private TimePattern(String function) {
+        this.function = function;
+    }
+
+    /** @throws UserException BAD_ARGUMENTS (36) or NOT_IMPLEMENTED (48) of a pattern that cannot be */
+    public static TimePattern ofMySql(String function, String pattern) {
+        TimePattern made = new TimePattern(function);
+        made.addMySql(pattern);
+        return made;
+    }
+
+    /** @throws UserException as {@link #ofMySql} does */
+    public static TimePattern ofJoda(String function, String pattern) {
+        TimePattern made = new TimePattern(function);
+        made.addJoda(pattern);
+        return made;
+    }
+
+    /** @return whether the whole text is such a time, in a year of the range */
+    public boolean parse(byte[] source, int from, int endExclusive, int leastYear, int mostYear) {
+        bytes = source;
+        at = from;
+        end = endExclusive;
+        time.clear();
+        for (Step step : steps) {
+            if (!step.read()) {
+                return false;
+            }
+        }
+        return at == end && time.isYearWithin(leastYear, mostYear) && time.exists();
+    }
+
+    /** Of the last parse, with local time in the clock's zone unless the text had an offset. */
+    public long epochSecond(ZoneClock clock) {
+        return time.epochSecond(clock);
+    }
+
+    public int nanos() {
+        return time.nanos();
+    }
+
+    private void addMySql(String pattern) {
+        for (int i = 0; i < pattern.length(); i++) {
+            char ch = pattern.charAt(i);
+            if (ch != '%') {
+                literal(String.valueOf(ch));
+                continue;
+            }
+            if (++i == pattern.length()) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                        "'%' must not be the last character in the format string, use '%%' instead");
+            }
+            field(pattern.charAt(i), pattern);
+        }
+    }
+
+    private void field(char letter, String pattern) {
+        switch (letter) {
+            case 'Y', 'G' -> number(4, 4, time::year);
+            case 'y', 'g' -> number(2, 2, time::shortYear);
+            case 'C' -> number(2, 2, century -> time.year(century * 100));
+            case 'm' -> number(2, 2, time::month);
+            case 'c' -> number(1, 2, time::month);
+            case 'd' -> number(2, 2, time::day);
+            case 'e' -> padded(time::day);
+            case 'j' -> number(3, 3, time::dayOfYear);
+            case 'V' -> number(2, 2, time::week);
+            case 'u' -> number(1, 1, time::dayOfWeek);
+            case 'w' -> number(1, 1, day -> time.dayOfWeek(day == 0 ? 7 : day));
+            case 'b' -> name(TimeNames.MONTHS, 3, time::month);
+            case 'M' -> name(TimeNames.MONTHS, 0, time::month);
+            case 'a' -> name(TimeNames.DAYS, 3, time::dayOfWeek);
+            case 'W' -> name(TimeNames.DAYS, 0, time::dayOfWeek);
+            case 'H' -> number(2, 2, time::hour);
+            case 'k' -> padded(time::hour);
+            case 'I', 'h' -> number(2, 2, this::clockHour);
+            case 'l' -> padded(this::clockHour);
+            case 'i' -> number(2, 2, time::minute);
+            case 's', 'S' -> number(2, 2, time::second);
+            case 'f' -> steps.add(this::fraction);
+            case 'p' -> steps.add(this::half);
+            case 'z' -> steps.add(this::offset);
+            case 'D' -> addMySql("%m/%d/%y");
+            case 'F' -> addMySql("%Y-%m-%d");
+            case 'R' -> addMySql("%H:%i");
+            case 'r' -> addMySql("%I:%i %p");
+            case 'T' -> addMySql("%H:%i:%S");
+            case 'n' -> literal("\n");
+            case 't' -> literal("\t");
+            case '%' -> literal("%");
+            case 'Q' -> throw new UserException(ErrorCode.NOT_IMPLEMENTED, "format is not supported for quarter");
+            default -> throw new UserException(ErrorCode.BAD_ARGUMENTS, "Incorrect syntax '" + pattern
+                    + "', symbol is not supported '" + letter + "' for function " + function);
+        }
+    }
+
+    private void addJoda(String pattern) {
+        int i = 0;
+        while (i < pattern.length()) {
+            char letter = pattern.charAt(i);
+            int from = i;
+            if (letter == '\'') {
+                int close = pattern.indexOf('\'', i + 1);
+                if (close < 0) {
+                    throw new UserException(ErrorCode.BAD_ARGUMENTS, "No closing single quote for literal");
+                }
+                literal(close == i + 1 ? "'" : pattern.substring(i + 1, close));
+                i = close + 1;
+                continue;
+            }
+            while (i < pattern.length() && pattern.charAt(i) == letter) {
+                i++;
+            }
+            if (Character.isLetter(letter) && letter < 128) {
+                // Where another number follows at once, only the letters' count says where this one ends.
+                boolean open = i == pattern.length() || !Character.isLetter(pattern.charAt(i));
+                jodaField(letter, i - from, open, pattern);
+            } else {
+                literal(pattern.substring(from, i));
+            }
+        }
+    }
+
+    private void jodaField(char letter, int count, boolean open, String pattern) {
+        int most = open ? Math.max(count, 2) : count;
+        switch (letter) {
+            case 'G' -> name(List.of("BC", "AD"), 0, era -> era == 2);
+            case 'C' -> number(1, most, century -> time.year(century * 100));
+            case 'y', 'Y', 'x' -> {
+                if (count == 2) {
+                    number(2, 2, time::shortYear);
+                } else {
+                    number(1, open ? Math.max(count, 4) : count, time::year);
+                }
+            }
+            case 'M' -> {
+                if (count >= 3) {
+                    name(TimeNames.MONTHS, count == 3 ? 3 : 0, time::month);
+                } else {
+                    number(1, most, time::month);
+                }
+            }
+            case 'd' -> number(1, most, time::day);
+            case 'D' -> number(1, open ? 3 : count, time::dayOfYear);
+            case 'w' -> number(1, most, time::week);
+            case 'e' -> number(1, most, time::dayOfWeek);
+            case 'E' -> name(TimeNames.DAYS, count <= 3 ? 3 : 0, time::dayOfWeek);
+            case 'a' -> steps.add(this::half);
+            case 'K' -> number(1, most, time::halfDayHour);
+            case 'h' -> number(1, most, this::clockHour);
+            case 'H' -> number(1, most, time::hour);
+            case 'k' -> number(1, most, hour -> hour >= 1 && time.hour(hour == 24 ? 0 : hour));
+            case 'm' -> number(1, most, time::minute);
+            case 's' -> number(1, most, time::second);
+            case 'S' -> steps.add(this::fraction);
+            default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED, "format is not supported for '" + letter
+                    + "' in '" + pattern + "' for function " + function);
+        }
+    }
+
+    private boolean clockHour(int hour) {
+        return hour >= 1 && time.halfDayHour(hour == 12 ? 0 : hour);
+    }
+
+    private void literal(String text) {
+        byte[] expected = text.getBytes(StandardCharsets.UTF_8);
+        steps.add(() -> {
+            for (byte b : expected) {
+                if (at >= end || bytes[at++] != b) {
+                    return false;
+                }
+            }
+            return true;
+        });
+    }
+
+    private void number(int least, int most, IntPredicate take) {
+        steps.add(() -> {
+            int start = at;
+            int value = digits(most);
+            return at - start >= least && take.test(value);
+        });
+    }
+
+    /** One digit after a space, or one or two of them. */
+    private void padded(IntPredicate take) {
+        steps.add(() -> {
+            boolean space = at < end && bytes[at] == ' ';
+            at += space ? 1 : 0;
+            int start = at;
+            int value = digits(space ? 1 : 2);
+            return at > start && take.test(value);
+        });
+    }
+
+    private int digits(int most) {
+        int value = 0;
+        for (int start = at; at < end && at - start < most && isDigit(bytes[at]); at++) {
+            value = value * 10 + bytes[at] - '0';
+        }
+        return value;
+    }
+
+    /** @param length letters that count; 0 for all */
+    private void name(List<String> names, int length, IntPredicate take) {
+        steps.add(() -> {
+            for (int i = 0; i < names.size(); i++) {
+                String name = length == 0 ? names.get(i) : names.get(i).substring(0, length);
+                if (startsWith(name)) {
+                    at += name.length();
+                    return take.test(i + 1);
+                }
+            }
+            return false;
+        });
+    }
+
+    private boolean startsWith(String name) {
+        if (end - at < name.length()) {
+            return false;
+        }
+        for (int i = 0; i < name.length(); i++) {
+            if ((bytes[at + i] | 0x20) != (name.charAt(i) | 0x20)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean fraction() {
+        int start = at;
+        int scale = 100_000_000;
+        int nanos = 0;
+        for (; at < end && at - start < 6 && isDigit(bytes[at]); at++, scale /= 10) {
+            nanos += (bytes[at] - '0') * scale;
+        }
+        return at > start && time.nanos(nanos);
+    }
+
+    private boolean half() {
+        boolean afternoon = startsWith("PM");
+        if (!afternoon && !startsWith("AM")) {
+            return false;
+        }
+        at += 2;
+        return time.afternoon(afternoon);
+    }
+
+    private boolean offset() {
+        if (at >= end || bytes[at] != '+' && bytes[at] != '-') {
+            return false;
+        }
+        int sign = bytes[at++] == '-' ? -1 : 1;
+        int start = at;
+        int value = digits(4);
+        return at - start == 4 && time.offset(sign * (value / 100 * 3600 + value % 100 * 60));
+    }
+
+    private static boolean isDigit(byte b) {
+        return b >= '0' && b <= '9';
+    }
+}

@@ -1,5 +1,0 @@
-/** Days, months and zones: what a calendar and a clock on the wall say of an instant. */
-@NullMarked
-package io.millrace.replication.calendar;
-
-import org.jspecify.annotations.NullMarked;

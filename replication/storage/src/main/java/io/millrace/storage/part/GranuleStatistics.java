@@ -1,0 +1,198 @@
+package io.millrace.storage.part;
+
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ConstColumn;
+import io.millrace.values.column.DataType;
+import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.column.DoubleColumnBuilder;
+import io.millrace.values.column.FloatColumnBuilder;
+import io.millrace.values.column.NullableColumn;
+import io.millrace.values.column.NullableColumnBuilder;
+import io.millrace.values.column.NullableType;
+import io.millrace.values.column.NumberType;
+import io.millrace.values.column.ValueComparator;
+import java.util.Arrays;
+
+/**
+ * The smallest and the largest value of each granule of one column, NULLs aside (NULL when there is nothing else). A granule
+ * with a NaN has the bounds -inf and +inf, so that no comparison is decided by them. Owned by one thread.
+ */
+final class GranuleStatistics {
+    private static final int[] NO_CODES = {};
+
+    private final DataType plain;
+    private final ValueComparator comparator;
+    private final ColumnBuilder min;
+    private final ColumnBuilder max;
+    private long[] codes = new long[0];
+    /** By dictionary code: the number of the last granule that had it. */
+    private int[] seen = new int[0];
+    private int granules;
+    /** Rows of the granule that is looked at; -1 if it has no value. */
+    private int lowRow;
+    private int highRow;
+
+    GranuleStatistics(DataType type, int granuleCount) {
+        this.comparator = ValueComparator.of(type);
+        this.plain = type instanceof NullableType n ? n.inner() : type;
+        this.min = type.newBuilder(granuleCount);
+        this.max = type.newBuilder(granuleCount);
+    }
+
+    /** Kept for whatever compares as a number, and for anything that is part of the sorting key. */
+    static boolean isKept(DataType type, boolean inSortingKey) {
+        DataType plain = type instanceof NullableType n ? n.inner() : type;
+        return OrderedCodes.isSupported(plain) || inSortingKey;
+    }
+
+    void add(Column granule) {
+        if (granule instanceof ConstColumn c) {
+            addConstant(c.single());
+        } else if (OrderedCodes.isSupported(plain)) {
+            addCodes(granule);
+        } else {
+            addCompared(granule);
+        }
+    }
+
+    /** Neither a float nor nullable, except in a dictionary. */
+    private void addConstant(Column single) {
+        if (single.isNull(0)) {
+            min.appendDefault();
+            max.appendDefault();
+        } else {
+            min.appendFrom(single, 0);
+            max.appendFrom(single, 0);
+        }
+    }
+
+    private void addCodes(Column granule) {
+        int rowCount = granule.rowCount();
+        if (codes.length < rowCount) {
+            codes = new long[rowCount];
+        }
+        Column values = granule instanceof NullableColumn n ? n.values() : granule;
+        OrderedCodes.load(plain, values, codes);
+        if (granule instanceof NullableColumn n) {
+            findExtremes(codes, rowCount, n.nulls(), n.offset());
+        } else {
+            findExtremes(codes, rowCount);
+        }
+        if (lowRow < 0) {
+            min.appendDefault(); // NULL: only a nullable column can have no value
+            max.appendDefault();
+        } else if (codes[highRow] == OrderedCodes.NAN && isFloat()) {
+            appendInfinity(min, Double.NEGATIVE_INFINITY);
+            appendInfinity(max, Double.POSITIVE_INFINITY);
+        } else {
+            min.appendFrom(granule, lowRow);
+            max.appendFrom(granule, highRow);
+        }
+    }
+
+    /** The first rows that have the lowest and the highest code. */
+    private void findExtremes(long[] of, int rowCount) {
+        long lowest = of[0];
+        long highest = lowest;
+        for (int i = 1; i < rowCount; i++) {
+            long code = of[i];
+            lowest = Math.min(lowest, code);
+            highest = Math.max(highest, code);
+        }
+        lowRow = indexOf(lowest, of);
+        highRow = indexOf(highest, of);
+    }
+
+    private static int indexOf(long code, long[] of) {
+        int at = 0;
+        while (of[at] != code) {
+            at++;
+        }
+        return at;
+    }
+
+    /** The same of rows that are not NULL; -1 if there are none. */
+    private void findExtremes(long[] of, int rowCount, byte[] nulls, int offset) {
+        int least = -1;
+        int most = -1;
+        for (int i = 0; i < rowCount; i++) {
+            if (nulls[offset + i] == 0) {
+                least = least < 0 || of[i] < of[least] ? i : least;
+                most = most < 0 || of[i] > of[most] ? i : most;
+            }
+        }
+        lowRow = least;
+        highRow = most;
+    }
+
+    private boolean isFloat() {
+        return plain instanceof NumberType n && n.isFloating();
+    }
+
+    private static void appendInfinity(ColumnBuilder to, double value) {
+        switch (to) {
+            case FloatColumnBuilder b -> b.append((float) value);
+            case DoubleColumnBuilder b -> b.append(value);
+            case NullableColumnBuilder b -> {
+                appendInfinity(b.values(), value);
+                b.endValue();
+            }
+            default -> throw new IllegalStateException("not a float");
+        }
+    }
+
+    /** Whether the entry did not occur before in this granule. */
+    private boolean isFirst(int code) {
+        if (code >= seen.length) {
+            seen = Arrays.copyOf(seen, Math.max(code + 1, seen.length * 2));
+        }
+        boolean first = seen[code] != granules;
+        seen[code] = granules;
+        return first;
+    }
+
+    private void addCompared(Column granule) {
+        granules++;
+        int low = -1;
+        int high = -1;
+        int[] codes = granule instanceof DictionaryColumn d ? d.codes() : NO_CODES;
+        int offset = granule instanceof DictionaryColumn d ? d.offset() : 0;
+        int last = -1;
+        for (int i = 0; i < granule.rowCount(); i++) {
+            if (codes.length > 0) {
+                int code = codes[offset + i];
+                if (code == last || !isFirst(code)) {
+                    continue;
+                }
+                last = code;
+            }
+            if (granule.isNull(i)) {
+                continue;
+            }
+            if (low < 0) {
+                low = i;
+                high = i;
+            } else if (comparator.compare(granule, i, granule, high) > 0) { // first, as rows are often in order
+                high = i;
+            } else if (comparator.compare(granule, i, granule, low) < 0) {
+                low = i;
+            }
+        }
+        if (low < 0) {
+            min.appendDefault();
+            max.appendDefault();
+        } else {
+            min.appendFrom(granule, low);
+            max.appendFrom(granule, high);
+        }
+    }
+
+    Column min() {
+        return min.build();
+    }
+
+    Column max() {
+        return max.build();
+    }
+}

@@ -1,0 +1,126 @@
+package io.millrace.storage.part;
+
+import io.millrace.values.column.ArrayType;
+import io.millrace.values.column.ByteColumn;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.DataType;
+import io.millrace.values.column.DateTime64Type;
+import io.millrace.values.column.DateTimeType;
+import io.millrace.values.column.DecimalType;
+import io.millrace.values.column.DoubleColumn;
+import io.millrace.values.column.EnumType;
+import io.millrace.values.column.FixedStringType;
+import io.millrace.values.column.FloatColumn;
+import io.millrace.values.column.IntColumn;
+import io.millrace.values.column.LongColumn;
+import io.millrace.values.column.LowCardinalityType;
+import io.millrace.values.column.NullableType;
+import io.millrace.values.column.NumberType;
+import io.millrace.values.column.ShortColumn;
+import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.TupleType;
+
+/**
+ * Longs whose signed order is the order of the values, for types of up to eight bytes. Floats: -0.0 is 0.0, every NaN is the
+ * same and comes last.
+ */
+final class OrderedCodes {
+    static final long NAN = Long.MAX_VALUE;
+
+    private OrderedCodes() {}
+
+    static boolean isSupported(DataType type) {
+        return switch (type) {
+            case NumberType t -> true;
+            case SimpleType t -> switch (t) {
+                case BOOL, NOTHING, DATE, DATE32 -> true;
+                case STRING, UUID -> false;
+            };
+            case FixedStringType t -> false;
+            case DateTimeType t -> true;
+            case DateTime64Type t -> true;
+            case EnumType t -> true;
+            case DecimalType t -> t.widthBytes() <= 8;
+            case LowCardinalityType t -> false;
+            case NullableType t -> false;
+            case ArrayType t -> false;
+            case TupleType t -> false;
+        };
+    }
+
+    private static boolean isUnsigned(DataType type) {
+        return switch (type) {
+            case NumberType t -> !t.isSigned();
+            case SimpleType t -> t != SimpleType.DATE32;
+            case DateTimeType t -> true;
+            case FixedStringType t -> true;
+            case DateTime64Type t -> false;
+            case EnumType t -> false;
+            case DecimalType t -> false;
+            case LowCardinalityType t -> false;
+            case NullableType t -> false;
+            case ArrayType t -> false;
+            case TupleType t -> false;
+        };
+    }
+
+    /** Fills {@code out[0, rowCount)} from a plain column of a supported type. */
+    static void load(DataType type, Column column, long[] out) {
+        boolean unsigned = isUnsigned(type);
+        int count = column.rowCount();
+        switch (column) {
+            case ByteColumn c -> load(c.values(), c.offset(), count, unsigned ? 0xFFL : -1L, out);
+            case ShortColumn c -> load(c.values(), c.offset(), count, unsigned ? 0xFFFFL : -1L, out);
+            case IntColumn c -> load(c.values(), c.offset(), count, unsigned ? 0xFFFF_FFFFL : -1L, out);
+            case LongColumn c -> load(c.values(), c.offset(), count, unsigned ? Long.MIN_VALUE : 0, out);
+            case FloatColumn c -> load(c.values(), c.offset(), count, out);
+            case DoubleColumn c -> load(c.values(), c.offset(), count, out);
+            default -> throw new IllegalArgumentException("no codes for " + type.text() + " in "
+                    + column.getClass().getSimpleName());
+        }
+    }
+
+    private static void load(byte[] values, int offset, int count, long mask, long[] out) {
+        for (int i = 0; i < count; i++) {
+            out[i] = values[offset + i] & mask;
+        }
+    }
+
+    private static void load(short[] values, int offset, int count, long mask, long[] out) {
+        for (int i = 0; i < count; i++) {
+            out[i] = values[offset + i] & mask;
+        }
+    }
+
+    private static void load(int[] values, int offset, int count, long mask, long[] out) {
+        for (int i = 0; i < count; i++) {
+            out[i] = values[offset + i] & mask;
+        }
+    }
+
+    private static void load(long[] values, int offset, int count, long flip, long[] out) {
+        for (int i = 0; i < count; i++) {
+            out[i] = values[offset + i] ^ flip;
+        }
+    }
+
+    private static void load(float[] values, int offset, int count, long[] out) {
+        for (int i = 0; i < count; i++) {
+            out[i] = code(values[offset + i]);
+        }
+    }
+
+    private static void load(double[] values, int offset, int count, long[] out) {
+        for (int i = 0; i < count; i++) {
+            out[i] = code(values[offset + i]);
+        }
+    }
+
+    private static long code(double value) {
+        if (Double.isNaN(value)) {
+            return NAN;
+        }
+        long bits = Double.doubleToRawLongBits(value + 0.0);
+        return bits ^ (bits >> 63) >>> 1;
+    }
+}

@@ -1,0 +1,91 @@
+package io.millrace.storage.replica;
+
+import io.millrace.coordination.thread.Bell;
+import io.millrace.storage.store.MetaSpace;
+import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.store.PartStore;
+import io.millrace.storage.table.PartSetChange;
+import io.millrace.storage.table.TableStorage;
+import io.millrace.storage.transfer.TableState;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * What a replica has applied: part set and progress, durable and changed together. The replica's owner thread
+ * {@code replica-<table>} changes it, anybody reads it.
+ */
+final class AppliedState {
+    private static final String SPACE = "replica";
+
+    private final TableStorage storage;
+    private final MetaSpace space;
+    private final Bell changed;
+    /** Odd while part set and progress change, so that a reader of both can tell. */
+    private final AtomicLong changes = new AtomicLong();
+    private volatile Progress progress;
+
+    /** @param changed rung after each change */
+    AppliedState(PartStore store, TableStorage storage, Bell changed) {
+        this.storage = storage;
+        this.space = store.space(SPACE);
+        this.changed = changed;
+        byte[] stored = space.get(key());
+        this.progress = stored == null ? Progress.NOTHING : Progress.decode(stored);
+    }
+
+    Progress progress() {
+        return progress;
+    }
+
+    /** Every part of the set, local or known. */
+    List<PartRecord> partSet() {
+        return storage.partSet();
+    }
+
+    /** Starts a change, for {@link #commit}. */
+    PartSetChange change() {
+        return storage.change();
+    }
+
+    /** One synced batch; then the new snapshot is visible. */
+    void commit(PartSetChange change, Progress next) {
+        changes.incrementAndGet();
+        try {
+            change.put(space, key(), next.encode()).commit();
+            progress = next;
+        } finally {
+            changes.incrementAndGet();
+        }
+        changed.ring();
+    }
+
+    /** A change after which the replica is as far as before: parts come or go here alone. */
+    void commit(PartSetChange change) {
+        commit(change, progress);
+    }
+
+    /** Part set and progress of one moment; empty while they change. */
+    Optional<TableState> snapshot() {
+        long before = changes.get();
+        Progress at = progress;
+        if ((before & 1) == 1) {
+            return Optional.empty();
+        }
+        List<PartRecord> parts = storage.partSet();
+        if (changes.get() != before) {
+            return Optional.empty();
+        }
+        return Optional
+                .of(new TableState(at.appliedIndex(), at.stateHash(), parts.stream().map(PartRecord::encode).toList()));
+    }
+
+    /** The table is dropped: its progress goes. */
+    void delete() {
+        space.delete(key());
+    }
+
+    private String key() {
+        return storage.tableId().toString();
+    }
+}

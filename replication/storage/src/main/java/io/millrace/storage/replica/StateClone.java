@@ -1,0 +1,71 @@
+package io.millrace.storage.replica;
+
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.log.PartId;
+import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.table.PartSetChange;
+import io.millrace.storage.transfer.TableState;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The steps of cloning: a replica to which the log no longer reaches back takes part set and applied index of a live one. Used by the
+ * replica's owner thread {@code replica-<table>} alone. Durable: the old state or the new one.
+ */
+final class StateClone {
+    private final AppliedState state;
+    private final FetchQueue fetches;
+    private final Failpoints failpoints;
+
+    /** What came of a try. */
+    sealed interface Outcome {
+        /** The state is the peer's now; what is not here is still to be queued. */
+        record Taken(long appliedIndex, int partCount) implements Outcome {}
+
+        /** The state is as before; to be tried again. */
+        record NotNow(String why) implements Outcome {}
+    }
+
+    StateClone(AppliedState state, FetchQueue fetches, Failpoints failpoints) {
+        this.state = state;
+        this.fetches = fetches;
+        this.failpoints = failpoints;
+    }
+
+    Outcome attempt(TableReplica table) {
+        failpoints.reach(ReplicaFailpoints.BEFORE_ASK);
+        long appliedIndex = state.progress().appliedIndex();
+        Optional<TableState> found = fetches.stateFromPeer(table); // step 1
+        if (found.isEmpty()) {
+            return new Outcome.NotNow("the log no longer reaches back to " + appliedIndex
+                    + ", and no live replica can give its state now; start one that is ahead");
+        }
+        TableState peer = found.get();
+        if (peer.appliedIndex() < appliedIndex) {
+            return new Outcome.NotNow("the state of the peer, at " + peer.appliedIndex()
+                    + ", is older than this one, at " + appliedIndex);
+        }
+        Map<PartId, PartRecord> wanted = new HashMap<>();
+        peer.parts().stream().map(PartRecord::decode).forEach(part -> wanted.put(part.partId(), part));
+        Progress next = Progress.of(peer.appliedIndex(), wanted.values().stream().map(PartRecord::fact).toList());
+        if (!next.stateHash().equals(peer.stateHash())) {
+            return new Outcome.NotNow("the peer's state at " + peer.appliedIndex() + " has hash " + next.stateHash()
+                    + ", it says " + peer.stateHash());
+        }
+        PartSetChange change = state.change();
+        List<PartId> gone = state.partSet()
+                .stream()
+                .map(PartRecord::partId)
+                .filter(mine -> !wanted.containsKey(mine))
+                .toList();
+        gone.forEach(change::remove);
+        wanted.values().forEach(part -> change.add(part.fact(), part.origin()));
+        failpoints.reach(ReplicaFailpoints.BEFORE_CLONE);
+        state.commit(change, next); // step 2
+        failpoints.reach(ReplicaFailpoints.AFTER_CLONE);
+        gone.forEach(part -> fetches.remove(table, part)); // not before: until now they were wanted
+        return new Outcome.Taken(peer.appliedIndex(), wanted.size());
+    }
+}

@@ -1,0 +1,414 @@
+package io.millrace.storage.replica;
+
+import io.millrace.coordination.commit.Committer;
+import io.millrace.coordination.ephemeral.Hold;
+import io.millrace.coordination.failure.ConflictException;
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.log.IndexedEntry;
+import io.millrace.coordination.log.LogReader;
+import io.millrace.coordination.log.LogTruncatedException;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.log.TableGoneException;
+import io.millrace.coordination.log.TableLog;
+import io.millrace.coordination.replica.ReplicaOwner;
+import io.millrace.coordination.replica.ReplicaRegistry;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.table.TableSchema;
+import io.millrace.coordination.table.Tables;
+import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.znode.Watch;
+import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.store.StoredPart;
+import io.millrace.storage.table.TableStorage;
+import io.millrace.storage.transfer.TableState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One table's replica on this node. Its owner thread {@code replica-<table>} runs {@link #doWork}; everything public but that
+ * is for any thread. This is the order in which things are done; what is durable stands in {@link AppliedState}.
+ */
+public final class TableReplica {
+    private static final Logger LOG = LoggerFactory.getLogger(TableReplica.class);
+    private static final int BATCH = 200;
+    /** How often the owner looks for work without being told; what failed is tried again then. */
+    private static final Duration IDLE = Duration.ofSeconds(1);
+    /** How often the log is looked at without being told: a notice may be lost, and a node may have thousands of tables. */
+    private static final long LOOK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(1);
+    private static final long PUBLISH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final ReplicaSpec spec;
+    private final ReplicaContext context;
+    private final FetchQueue fetches;
+    private final TableStorage storage;
+    private final TableLog log;
+    private final LogReader reader;
+    private final ReplicaRegistry registry;
+    private final Bell wakes;
+    /** How often it had rung when the owner last began to look. */
+    private long wakesSeen;
+    private final Bell applied;
+    private final AppliedState state;
+    private final StateClone clone;
+    private final PartInbox inbox;
+    private final UndecidedParts undecided;
+    /** Set by whoever knows or guesses of new entries; wakes for other reasons cost ZooKeeper nothing. */
+    private volatile boolean isLogDue = true;
+
+    // Written by the owner thread alone.
+    private volatile ReplicaPhase phase = ReplicaPhase.REGISTERING;
+    private volatile String lastError = "";
+    private @Nullable Hold alive;
+    private @Nullable Watch watch;
+    /** What the other replicas were last told. */
+    private Progress published = Progress.NOTHING.at(Long.MIN_VALUE);
+    private long publishedAtNs;
+    private long lookedAtNs;
+
+    TableReplica(ReplicaSpec spec, ReplicaContext context, FetchQueue fetches) {
+        this.spec = spec;
+        this.context = context;
+        this.fetches = fetches;
+        this.storage = TableStorage.open(context.store(), spec.tableId(), spec.layout(), context.clock(),
+                context.partIds());
+        this.wakes = context.threads().newBell();
+        this.applied = context.threads().newBell();
+        this.state = new AppliedState(context.store(), storage, applied);
+        this.clone = new StateClone(state, fetches, context.failpoints());
+        this.inbox = new PartInbox(state, loggedAtMs -> context.meters().replicate
+                .record(TimeUnit.MILLISECONDS.toNanos(context.clock().millis() - loggedAtMs)));
+        this.log = new TableLog(context.znodes(), spec.path());
+        this.reader = log.newReader();
+        this.registry = new ReplicaRegistry(context.znodes(), spec.path());
+        this.undecided = new UndecidedParts(spec.path(), storage, context.fence(), log);
+        context.store().damageReports().listen(spec.tableId(), part -> {
+            context.meters().damaged.increment();
+            inbox.damaged(part);
+            wake();
+        });
+    }
+
+    public UUID tableId() {
+        return spec.tableId();
+    }
+
+    public TablePath path() {
+        return spec.path();
+    }
+
+    /** This node's name in the table. */
+    public String replica() {
+        return spec.replica();
+    }
+
+    public TableStorage storage() {
+        return storage;
+    }
+
+    /** What ZooKeeper has of the table's replicas. */
+    public ReplicaRegistry registry() {
+        return registry;
+    }
+
+    public TableLog log() {
+        return log;
+    }
+
+    public ReplicaSummary view() {
+        Progress now = state.progress();
+        ReplicaPhase at = phase;
+        String reason = !context.znodes().sessionState().isConnected()
+                ? "no session with ZooKeeper"
+                : at == ReplicaPhase.GONE ? "the table is gone from ZooKeeper" : "";
+        return new ReplicaSummary(at, now.appliedIndex(), now.stateHash(), reason, storage.knownPartCount(), lastError);
+    }
+
+    /** A later schema of the table. */
+    public void updateLayout(TableLayout next) {
+        storage.updateLayout(next);
+    }
+
+    /** Part set and applied index of one moment, for a clone; empty while they change, or before the log was ever read. */
+    Optional<TableState> state() {
+        return phase == ReplicaPhase.FOLLOWING ? state.snapshot() : Optional.empty();
+    }
+
+    /**
+     * Waits until an entry is applied here.
+     *
+     * @return false when the deadline came first, or the thread was interrupted, or the replica is closed; the entry will be
+     *         applied all the same
+     */
+    public boolean awaitApplied(long logIndex, Deadline deadline) {
+        lookSoon();
+        while (true) {
+            long seen = applied.rings();
+            if (state.progress().appliedIndex() >= logIndex) {
+                return true;
+            }
+            if (deadline.isPassed() || phase == ReplicaPhase.CLOSED || phase == ReplicaPhase.GONE) {
+                return false;
+            }
+            try {
+                applied.awaitBeyond(seen, Duration.ofNanos(deadline.remainingNs()));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return false;
+            }
+        }
+    }
+
+    /** Makes the owner look at once. */
+    void wake() {
+        wakes.ring();
+    }
+
+    private void lookSoon() {
+        isLogDue = true;
+        wake();
+    }
+
+    /** A fetched and checked part; its reference passes over. */
+    void arrived(StoredPart part, long loggedAtMs) {
+        inbox.arrived(part, loggedAtMs);
+        if (phase == ReplicaPhase.CLOSED) {
+            inbox.releaseArrived();
+        }
+        wake();
+    }
+
+    /**
+     * Removes prepared parts that the log certainly does not name; what cannot be removed now, as on a full disk, goes later.
+     * Any thread.
+     */
+    void discard(List<PartId> parts) {
+        try {
+            storage.discard(parts);
+        } catch (RetriableException e) {
+            LOG.info("Table {}: {} parts that were not committed stay for now: {}", spec.path(), parts.size(),
+                    e.getMessage());
+            judgeAt(Long.MIN_VALUE, parts);
+        }
+    }
+
+    /** Prepared parts of this node, which the log names at this index or below, or never will. Any thread. */
+    void judgeAt(long logIndex, List<PartId> parts) {
+        undecided.decidedAt(logIndex, parts);
+    }
+
+    /** Prepared parts of a commit that may have been applied, or may still be, and that nobody tries again. Any thread. */
+    void settleLater(List<PartId> parts) {
+        undecided.unknown(parts);
+        wake();
+    }
+
+    void failed(String error) {
+        lastError = error;
+    }
+
+    /** Waits until it was woken since {@link #doWork} began to look, at most {@link #IDLE}. */
+    void await() throws InterruptedException {
+        wakes.awaitBeyond(wakesSeen, IDLE);
+    }
+
+    /** @return how much was done; 0 = idle */
+    int doWork() {
+        wakesSeen = wakes.rings();
+        try {
+            int done = inbox.takeArrived()
+                    + inbox.takeDamaged(lost -> fetches.add(this, lost.fact(), lost.origin(), -1));
+            switch (phase) {
+                case REGISTERING -> done += register();
+                case FOLLOWING -> done += followIfDue();
+                case CLONING -> done += cloneState();
+                case GONE, CLOSED -> {
+                }
+            }
+            if (phase == ReplicaPhase.FOLLOWING) {
+                undecided.judge(state.progress().appliedIndex(), () -> deadline(SETTLE_TIMEOUT));
+                publish(done == 0);
+            }
+            return done;
+        } catch (LogTruncatedException e) {
+            become(ReplicaPhase.CLONING,
+                    "the log starts at " + e.firstKeptIndex() + ", applied is " + state.progress().appliedIndex());
+            return 1;
+        } catch (TableGoneException e) {
+            if (phase != ReplicaPhase.REGISTERING) {
+                become(ReplicaPhase.GONE, String.valueOf(e.getMessage()));
+            }
+            return 0;
+        } catch (SupersededException e) {
+            throw e; // no retry: the node stops
+        } catch (CorruptionException e) {
+            // This table stands still and says so; the others go on, and a later look may find it mended.
+            if (!lastError.equals(e.getMessage())) {
+                LOG.error("Replica of {} cannot go on: {}", spec.path(), e.getMessage(), e);
+            }
+            lastError = String.valueOf(e.getMessage());
+            return 0;
+        } catch (RetriableException | ConflictException | UnknownOutcomeException e) {
+            // Logged where it changes what the replica does, and kept for people to read; the next round tries again.
+            lastError = String.valueOf(e.getMessage());
+            return 0;
+        }
+    }
+
+    private int register() {
+        TableSchema schema = new TableSchema(spec.layout().schemaVersion(), spec.schemaText());
+        if (!new Tables(context.znodes()).create(spec.path(), spec.tableId().toString(), schema)) {
+            lastError = "path " + spec.path()
+                    + " in ZooKeeper belongs to another table; drop that one, or choose another path";
+            return 0;
+        }
+        registry.register(spec.replica(), context.fence().node());
+        // An earlier try may have come as far as this.
+        if (alive == null) {
+            alive = registry.showAlive(context.ephemerals(), spec.replica(),
+                    new ReplicaOwner(context.fence().node(), context.fence().installationId(),
+                            context.fence().instanceId()));
+        }
+        if (watch == null) {
+            watch = log.watch(this::lookSoon);
+        }
+        requeueKnown();
+        become(ReplicaPhase.FOLLOWING, "registered as " + spec.replica());
+        return 1;
+    }
+
+    private void requeueKnown() {
+        state.partSet().forEach(part -> queueUnlessHere(part.fact(), part.origin(), -1));
+    }
+
+    private void queueUnlessHere(PartFact fact, String origin, long loggedAtMs) {
+        Optional<StoredPart> here = context.store().retain(fact.partId());
+        if (here.isPresent()) {
+            here.get().release();
+        } else {
+            fetches.add(this, fact, origin, loggedAtMs);
+        }
+    }
+
+    private int followIfDue() {
+        long nowNs = context.ticker().nanoTime();
+        if (!isLogDue && nowNs - lookedAtNs < LOOK_INTERVAL_NS) {
+            return 0;
+        }
+        isLogDue = false; // before looking: what comes meanwhile is looked for again
+        lookedAtNs = nowNs;
+        try {
+            int done = follow();
+            if (!reader.isAtEnd() || undecided.hasLeftovers()) {
+                isLogDue = true;
+            }
+            return done;
+        } catch (RuntimeException e) {
+            isLogDue = true;
+            throw e;
+        }
+    }
+
+    // steps 1 to 3 of following
+    private int follow() {
+        boolean isJudging = undecided.hasLeftovers();
+        context.failpoints().reach(ReplicaFailpoints.BEFORE_READ);
+        List<IndexedEntry> entries = isJudging
+                ? context.fence().readSettled(() -> reader.read(state.progress().appliedIndex(), BATCH))
+                : reader.read(state.progress().appliedIndex(), BATCH);
+        if (entries.isEmpty()) {
+            if (isJudging) {
+                undecided.judgeLeftovers();
+            }
+            return 0;
+        }
+        EntryApplication application = new EntryApplication(storage, state.progress());
+        entries.forEach(application::apply);
+        context.failpoints().reach(ReplicaFailpoints.BEFORE_APPLY);
+        state.commit(application.change(), application.progress());
+        context.failpoints().reach(ReplicaFailpoints.AFTER_APPLY);
+        Committer committer = context.committer();
+        committer.seen(spec.path(), state.progress().appliedIndex());
+        application.removed().forEach(part -> fetches.remove(this, part));
+        application.added().forEach(added -> queueUnlessHere(added.fact(), added.origin(), added.loggedAtMs()));
+        return entries.size();
+    }
+
+    // step 4 of following
+    private void publish(boolean isIdle) {
+        Progress now = state.progress();
+        long nowNs = context.ticker().nanoTime();
+        boolean isDue = isIdle || nowNs - publishedAtNs > PUBLISH_INTERVAL_NS;
+        if (now.equals(published) || !isDue) {
+            return;
+        }
+        context.failpoints().reach(ReplicaFailpoints.BEFORE_PUBLISH);
+        registry.publishApplied(context.fence(), spec.replica(), now.appliedIndex(), now.stateHash());
+        context.failpoints().reach(ReplicaFailpoints.AFTER_PUBLISH);
+        published = now;
+        publishedAtNs = nowNs;
+    }
+
+    private int cloneState() {
+        return switch (clone.attempt(this)) {
+            case StateClone.Outcome.Taken taken -> {
+                become(ReplicaPhase.FOLLOWING, "took the state of a peer at " + taken.appliedIndex() + " with "
+                        + taken.partCount() + " parts");
+                requeueKnown();
+                yield 1;
+            }
+            case StateClone.Outcome.NotNow later -> {
+                lastError = later.why();
+                yield 0;
+            }
+        };
+    }
+
+    private void become(ReplicaPhase to, String why) {
+        if (!phase.next().contains(to)) {
+            throw new IllegalStateException(
+                    "replica of " + spec.path() + ": " + phase + " -> " + to + " (" + why + ")");
+        }
+        LOG.info("Replica of {}: {} -> {}: {}", spec.path(), phase, to, why);
+        phase = to;
+        applied.ring();
+    }
+
+    /** On the owner thread, as its last act. */
+    void close(boolean isDropped) {
+        if (phase != ReplicaPhase.CLOSED) {
+            become(ReplicaPhase.CLOSED, isDropped ? "dropped" : "closed");
+        }
+        context.store().damageReports().forget(spec.tableId());
+        fetches.removeAll(this, isDropped);
+        if (watch != null) {
+            watch.close();
+        }
+        if (alive != null) {
+            alive.close();
+        }
+        inbox.releaseArrived();
+        if (isDropped) {
+            state.delete();
+            storage.drop();
+        } else {
+            storage.close();
+        }
+    }
+
+    /** A deadline that starts now. */
+    Deadline deadline(Duration timeout) {
+        return Deadline.after(context.ticker(), timeout);
+    }
+}

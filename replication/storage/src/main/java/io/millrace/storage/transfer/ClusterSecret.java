@@ -1,0 +1,92 @@
+package io.millrace.storage.transfer;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.util.List;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * What only the nodes of one cluster know. It is never sent: each side shows a code that can be made only with it, over
+ * random numbers of both.
+ *
+ * @param credentials the current ones, then older ones that are still believed; none for nodes that know no secret
+ * @param allowsNone  whether nodes that know no secret are believed as well
+ */
+public record ClusterSecret(List<Credentials> credentials, boolean allowsNone) {
+    /** Everybody is believed. */
+    public static final ClusterSecret NONE = new ClusterSecret(List.of(), true);
+    /** Current and older ones together. */
+    public static final int MAX_CREDENTIALS = 16;
+    static final int NONCE_BYTES = 32;
+    static final int CODE_BYTES = 32;
+    private static final String ALGORITHM = "HmacSHA256";
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** A name and a password; both must be the same on both sides. */
+    public record Credentials(String user, String password) {
+        public Credentials {
+            if (user.isEmpty() || password.isEmpty()) {
+                throw new IllegalArgumentException("user and password must not be empty");
+            }
+        }
+
+        @Override
+        public String toString() {
+            return user;
+        }
+    }
+
+    /** Who shows a code: one side's is of no use to the other, who could else send it back. */
+    enum Side {
+        CLIENT, SERVER
+    }
+
+    /** What a code is made over. */
+    record Challenge(String clusterId, byte[] clientNonce, byte[] serverNonce) {}
+
+    public ClusterSecret {
+        credentials = List.copyOf(credentials);
+        if (credentials.size() > MAX_CREDENTIALS) {
+            throw new IllegalArgumentException(credentials.size() + " credentials, at most " + MAX_CREDENTIALS);
+        }
+    }
+
+    boolean isKnown() {
+        return !credentials.isEmpty();
+    }
+
+    static byte[] nonce() {
+        byte[] nonce = new byte[NONCE_BYTES];
+        RANDOM.nextBytes(nonce);
+        return nonce;
+    }
+
+    static byte[] code(Credentials credentials, Side side, Challenge challenge) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(credentials.password().getBytes(StandardCharsets.UTF_8), ALGORITHM));
+            for (String text : List.of(side.name(), challenge.clusterId(), credentials.user())) {
+                mac.update(text.getBytes(StandardCharsets.UTF_8));
+                mac.update((byte) 0); // so that no two texts run into one another
+            }
+            mac.update(challenge.clientNonce());
+            return mac.doFinal(challenge.serverNonce());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java has " + ALGORITHM, e);
+        }
+    }
+
+    /** Takes as long for a wrong code as for a right one. */
+    static boolean isCode(byte[] shown, Credentials credentials, Side side, Challenge challenge) {
+        return MessageDigest.isEqual(shown, code(credentials, side, challenge));
+    }
+
+    /** Names alone. */
+    @Override
+    public String toString() {
+        return "ClusterSecret[credentials=" + credentials + ", allowsNone=" + allowsNone + "]";
+    }
+}

@@ -1,0 +1,120 @@
+package io.millrace.storage.transfer;
+
+import io.millrace.coordination.log.PartId;
+import io.millrace.storage.store.IncomingFile;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Over TCP. Stateless but for its settings; a call never blocks longer without progress than the stall time. */
+public final class TransferClient implements PartTransfers {
+    private static final int CHUNK_BYTES = 256 << 10;
+
+    private final String clusterId;
+    private final PeerConnector connector;
+    private final Complaints complaints = new Complaints();
+
+    /** As of a cluster without certificates and secret. */
+    public TransferClient(String clusterId, Duration connectTimeout, Duration stallTimeout) {
+        this(clusterId, connectTimeout, stallTimeout, ClientGuard.NONE);
+    }
+
+    /** @param stallTimeout how long a peer may send nothing */
+    public TransferClient(String clusterId, Duration connectTimeout, Duration stallTimeout, ClientGuard guard) {
+        this.clusterId = clusterId;
+        this.connector = new PeerConnector(clusterId, connectTimeout, stallTimeout, guard);
+    }
+
+    @Override
+    public Optional<PeerAddress> address(Map<String, String> advertised) {
+        return connector.guard().address(advertised);
+    }
+
+    @FunctionalInterface
+    private interface Exchange<T> {
+        T with(Socket socket) throws IOException, RefusedException;
+    }
+
+    /** One question on a connection of its own. Distrust is logged here, because it is asked again and again. */
+    private <T> T ask(PeerAddress peer, Exchange<T> exchange) throws IOException, RefusedException {
+        try (Socket socket = connector.connect(peer)) {
+            T answer = exchange.with(socket);
+            complaints.settled(peer.toString());
+            return answer;
+        } catch (DistrustException e) {
+            complaints.tell(peer.toString(), "No parts from " + peer + ": " + e.getMessage());
+            throw e;
+        }
+    }
+
+    @Override
+    public PartHeader fetchPart(PeerAddress peer, PartId part, IncomingFile file, HeaderCheck check)
+            throws IOException, RefusedException {
+        return ask(peer, socket -> {
+            long offset = file.sizeBytes();
+            ByteBuffer request = Frames.request(clusterId, Frames.GET_PART, 24);
+            request.putLong(part.high()).putLong(part.low()).putLong(offset);
+            Frames.send(socket, request);
+            // Unbuffered: behind the header's frame come raw bytes.
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            ByteBuffer payload = Frames.receive(in, Frames.PART);
+            long size = payload.getLong();
+            long from = payload.getLong();
+            PartHeader header = new PartHeader(size, Frames.text(payload));
+            if (from != offset || size < offset) {
+                throw new IOException(
+                        "peer " + peer + " answered part " + part + " of " + size + " bytes from byte " + from
+                                + ", asked for " + offset);
+            }
+            check.accept(header);
+            copy(in, file, size - offset);
+            file.force();
+            return header;
+        });
+    }
+
+    private static void copy(InputStream in, IncomingFile out, long length) throws IOException {
+        byte[] chunk = new byte[CHUNK_BYTES];
+        long left = length;
+        while (left > 0) {
+            int read = in.read(chunk, 0, (int) Math.min(chunk.length, left));
+            if (read < 0) {
+                throw new EOFException("the peer closed the connection with " + left + " bytes to come");
+            }
+            out.append(chunk, 0, read);
+            left -= read;
+        }
+    }
+
+    @Override
+    public TableState fetchState(PeerAddress peer, UUID table) throws IOException, RefusedException {
+        return ask(peer, socket -> {
+            ByteBuffer request = Frames.request(clusterId, Frames.GET_STATE, 16);
+            request.putLong(table.getMostSignificantBits()).putLong(table.getLeastSignificantBits());
+            Frames.send(socket, request);
+            DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), CHUNK_BYTES));
+            ByteBuffer payload = Frames.receive(in, Frames.STATE);
+            long appliedIndex = payload.getLong();
+            int count = payload.getInt();
+            String hash = Frames.text(payload);
+            List<byte[]> parts = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                ByteBuffer part = Frames.receive(in, Frames.STATE_PART);
+                byte[] bytes = new byte[part.remaining()];
+                part.get(bytes);
+                parts.add(bytes);
+            }
+            return new TableState(appliedIndex, hash, parts);
+        });
+    }
+}

@@ -1,0 +1,294 @@
+package io.millrace.storage.transfer;
+
+import io.millrace.coordination.log.PartId;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.DefaultFileRegion;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.handler.stream.ChunkedNioFile;
+import io.netty.handler.timeout.IdleStateEvent;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One connection. Owned by its event loop. */
+@SuppressWarnings("FutureReturnValueIgnored") // a write that fails closes the channel, and the peer asks again
+final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
+    private static final Logger LOG = LoggerFactory.getLogger(TransferConnection.class);
+    private static final int CHUNK_BYTES = 1 << 16;
+
+    private final String clusterId;
+    private final TransferSource source;
+    private final Executor checks;
+    private final TransferGuard guard;
+    private final Introduction introduction;
+    private final Duration introductionTimeout;
+    private final Complaints complaints;
+    private boolean hasAsked;
+
+    TransferConnection(String clusterId, TransferSource source, Executor checks, TransferGuard guard,
+            Duration introductionTimeout, Complaints complaints) {
+        this.clusterId = clusterId;
+        this.source = source;
+        this.checks = checks;
+        this.guard = guard;
+        this.introduction = new Introduction(guard.secretNow().get(), clusterId);
+        this.introductionTimeout = introductionTimeout;
+        this.complaints = complaints;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) throws Exception {
+        ctx.executor().schedule(() -> {
+            if (!hasAsked) {
+                ctx.close();
+            }
+        }, introductionTimeout.toMillis(), TimeUnit.MILLISECONDS);
+        super.channelActive(ctx);
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, ByteBuf frame) {
+        if (frame.readInt() != Frames.MAGIC || frame.readByte() != Frames.VERSION) {
+            LOG.info("Cut off {}: it does not speak the transfer protocol", ctx.channel().remoteAddress());
+            ctx.close();
+            return;
+        }
+        byte type = frame.readByte();
+        int length = frame.readInt();
+        int idLength = frame.readableBytes() >= 2 ? frame.readUnsignedShort() : -1;
+        if (idLength < 0 || !isRequest(type, length - 2 - idLength)) {
+            refuse(ctx, Frames.NOT_UNDERSTOOD,
+                    "request of type " + type + " with " + length + " bytes is not understood");
+            return;
+        }
+        String asked = frame.readCharSequence(idLength, StandardCharsets.UTF_8).toString();
+        if (!asked.equals(clusterId)) {
+            refuse(ctx, Frames.WRONG_CLUSTER, "this node is of cluster " + clusterId + ", not of " + asked);
+            return;
+        }
+        switch (type) {
+            case Frames.HELLO -> challenge(ctx, frame);
+            case Frames.PROOF -> prove(ctx, frame);
+            default -> serve(ctx, type, frame);
+        }
+    }
+
+    /** Without a secret the proof is as unknown as to earlier releases, which tells the client the same. */
+    private boolean isRequest(byte type, int argumentBytes) {
+        return switch (type) {
+            case Frames.GET_PART -> argumentBytes == 24;
+            case Frames.GET_STATE -> argumentBytes == 16;
+            case Frames.HELLO -> introduction.isSecretKnown() && argumentBytes == ClusterSecret.NONCE_BYTES;
+            case Frames.PROOF -> introduction.isSecretKnown() && argumentBytes % ClusterSecret.CODE_BYTES == 1;
+            default -> false;
+        };
+    }
+
+    private void challenge(ChannelHandlerContext ctx, ByteBuf nonce) {
+        byte[] mine = introduction.hello(nonce);
+        ctx.writeAndFlush(frame(ctx, Frames.CHALLENGE, mine.length).writeBytes(mine));
+    }
+
+    private void prove(ChannelHandlerContext ctx, ByteBuf codes) {
+        Introduction.Shared shared = introduction.prove(codes);
+        if (shared == null) {
+            distrust(ctx, "has another secret (interserver_http_credentials) than");
+            return;
+        }
+        ctx.writeAndFlush(frame(ctx, Frames.PROVEN, 1 + shared.code().length)
+                .writeByte(shared.index())
+                .writeBytes(shared.code()));
+    }
+
+    private void distrust(ChannelHandlerContext ctx, String how) {
+        String host = host(ctx);
+        complaints.tell(host, "No parts to " + host + ": the node there " + how + " this one");
+        refuse(ctx, Frames.NOT_PROVEN, "this node " + how + " the node at " + ctx.channel().localAddress()
+                + ", which gives it no parts. Both need a user and a password in common, as the current ones or in 'old'");
+    }
+
+    private static String host(ChannelHandlerContext ctx) {
+        return ctx.channel().remoteAddress() instanceof InetSocketAddress address ? address.getHostString() : "";
+    }
+
+    private void serve(ChannelHandlerContext ctx, byte type, ByteBuf frame) {
+        if (!introduction.isTrusted()) {
+            distrust(ctx, "shows no secret (interserver_http_credentials) to");
+            return;
+        }
+        hasAsked = true;
+        long high = frame.readLong();
+        long low = frame.readLong();
+        if (type == Frames.GET_STATE) {
+            sendState(ctx, new UUID(high, low));
+        } else {
+            sendPart(ctx, new PartId(high, low), frame.readLong());
+        }
+    }
+
+    private void sendPart(ChannelHandlerContext ctx, PartId part, long offset) {
+        Optional<ServedFile> found = source.part(part);
+        if (found.isEmpty()) {
+            refuse(ctx, Frames.NOT_HERE, "part " + part + " is not here");
+            return;
+        }
+        ServedFile served = found.get();
+        long size = served.sizeBytes();
+        if (offset < 0 || offset > size) {
+            served.close();
+            refuse(ctx, Frames.NOT_UNDERSTOOD, "offset " + offset + " of part " + part + " of " + size + " bytes");
+            return;
+        }
+        Optional<Path> file = served.file();
+        if (file.isEmpty()) {
+            served.close();
+            refuse(ctx, Frames.FAILED, "part " + part + " is not in a file that could be sent");
+            return;
+        }
+        try {
+            checks.execute(() -> verifyAndSend(ctx, part, served, file.get(), offset));
+        } catch (RejectedExecutionException e) {
+            served.close();
+            refuse(ctx, Frames.FAILED, "too many parts are asked for at the moment");
+        }
+    }
+
+    /** A copy that is damaged here must not go out; reading it all is nothing for an event loop. */
+    private void verifyAndSend(ChannelHandlerContext ctx, PartId part, ServedFile served, Path file, long offset) {
+        try {
+            served.verify();
+            ctx.executor().execute(() -> sendFile(ctx, part, served, file, offset));
+        } catch (RuntimeException e) {
+            served.close();
+            LOG.warn("Part {} is not sent to {}: {}", part, ctx.channel().remoteAddress(), e.getMessage());
+            ctx.executor()
+                    .execute(() -> refuse(ctx, Frames.FAILED, "part " + part + " cannot be sent: "
+                            + e.getMessage()));
+        }
+    }
+
+    private void sendFile(ChannelHandlerContext ctx, PartId part, ServedFile served, Path file,
+            long offset) {
+        long size = served.sizeBytes();
+        byte[] checksum = Frames.utf8(served.fileChecksum());
+        ByteBuf header = frame(ctx, Frames.PART, 8 + 8 + 2 + checksum.length);
+        header.writeLong(size).writeLong(offset).writeShort(checksum.length).writeBytes(checksum);
+        ctx.write(header);
+        Object bytes;
+        try {
+            bytes = bytes(file, offset, size - offset);
+        } catch (IOException e) {
+            served.close();
+            LOG.warn("Part {} cannot be sent to {}: {}", part, ctx.channel().remoteAddress(), String.valueOf(e));
+            ctx.close();
+            return;
+        }
+        ctx.writeAndFlush(bytes)
+                .addListener(sent -> {
+                    served.close();
+                    if (!sent.isSuccess()) {
+                        boolean isLost = sent.cause() instanceof NoSuchFileException;
+                        LOG.warn("Sending part {} to {} broke{}: {}", part, ctx.channel().remoteAddress(),
+                                isLost ? ", its file is gone" : "", String.valueOf(sent.cause()));
+                        ctx.close();
+                    }
+                });
+    }
+
+    /** From the kernel to the plain port, opened by its path when its turn comes; through this process where TLS changes it. */
+    private Object bytes(Path file, long offset, long length) throws IOException {
+        if (guard.tls().isEmpty()) {
+            return new DefaultFileRegion(file.toFile(), offset, length);
+        }
+        FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+        try {
+            return new ChunkedNioFile(channel, offset, length, CHUNK_BYTES);
+        } catch (IllegalArgumentException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    private void sendState(ChannelHandlerContext ctx, UUID table) {
+        Optional<TableState> found = source.state(table);
+        if (found.isEmpty()) {
+            refuse(ctx, Frames.NOT_HERE, "table " + table + " is not here, or not whole yet");
+            return;
+        }
+        TableState state = found.get();
+        byte[] hash = Frames.utf8(state.stateHash());
+        ByteBuf header = frame(ctx, Frames.STATE, 8 + 4 + 2 + hash.length);
+        header.writeLong(state.appliedIndex())
+                .writeInt(state.parts().size())
+                .writeShort(hash.length)
+                .writeBytes(hash);
+        ctx.write(header);
+        for (byte[] part : state.parts()) {
+            ctx.write(frame(ctx, Frames.STATE_PART, part.length).writeBytes(part));
+        }
+        ctx.flush();
+    }
+
+    private static void refuse(ChannelHandlerContext ctx, byte reason, String message) {
+        byte[] text = Frames.utf8(message);
+        ByteBuf frame = frame(ctx, Frames.REFUSED, 1 + 2 + text.length);
+        frame.writeByte(reason).writeShort(text.length).writeBytes(text);
+        ChannelFuture sent = ctx.writeAndFlush(frame);
+        if (reason != Frames.NOT_HERE) {
+            sent.addListener(ChannelFutureListener.CLOSE);
+        }
+    }
+
+    private static ByteBuf frame(ChannelHandlerContext ctx, byte type, int payloadBytes) {
+        return ctx.alloc()
+                .buffer(Frames.HEADER_BYTES + payloadBytes)
+                .writeInt(Frames.MAGIC)
+                .writeByte(Frames.VERSION)
+                .writeByte(type)
+                .writeInt(payloadBytes);
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
+        if (event instanceof IdleStateEvent) {
+            ctx.close();
+        } else if (event instanceof SslHandshakeCompletionEvent handshake) {
+            if (handshake.isSuccess()) {
+                ctx.writeAndFlush(frame(ctx, Frames.WELCOME, 0));
+            }
+        } else {
+            super.userEventTriggered(ctx, event);
+        }
+    }
+
+    /** A certificate that is not accepted is told once for each host; the client tries again and again. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof DecoderException && cause.getCause() instanceof SSLException refused) {
+            complaints.tell(host(ctx), "No parts to " + host(ctx) + ", TLS failed: " + refused.getMessage()
+                    + ". Its certificate must be valid and signed by an authority in caConfig (openSSL.server)");
+            ctx.close();
+            return;
+        }
+        LOG.info("Cut off {}: {}", ctx.channel().remoteAddress(), String.valueOf(cause));
+        ctx.close();
+    }
+}

@@ -1,0 +1,64 @@
+package io.millrace.storage.transfer;
+
+import io.millrace.coordination.tls.TlsFiles;
+import io.millrace.coordination.tls.TlsSettings.Check;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.stream.ChunkedWriteHandler;
+import io.netty.handler.timeout.IdleStateHandler;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Furnishes new connections, as many as there may be. Used by all event loops. */
+final class TransferPipeline extends ChannelInitializer<SocketChannel> {
+    static final int MAX_CONNECTIONS = 512;
+    /** For the handshake, the proof and the first request together: who is silent gives its place to others. */
+    private static final Duration INTRODUCTION_TIMEOUT = Duration.ofSeconds(10);
+
+    private final String clusterId;
+    private final TransferSource source;
+    private final Executor checks;
+    private final TransferGuard guard;
+    private final Duration idleTimeout;
+    private final Duration introductionTimeout;
+    private final AtomicInteger open = new AtomicInteger();
+    private final Complaints complaints = new Complaints();
+
+    TransferPipeline(String clusterId, TransferSource source, Executor checks, TransferGuard guard,
+            Duration idleTimeout) {
+        this.clusterId = clusterId;
+        this.source = source;
+        this.checks = checks;
+        this.guard = guard;
+        this.idleTimeout = idleTimeout;
+        this.introductionTimeout = idleTimeout.compareTo(INTRODUCTION_TIMEOUT) < 0 ? idleTimeout : INTRODUCTION_TIMEOUT;
+    }
+
+    @Override
+    @SuppressWarnings("FutureReturnValueIgnored") // a listener hears of the end in any case
+    protected void initChannel(SocketChannel channel) {
+        int count = open.incrementAndGet();
+        channel.closeFuture().addListener(closed -> open.decrementAndGet());
+        if (count > MAX_CONNECTIONS) {
+            complaints.tell("",
+                    "More than " + MAX_CONNECTIONS + " connections are open at the port for parts, further ones"
+                            + " are closed at once; one of them is from " + channel.remoteAddress().getHostString());
+            channel.close();
+            return;
+        }
+        channel.pipeline().addLast(new IdleStateHandler(0, 0, idleTimeout.toMillis(), TimeUnit.MILLISECONDS));
+        if (guard.tls().isPresent()) {
+            TlsFiles tls = guard.tls().get();
+            SslHandler handler = new SslHandler(tls.serverEngine(Check.STRICT));
+            handler.setHandshakeTimeoutMillis(introductionTimeout.toMillis());
+            channel.pipeline().addLast(new LastWord(handler)).addLast(handler).addLast(new ChunkedWriteHandler());
+        }
+        channel.pipeline()
+                .addLast(new LengthFieldBasedFrameDecoder(Frames.HEADER_BYTES + Frames.MAX_REQUEST_BYTES, 6, 4))
+                .addLast(new TransferConnection(clusterId, source, checks, guard, introductionTimeout, complaints));
+    }
+}

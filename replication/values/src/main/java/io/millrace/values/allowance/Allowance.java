@@ -1,0 +1,240 @@
+package io.millrace.values.allowance;
+
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * What one statement may use: memory, time, and whether anybody still waits for it. Owned by the thread that runs the statement, for
+ * which it is the {@linkplain #during current} one; {@link #cancel} may be called by any.
+ *
+ * <p>Memory is counted roughly and before it is allocated, in two heaps. What operators hold until they end (groups, sorts, join
+ * sides) they {@link #hold}. What functions make of the present batch is counted by {@link #ask} and the evaluator, and is
+ * garbage when the {@linkplain #nextBatch next batch} begins.
+ */
+public final class Allowance implements AutoCloseable {
+    private static final ScopedValue<Allowance> CURRENT = ScopedValue.newInstance();
+    /** Smaller arrays are not worth the question; they are counted when they are results. */
+    private static final int LARGE_BYTES = 1 << 20;
+    /** From here on the heap itself is looked at. */
+    private static final int HUGE_BYTES = 8 << 20;
+    private static final int STEP_BYTES = 1 << 20;
+    private static final int MAX_ARRAY_LENGTH = Integer.MAX_VALUE - 16;
+
+    private final MemoryBudget budget;
+    private final long limitBytes;
+    private final long limitNs;
+    private final boolean breaksAtLimit;
+    private final long startedNs = System.nanoTime();
+    private long heldBytes;
+    private long passingBytes;
+    private long takenBytes;
+    private volatile boolean cancelled;
+
+    /**
+     * @param limitBytes {@code max_memory_usage}; 0 for no other limit than the budget's
+     * @param limitNs {@code max_execution_time}; 0 for none
+     * @param breaksAtLimit when time is up the statement ends with the rows it has, instead of failing
+     */
+    public Allowance(MemoryBudget budget, long limitBytes, long limitNs, boolean breaksAtLimit) {
+        this.budget = budget;
+        this.limitBytes = limitBytes == 0 ? Long.MAX_VALUE : limitBytes;
+        this.limitNs = limitNs;
+        this.breaksAtLimit = breaksAtLimit;
+    }
+
+    /** Of work that belongs to no statement. */
+    public static Allowance unlimited() {
+        return new Allowance(new MemoryBudget(Long.MAX_VALUE), 0, 0, false);
+    }
+
+    /**
+     * Runs a part of the statement; whatever it calls on this thread asks this allowance.
+     *
+     * @throws UserException MEMORY_LIMIT_EXCEEDED (241) also when something large was allocated without having asked
+     */
+    public <R, X extends Throwable> R during(ScopedValue.CallableOp<R, X> work) throws X {
+        try {
+            return ScopedValue.where(CURRENT, this).call(work);
+        } catch (OutOfMemoryError e) {
+            // What the statement has made is garbage from here on, and the others never noticed.
+            throw new UserException(ErrorCode.MEMORY_LIMIT_EXCEEDED,
+                    "(total) memory limit exceeded: the heap has no room: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * To be called before an array that may be large is allocated, by anybody.
+     *
+     * @throws UserException MEMORY_LIMIT_EXCEEDED (241) when the thread's statement may not have it; also what
+     *         {@link #checkRunning} throws
+     */
+    public static void ask(long bytes) {
+        if (bytes >= LARGE_BYTES && CURRENT.isBound()) {
+            CURRENT.get().pass(bytes);
+        }
+    }
+
+    /**
+     * The length of an array that is about to be allocated.
+     *
+     * @throws UserException as {@link #ask}, and MEMORY_LIMIT_EXCEEDED (241) for one that no array can have
+     */
+    public static int arrayLength(long length, int bytesEach) {
+        ask(length * bytesEach);
+        if (length > MAX_ARRAY_LENGTH) {
+            throw exceeded("Memory limit exceeded: one array", length * bytesEach, length * bytesEach,
+                    MAX_ARRAY_LENGTH);
+        }
+        return (int) length;
+    }
+
+    /** The length of an array that is full and grows: double, where that can be had, to hold at least {@code least}. */
+    public static int grownLength(int length, long least, int bytesEach) {
+        int grown = arrayLength(Math.max(least, Math.min(length * 2L, MAX_ARRAY_LENGTH)), bytesEach);
+        long oldBytes = (long) length * bytesEach;
+        if (oldBytes >= LARGE_BYTES && CURRENT.isBound()) {
+            // Both were there for the time of copying.
+            Allowance current = CURRENT.get();
+            current.passingBytes = Math.max(0, current.passingBytes - oldBytes);
+        }
+        return grown;
+    }
+
+    /** To be called now and then by work that takes long over one batch. @throws UserException see {@link #checkRunning} */
+    public static void checkCurrent() {
+        if (CURRENT.isBound()) {
+            CURRENT.get().checkRunning();
+        }
+    }
+
+    /**
+     * Does work of which nothing but the result stays in memory.
+     *
+     * @param sizeBytes of a result that is new; 0 for one that is held already
+     * @throws UserException also what {@link #checkRunning} throws
+     */
+    public static <T> T leaving(ToLongFunction<T> sizeBytes, Supplier<T> work) {
+        if (!CURRENT.isBound()) {
+            return work.get();
+        }
+        Allowance current = CURRENT.get();
+        current.checkRunning();
+        long mark = current.passingBytes;
+        T result = work.get();
+        current.passingBytes = mark;
+        long bytes = sizeBytes.applyAsLong(result);
+        current.reserve(bytes);
+        current.passingBytes += bytes;
+        return result;
+    }
+
+    /** Whether this thread works for a statement whose time is up, so that it should wait for nothing. */
+    public static boolean isCurrentOver() {
+        return CURRENT.isBound() && CURRENT.get().isTimeUp();
+    }
+
+    /** What all statements together may use. */
+    public long budgetBytes() {
+        return budget.limitBytes();
+    }
+
+    private void pass(long bytes) {
+        checkRunning();
+        reserve(bytes);
+        passingBytes += bytes;
+        if (bytes >= HUGE_BYTES && !HeapRoom.isThereFor(bytes)) {
+            throw exceeded("(total) memory limit exceeded: the heap has no room", usedBytes(), bytes,
+                    Runtime.getRuntime().maxMemory());
+        }
+    }
+
+    /** Whatever was made of the last batch is held by somebody who has said so, or garbage. @throws UserException see {@link #checkRunning} */
+    public void nextBatch() {
+        checkRunning();
+        passingBytes = 0;
+        if (takenBytes - heldBytes > 16L * STEP_BYTES) {
+            giveBack(takenBytes - heldBytes);
+        }
+    }
+
+    /** An operator keeps so much more, or less when it is negative. @throws UserException MEMORY_LIMIT_EXCEEDED (241) */
+    public void hold(long bytes) {
+        if (bytes > 0) {
+            reserve(bytes);
+        }
+        heldBytes += bytes;
+    }
+
+    private long usedBytes() {
+        return heldBytes + passingBytes;
+    }
+
+    private void reserve(long bytes) {
+        long used = usedBytes() + bytes;
+        if (used > limitBytes) {
+            throw exceeded("Query memory limit exceeded", used, bytes, limitBytes);
+        }
+        if (used > takenBytes) {
+            long more = used - takenBytes + STEP_BYTES;
+            if (!budget.take(more)) {
+                throw exceeded("(total) memory limit exceeded", budget.takenBytes() + more, bytes,
+                        budget.limitBytes());
+            }
+            takenBytes += more;
+        }
+    }
+
+    private void giveBack(long bytes) {
+        budget.giveBack(bytes);
+        takenBytes -= bytes;
+    }
+
+    private static UserException exceeded(String what, long used, long bytes, long limit) {
+        return new UserException(ErrorCode.MEMORY_LIMIT_EXCEEDED, what + ": would use " + readable(used)
+                + " (attempt to allocate chunk of " + readable(bytes) + "), maximum: " + readable(limit));
+    }
+
+    private static String readable(long bytes) {
+        return bytes < 1 << 20
+                ? String.format(Locale.ROOT, "%.2f KiB", bytes / 1024.0)
+                : bytes < 1 << 30
+                        ? String.format(Locale.ROOT, "%.2f MiB", bytes / 1048576.0)
+                        : String.format(Locale.ROOT, "%.2f GiB", bytes / 1073741824.0);
+    }
+
+    /** Asks the statement to stop where it next looks. */
+    public void cancel() {
+        cancelled = true;
+    }
+
+    public long elapsedNs() {
+        return System.nanoTime() - startedNs;
+    }
+
+    /** Whether scans should end, as if there were no more rows. */
+    public boolean isTimeUp() {
+        return limitNs > 0 && elapsedNs() > limitNs;
+    }
+
+    /** @throws UserException QUERY_WAS_CANCELLED (394), TIMEOUT_EXCEEDED (159) */
+    public void checkRunning() {
+        if (cancelled) {
+            throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "Query was cancelled");
+        }
+        if (!breaksAtLimit && isTimeUp()) {
+            throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "Timeout exceeded: elapsed " + elapsedNs() / 1_000_000
+                    + " ms, maximum: " + limitNs / 1_000_000 + " ms");
+        }
+    }
+
+    /** Gives everything back. Idempotent. */
+    @Override
+    public void close() {
+        giveBack(takenBytes);
+        heldBytes = 0;
+        passingBytes = 0;
+    }
+}

@@ -1,0 +1,60 @@
+package io.millrace.values.column;
+
+import io.millrace.values.allowance.Allowance;
+import java.util.Arrays;
+
+/** Builds a {@link LongColumn}. */
+public final class LongColumnBuilder implements ColumnBuilder {
+    private long[] values;
+    private int rowCount;
+
+    public LongColumnBuilder(int expectedRowCount) {
+        this.values = new long[Allowance.arrayLength(Math.max(16, expectedRowCount), 8)];
+    }
+
+    public void append(long value) {
+        if (rowCount == values.length) {
+            values = Arrays.copyOf(values, Allowance.grownLength(rowCount, 0, 8));
+        }
+        values[rowCount++] = value;
+    }
+
+    @Override
+    public int rowCount() {
+        return rowCount;
+    }
+
+    @Override
+    public void appendDefault() {
+        append(0L);
+    }
+
+    @Override
+    public void appendFrom(Column source, int row) {
+        if (source instanceof ConstColumn c) {
+            appendFrom(c.single(), 0);
+        } else {
+            append(((LongColumn) source).valueAt(row));
+        }
+    }
+
+    @Override
+    public void truncate(int rowCount) {
+        this.rowCount = Math.min(this.rowCount, rowCount);
+    }
+
+    @Override
+    public void clear() {
+        rowCount = 0;
+    }
+
+    @Override
+    public long sizeBytes() {
+        return 8L * rowCount;
+    }
+
+    @Override
+    public LongColumn build() {
+        return new LongColumn(values, 0, rowCount);
+    }
+}
