@@ -2,7 +2,6 @@ package io.millrace.jmh.stage;
 
 import io.millrace.coordination.log.PartId;
 import io.millrace.formats.BlockBuilder;
-import io.millrace.formats.FormatSettings;
 import io.millrace.formats.InputFormats;
 import io.millrace.formats.RowDecoder;
 import io.millrace.jmh.workload.Messages;
@@ -12,6 +11,7 @@ import io.millrace.storage.part.RowOrder;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.values.column.Block;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
 import java.time.ZoneOffset;
 import java.util.List;

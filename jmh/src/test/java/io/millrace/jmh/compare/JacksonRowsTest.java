@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.log.PartId;
 import io.millrace.formats.BlockBuilder;
-import io.millrace.formats.FormatSettings;
 import io.millrace.formats.InputFormats;
 import io.millrace.formats.RowDecoder;
 import io.millrace.jmh.workload.Messages;
@@ -15,6 +14,7 @@ import io.millrace.storage.part.PartWriter;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.values.column.Block;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
 import java.io.IOException;
 import java.time.ZoneOffset;

@@ -1,5 +1,6 @@
 package io.millrace.formats;
 
+import io.millrace.values.column.ParseFailure;
 import io.millrace.values.error.ErrorCode;
 
 /** The mark that programs write before text to say how it is encoded. Stateless. */

@@ -1,5 +1,8 @@
 package io.millrace.formats;
 
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
+import io.millrace.values.column.ParseFailure;
 import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
 import java.util.HashMap;

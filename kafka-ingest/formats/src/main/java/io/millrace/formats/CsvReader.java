@@ -1,6 +1,12 @@
 package io.millrace.formats;
 
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.FieldText;
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
+import io.millrace.values.column.JsonScan;
+import io.millrace.values.column.NullableReader;
+import io.millrace.values.column.ParseFailure;
 import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
 import java.nio.charset.StandardCharsets;
@@ -115,7 +121,7 @@ final class CsvReader extends HeaderedReader {
             return q + 2;
         }
         if (fields.isNullAsDefault(column)) {
-            int r = FieldReaders.after(nullText, b, q, end);
+            int r = FieldText.after(nullText, b, q, end);
             if (r >= 0 && NullableReader.endsCsv(b, r, end, delimiter)) {
                 fields.appendOmitted(column);
                 return r;

@@ -1,8 +1,15 @@
 package io.millrace.formats;
 
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.Field;
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
+import io.millrace.values.column.TextEscapes;
+import io.millrace.values.column.TupleWriter;
+import io.millrace.values.column.ValueWriter;
+import io.millrace.values.column.Writers;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -1,5 +1,8 @@
 package io.millrace.formats;
 
+import io.millrace.values.column.ByteSink;
+import io.millrace.values.column.JsonScan;
+
 /** Underlines the digit before each group of three, as terminals show long numbers. */
 final class DigitGroups {
     private DigitGroups() {}

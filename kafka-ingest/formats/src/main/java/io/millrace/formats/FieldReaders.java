@@ -1,6 +1,12 @@
 package io.millrace.formats;
 
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
+import io.millrace.values.column.ParseFailure;
+import io.millrace.values.column.ReadContext;
+import io.millrace.values.column.Readers;
 import io.millrace.values.column.Schema;
+import io.millrace.values.column.ValueReader;
 import org.jspecify.annotations.Nullable;
 
 /** A schema's value readers with the rules for NULL and for fields left out, which all row formats share. */
@@ -78,32 +84,5 @@ final class FieldReaders {
     /** Whether {@code ""} stands at {@code p}. */
     static boolean isEmptyString(byte[] b, int p, int end) {
         return p + 1 < end && b[p] == '"' && b[p + 1] == '"';
-    }
-
-    /** The end of {@code word} at {@code p}, or -1. */
-    static int after(byte[] word, byte[] b, int p, int end) {
-        if (p + word.length > end) {
-            return -1;
-        }
-        for (int i = 0; i < word.length; i++) {
-            if (b[p + i] != word[i]) {
-                return -1;
-            }
-        }
-        return p + word.length;
-    }
-
-    /** The end of a word, given in small letters, in any case at {@code p}, or -1. */
-    static int afterWord(String lower, byte[] b, int p, int end) {
-        int q = p + lower.length();
-        if (q > end || q < end && Character.isLetterOrDigit(b[q])) {
-            return -1;
-        }
-        for (int i = 0; i < lower.length(); i++) {
-            if ((b[p + i] | 0x20) != lower.charAt(i)) {
-                return -1;
-            }
-        }
-        return q;
     }
 }

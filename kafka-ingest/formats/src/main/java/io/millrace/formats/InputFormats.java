@@ -1,5 +1,6 @@
 package io.millrace.formats;
 
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -1,5 +1,9 @@
 package io.millrace.formats;
 
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
+import io.millrace.values.column.JsonScan;
+import io.millrace.values.column.JsonText;
 import io.millrace.values.column.Schema;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,7 +1,11 @@
 package io.millrace.formats;
 
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteSink;
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
+import io.millrace.values.column.Writers;
 import java.nio.charset.StandardCharsets;
 
 /** One JSON value a line: objects, or arrays for the Compact family; values as they are, or all as strings. */

@@ -1,6 +1,13 @@
 package io.millrace.formats;
 
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
+import io.millrace.values.column.JsonScan;
+import io.millrace.values.column.JsonText;
+import io.millrace.values.column.ParseFailure;
+import io.millrace.values.column.ReadContext;
 import io.millrace.values.column.Schema;
+import io.millrace.values.column.ValueReader;
 import io.millrace.values.error.ErrorCode;
 import java.nio.charset.StandardCharsets;
 

@@ -1,7 +1,12 @@
 package io.millrace.formats;
 
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteSink;
+import io.millrace.values.column.FloatText;
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
+import io.millrace.values.column.Writers;
 
 /** One JSON document with meta data, rows and statistics: JSON, JSONCompact and their Strings variants. */
 final class JsonEncoder implements BlockEncoder {

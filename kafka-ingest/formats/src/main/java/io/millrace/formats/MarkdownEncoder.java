@@ -1,7 +1,10 @@
 package io.millrace.formats;
 
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteSink;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
+import io.millrace.values.column.Writers;
 
 /** Markdown: a table whose numbers are to the right. */
 final class MarkdownEncoder implements BlockEncoder {

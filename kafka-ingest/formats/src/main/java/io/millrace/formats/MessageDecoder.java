@@ -1,5 +1,7 @@
 package io.millrace.formats;
 
+import io.millrace.values.column.FormatSettings;
+import io.millrace.values.column.ParseFailure;
 import io.millrace.values.column.Schema;
 import org.jspecify.annotations.Nullable;
 

@@ -3,10 +3,12 @@ package io.millrace.formats;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.NullableType;
@@ -14,6 +16,8 @@ import io.millrace.values.column.Schema;
 import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.column.TupleType;
+import io.millrace.values.column.ValueWriter;
+import io.millrace.values.column.Writers;
 
 /**
  * Native: blocks column by column.

@@ -2,16 +2,22 @@ package io.millrace.formats;
 
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.ArrayType;
+import io.millrace.values.column.BinaryScan;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DataTypes;
 import io.millrace.values.column.DictionaryColumnBuilder;
 import io.millrace.values.column.Field;
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.NullableType;
+import io.millrace.values.column.ParseFailure;
+import io.millrace.values.column.Readers;
 import io.millrace.values.column.Schema;
+import io.millrace.values.column.ValueReader;
 import io.millrace.values.error.ErrorCode;
 import java.nio.charset.StandardCharsets;
 

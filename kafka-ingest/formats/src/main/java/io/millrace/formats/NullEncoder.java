@@ -1,6 +1,7 @@
 package io.millrace.formats;
 
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteSink;
 
 /** Null: nothing at all. */
 final class NullEncoder implements BlockEncoder {

@@ -1,6 +1,7 @@
 package io.millrace.formats;
 
 import io.millrace.values.column.ByteColumn;
+import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.DictionaryColumnBuilder;

@@ -2,6 +2,7 @@ package io.millrace.formats;
 
 import io.millrace.formats.DelimitedEncoder.Notation;
 import io.millrace.values.column.Field;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
 import io.millrace.values.column.SimpleType;
 import io.millrace.values.error.ErrorCode;

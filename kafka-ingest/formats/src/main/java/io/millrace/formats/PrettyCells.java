@@ -1,15 +1,21 @@
 package io.millrace.formats;
 
+import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
 import io.millrace.values.column.DateTimeType;
 import io.millrace.values.column.DecimalType;
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.Schema;
 import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.Utf8;
+import io.millrace.values.column.ValueWriter;
+import io.millrace.values.column.Writers;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 

@@ -1,5 +1,8 @@
 package io.millrace.formats;
 
+import io.millrace.values.column.BinaryScan;
+import io.millrace.values.column.FormatSettings;
+import io.millrace.values.column.ParseFailure;
 import io.millrace.values.column.Schema;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

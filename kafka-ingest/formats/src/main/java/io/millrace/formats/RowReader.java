@@ -1,5 +1,7 @@
 package io.millrace.formats;
 
+import io.millrace.values.column.ParseFailure;
+
 /**
  * How a format arranges values into rows. Positions are indexes into the buffer; {@code end} is exclusive. Owned by the thread of
  * its decoder. Throws {@link ParseFailure}.

@@ -1,5 +1,9 @@
 package io.millrace.formats;
 
+import io.millrace.values.column.FieldText;
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
+import io.millrace.values.column.ParseFailure;
 import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
 import java.nio.charset.StandardCharsets;
@@ -128,7 +132,7 @@ final class TskvReader extends RowReader {
         }
         seenInRow[key.column] = key.isExact ? serial : -serial;
         if (fields.isNullAsDefault(key.column)) {
-            int q = FieldReaders.after(nullText, b, p, end);
+            int q = FieldText.after(nullText, b, p, end);
             if (q >= 0 && (q == end || b[q] == '\t' || b[q] == '\n')) {
                 fields.appendOmitted(key.column);
                 return q;

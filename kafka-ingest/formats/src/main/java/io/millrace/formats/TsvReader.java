@@ -1,6 +1,12 @@
 package io.millrace.formats;
 
+import io.millrace.values.column.FieldText;
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
+import io.millrace.values.column.JsonScan;
+import io.millrace.values.column.ParseFailure;
 import io.millrace.values.column.Schema;
+import io.millrace.values.column.ValueReader;
 import io.millrace.values.error.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -96,7 +102,7 @@ final class TsvReader extends HeaderedReader {
             return p;
         }
         if (fields.isNullAsDefault(column)) {
-            int q = FieldReaders.after(nullText, b, p, end);
+            int q = FieldText.after(nullText, b, p, end);
             if (q >= 0 && (q == end || b[q] == '\t' || b[q] == '\n' || b[q] == '\r')) {
                 fields.appendOmitted(column);
                 return q;

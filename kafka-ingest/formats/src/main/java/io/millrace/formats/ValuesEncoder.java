@@ -1,7 +1,10 @@
 package io.millrace.formats;
 
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteSink;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
+import io.millrace.values.column.Writers;
 
 /** Values: rows as SQL tuples, ready to follow INSERT INTO t VALUES. */
 final class ValuesEncoder implements BlockEncoder {

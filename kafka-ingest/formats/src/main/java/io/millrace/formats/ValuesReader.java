@@ -1,5 +1,10 @@
 package io.millrace.formats;
 
+import io.millrace.values.column.FieldText;
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
+import io.millrace.values.column.JsonScan;
+import io.millrace.values.column.ParseFailure;
 import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -71,9 +76,9 @@ final class ValuesReader extends RowReader {
     /** Returns the position of the delimiter after the value. */
     private int value(int column, char delimiter, byte[] b, int p, int end) {
         int before = fields.target().column(column).rowCount();
-        int afterWord = fields.isNullAsDefault(column) ? FieldReaders.afterWord(NULL, b, p, end) : -1;
+        int afterWord = fields.isNullAsDefault(column) ? FieldText.afterWord(NULL, b, p, end) : -1;
         if (afterWord < 0) {
-            afterWord = FieldReaders.afterWord(DEFAULT, b, p, end);
+            afterWord = FieldText.afterWord(DEFAULT, b, p, end);
         }
         if (afterWord >= 0) {
             int q = JsonScan.skipSpace(b, afterWord, end);

@@ -1,7 +1,11 @@
 package io.millrace.formats;
 
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteSink;
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
+import io.millrace.values.column.Writers;
 
 /** Vertical: a line per value, a heading per row. */
 final class VerticalEncoder implements BlockEncoder {

@@ -1,8 +1,11 @@
 package io.millrace.formats;
 
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.FormatSettings;
+import io.millrace.values.column.JsonScan;
 import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableType;
+import io.millrace.values.column.ParseFailure;
 import io.millrace.values.column.Schema;
 import io.millrace.values.column.SimpleType;
 import io.millrace.values.error.ErrorCode;

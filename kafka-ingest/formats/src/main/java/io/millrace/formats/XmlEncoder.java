@@ -1,7 +1,13 @@
 package io.millrace.formats;
 
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteSink;
+import io.millrace.values.column.FloatText;
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
+import io.millrace.values.column.TextEscapes;
+import io.millrace.values.column.Writers;
 import java.nio.charset.StandardCharsets;
 
 /** XML. */

@@ -3,8 +3,10 @@ package io.millrace.formats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.Field;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
+import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.Field;
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
 import io.millrace.values.column.StringColumn;
+import io.millrace.values.column.ValueText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.lang.management.ManagementFactory;

@@ -9,6 +9,8 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteSink;
+import io.millrace.values.column.FloatText;
 import io.millrace.values.column.Schema;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;

@@ -6,6 +6,7 @@ import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Block;
 import io.millrace.values.column.ByteColumn;
+import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.Field;

@@ -1,10 +1,10 @@
 package io.millrace.ingest.produce;
 
-import io.millrace.formats.FormatSettings;
 import io.millrace.formats.OutputFormats;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.TopicPattern;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -1,9 +1,9 @@
 package io.millrace.ingest.produce;
 
 import io.millrace.formats.BlockEncoder;
-import io.millrace.formats.ByteSink;
 import io.millrace.formats.OutputStatistics;
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DateTimeType;

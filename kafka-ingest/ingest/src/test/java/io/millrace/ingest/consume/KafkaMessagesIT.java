@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.formats.BlockBuilder;
-import io.millrace.formats.FormatSettings;
 import io.millrace.ingest.produce.KafkaInsert;
 import io.millrace.ingest.produce.KafkaTableProducer;
 import io.millrace.ingest.settings.KafkaClientConfig;
@@ -14,6 +13,7 @@ import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.SettingValue;
 import io.millrace.values.column.Block;
 import io.millrace.values.column.Field;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.LongColumnBuilder;
 import io.millrace.values.column.NumberType;

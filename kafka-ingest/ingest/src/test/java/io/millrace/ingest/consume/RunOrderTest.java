@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.formats.BlockBuilder;
 import io.millrace.formats.BlockEncoder;
-import io.millrace.formats.ByteSink;
-import io.millrace.formats.FormatSettings;
 import io.millrace.formats.InputFormats;
 import io.millrace.formats.OutputFormats;
 import io.millrace.formats.OutputStatistics;
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.DataTypes;
 import io.millrace.values.column.Field;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;

@@ -3,12 +3,12 @@ package io.millrace.ingest.consume;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.formats.FormatSettings;
 import io.millrace.ingest.produce.KafkaTableProducer;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.SettingValue;
+import io.millrace.values.column.FormatSettings;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;

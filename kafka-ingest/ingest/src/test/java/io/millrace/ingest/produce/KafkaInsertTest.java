@@ -3,9 +3,9 @@ package io.millrace.ingest.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.formats.BlockBuilder;
-import io.millrace.formats.FormatSettings;
 import io.millrace.formats.OutputFormats;
 import io.millrace.values.column.Field;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
 import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;

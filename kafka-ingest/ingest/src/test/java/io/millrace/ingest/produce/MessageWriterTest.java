@@ -3,10 +3,10 @@ package io.millrace.ingest.produce;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.formats.BlockBuilder;
-import io.millrace.formats.FormatSettings;
 import io.millrace.formats.OutputFormats;
 import io.millrace.values.column.DateTimeType;
 import io.millrace.values.column.Field;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.IntColumnBuilder;
 import io.millrace.values.column.LongColumnBuilder;
 import io.millrace.values.column.NumberType;

@@ -1,13 +1,13 @@
 package io.millrace.server.http;
 
 import io.millrace.formats.BlockEncoder;
-import io.millrace.formats.ByteSink;
-import io.millrace.formats.FormatSettings;
 import io.millrace.formats.OutputFormats;
 import io.millrace.formats.OutputStatistics;
 import io.millrace.server.query.EffectiveSettings;
 import io.millrace.server.query.QueryProgress;
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteSink;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,7 +1,6 @@
 package io.millrace.server.statement;
 
 import io.millrace.formats.BlockBuilder;
-import io.millrace.formats.FormatSettings;
 import io.millrace.formats.InputFormats;
 import io.millrace.formats.OmittedMask;
 import io.millrace.formats.RowDecoder;
@@ -26,6 +25,7 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Block;
 import io.millrace.values.column.Field;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

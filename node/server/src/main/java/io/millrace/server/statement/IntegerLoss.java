@@ -1,15 +1,15 @@
 package io.millrace.server.statement;
 
-import io.millrace.formats.ByteSink;
-import io.millrace.formats.FormatSettings;
-import io.millrace.formats.ValueText;
 import io.millrace.values.column.ArrayType;
+import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.Field;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.ValueText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.ZoneOffset;

@@ -2,11 +2,11 @@ package io.millrace.server.statement;
 
 import io.millrace.formats.OmittedMask;
 import io.millrace.sql.execution.BlockCast;
-import io.millrace.sql.value.ColumnShapes;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Block;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.Field;
 import io.millrace.values.column.LowCardinalityType;

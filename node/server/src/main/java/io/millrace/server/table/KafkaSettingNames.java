@@ -1,11 +1,11 @@
 package io.millrace.server.table;
 
-import io.millrace.formats.FormatSetting;
-import io.millrace.formats.FormatSettings;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.sql.settings.KnownSetting;
 import io.millrace.sql.settings.KnownSettings;
+import io.millrace.values.column.FormatSetting;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;

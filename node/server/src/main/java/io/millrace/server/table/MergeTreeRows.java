@@ -2,7 +2,6 @@ package io.millrace.server.table;
 
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.sql.type.TypeTraits;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.storage.table.PartitionIds;
@@ -11,6 +10,7 @@ import io.millrace.values.column.Block;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.Field;
 import io.millrace.values.column.Schema;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;

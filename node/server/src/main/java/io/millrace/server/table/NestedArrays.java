@@ -1,11 +1,11 @@
 package io.millrace.server.table;
 
 import io.millrace.sql.table.ColumnDefinition;
-import io.millrace.sql.value.ColumnShapes;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Block;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -4,12 +4,12 @@ import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.formats.FormatSettings;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.Replicas;
+import io.millrace.values.column.FormatSettings;
 import java.time.ZoneId;
 import java.util.function.Supplier;
 

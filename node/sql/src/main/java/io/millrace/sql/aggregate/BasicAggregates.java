@@ -1,15 +1,15 @@
 package io.millrace.sql.aggregate;
 
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.DoubleInput;
-import io.millrace.sql.value.LongInput;
-import io.millrace.sql.value.WideIntegers;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DecimalType;
+import io.millrace.values.column.DoubleInput;
+import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.WideIntegers;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.math.BigInteger;

@@ -1,18 +1,18 @@
 package io.millrace.sql.aggregate;
 
 import io.millrace.sql.function.Argument;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
 import io.millrace.sql.value.KeyIndex;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;

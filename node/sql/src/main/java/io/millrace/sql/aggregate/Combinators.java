@@ -1,16 +1,16 @@
 package io.millrace.sql.aggregate;
 
-import io.millrace.sql.cast.Casts;
 import io.millrace.sql.function.LogicFunctions;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
 import io.millrace.sql.value.KeyIndex;
 import io.millrace.values.column.ArrayColumn;
+import io.millrace.values.column.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.TypeTraits;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;

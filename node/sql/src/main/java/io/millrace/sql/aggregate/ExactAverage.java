@@ -1,11 +1,11 @@
 package io.millrace.sql.aggregate;
 
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.TypeTraits;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;

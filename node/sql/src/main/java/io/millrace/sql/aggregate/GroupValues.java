@@ -1,9 +1,9 @@
 package io.millrace.sql.aggregate;
 
-import io.millrace.sql.value.RowComparator;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.RowComparator;
 import java.util.Arrays;
 
 /**

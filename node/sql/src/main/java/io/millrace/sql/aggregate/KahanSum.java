@@ -1,9 +1,9 @@
 package io.millrace.sql.aggregate;
 
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.DoubleInput;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.NumberType;
 import java.util.Arrays;
 

@@ -1,10 +1,10 @@
 package io.millrace.sql.aggregate;
 
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.LongInput;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.LongInput;
+import io.millrace.values.column.TypeTraits;
 import java.util.Arrays;
 import java.util.BitSet;
 

@@ -1,11 +1,11 @@
 package io.millrace.sql.aggregate;
 
 import io.millrace.sql.function.Argument;
-import io.millrace.sql.type.TypeTraits;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;

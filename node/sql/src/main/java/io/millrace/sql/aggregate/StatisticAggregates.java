@@ -1,12 +1,12 @@
 package io.millrace.sql.aggregate;
 
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.DoubleInput;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DecimalType;
+import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.TypeTraits;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.DoubleBinaryOperator;

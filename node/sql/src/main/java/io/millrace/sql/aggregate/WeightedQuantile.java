@@ -1,13 +1,13 @@
 package io.millrace.sql.aggregate;
 
-import io.millrace.sql.value.LongInput;
-import io.millrace.sql.value.RowComparator;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.RowComparator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.millrace.sql.analysis;
 
-import io.millrace.sql.cast.Casts;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
@@ -20,10 +19,11 @@ import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.SizeLimit;
 import io.millrace.sql.table.TableResolver;
-import io.millrace.sql.type.Supertype;
+import io.millrace.values.column.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.Supertype;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;

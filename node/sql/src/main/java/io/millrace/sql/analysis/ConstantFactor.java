@@ -2,9 +2,9 @@ package io.millrace.sql.analysis;
 
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.FunctionDefinition;
-import io.millrace.sql.type.TypeTraits;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DecimalType;
+import io.millrace.values.column.TypeTraits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -3,10 +3,10 @@ package io.millrace.sql.analysis;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.syntax.Expression;
-import io.millrace.sql.type.TypeTraits;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 

@@ -1,15 +1,12 @@
 package io.millrace.sql.analysis;
 
-import io.millrace.formats.ValueText;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SqlText;
-import io.millrace.sql.type.Supertype;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DataTypes;
@@ -17,6 +14,9 @@ import io.millrace.values.column.EnumType;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.Supertype;
+import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.ValueText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
@@ -178,7 +178,7 @@ final class ExpressionBinder {
         Bound bound = bind(expression);
         if (bound instanceof Bound.Constant c && TypeTraits.isInteger(TypeTraits.plain(c.type()))
                 && !c.value().isNull(0)) {
-            long value = io.millrace.sql.value.LongInput
+            long value = io.millrace.values.column.LongInput
                     .of(ColumnShapes.withoutNulls(c.value()), TypeTraits.plain(c.type()))
                     .at(0);
             if (value < 0) {

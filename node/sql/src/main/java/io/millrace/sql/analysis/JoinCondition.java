@@ -2,11 +2,11 @@ package io.millrace.sql.analysis;
 
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Parts;
-import io.millrace.sql.type.Supertype;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.Supertype;
+import io.millrace.values.column.TypeTraits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;

@@ -2,13 +2,13 @@ package io.millrace.sql.analysis;
 
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.syntax.Literal;
-import io.millrace.sql.type.NumberRules;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.TypeTraits;
 
 /** Constants of the text as typed values: integers get the smallest type that holds them. */
 final class Literals {

@@ -1,6 +1,5 @@
 package io.millrace.sql.analysis;
 
-import io.millrace.sql.cast.Casts;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.ValueSet;
 import io.millrace.sql.syntax.Expression;
@@ -8,20 +7,21 @@ import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
-import io.millrace.sql.type.Supertype;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayType;
+import io.millrace.values.column.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.Supertype;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.column.TupleType;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
@@ -214,7 +214,7 @@ final class Memberships {
             Bound equal = binder.calls()
                     .call("equals", List.of(new Bound.Constant(from, value), new Bound.Constant(plain, there)));
             boolean same = equal instanceof Bound.Constant e
-                    && io.millrace.sql.value.LongInput.of(e.value(), false).at(0) == 1;
+                    && io.millrace.values.column.LongInput.of(e.value(), false).at(0) == 1;
             return same ? Columns.full(Casts.of(plain, type, analyzer.context().serverZone()).apply(there)) : null;
         }
         return Columns.full(Casts.of(plain, type, analyzer.context().serverZone())

@@ -1,19 +1,19 @@
 package io.millrace.sql.analysis;
 
-import io.millrace.sql.cast.Casts;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.function.LogicFunctions;
 import io.millrace.sql.table.ScanPredicate;
-import io.millrace.sql.type.TypeTraits;
 import io.millrace.sql.value.ClockChanges;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.RowComparator;
+import io.millrace.values.column.Casts;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.RowComparator;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.UserException;
 import java.time.ZoneId;
 import java.util.ArrayList;

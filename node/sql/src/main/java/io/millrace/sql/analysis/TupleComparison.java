@@ -1,7 +1,7 @@
 package io.millrace.sql.analysis;
 
 import io.millrace.sql.expression.Bound;
-import io.millrace.sql.value.ColumnShapes;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.TupleType;
 import io.millrace.values.error.ErrorCode;

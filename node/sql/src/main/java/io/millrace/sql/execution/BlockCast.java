@@ -1,10 +1,10 @@
 package io.millrace.sql.execution;
 
-import io.millrace.sql.cast.Casts;
-import io.millrace.sql.cast.Conversion;
 import io.millrace.values.column.Block;
+import io.millrace.values.column.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.Columns;
+import io.millrace.values.column.Conversion;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.Field;
 import io.millrace.values.column.Schema;

@@ -1,23 +1,23 @@
 package io.millrace.sql.expression;
 
-import io.millrace.sql.cast.Casts;
 import io.millrace.sql.function.LogicFunctions;
 import io.millrace.sql.function.Trait;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.DictionaryEncoder;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayType;
+import io.millrace.values.column.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.column.DictionaryEncoder;
 import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Arrays;

@@ -1,12 +1,12 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.DoubleInput;
-import io.millrace.sql.value.LongInput;
-import io.millrace.sql.value.StringInput;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.DoubleInput;
+import io.millrace.values.column.LongInput;
+import io.millrace.values.column.StringInput;
+import io.millrace.values.column.TypeTraits;
 import org.jspecify.annotations.Nullable;
 
 /**

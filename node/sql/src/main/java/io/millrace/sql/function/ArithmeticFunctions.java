@@ -1,16 +1,16 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.type.NumberRules;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.DoubleInput;
-import io.millrace.sql.value.LongInput;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
 import io.millrace.values.column.DateTimeType;
 import io.millrace.values.column.DecimalType;
+import io.millrace.values.column.DoubleInput;
+import io.millrace.values.column.LongInput;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.TypeTraits;
 import java.util.List;
 import java.util.function.BinaryOperator;
 import java.util.function.DoubleBinaryOperator;
@@ -73,7 +73,7 @@ final class ArithmeticFunctions implements FunctionFamily {
     private static Resolved timeShift(DataType type, List<Argument> a, int sign) {
         boolean timeFirst = TypeTraits.isTime(a.getFirst().type());
         long unit = type instanceof DateTime64Type t
-                ? io.millrace.sql.time.Ticks.perSecond(t.precision())
+                ? io.millrace.values.column.Ticks.perSecond(t.precision())
                 : 1;
         return longs(type, a, timeFirst ? (x, y) -> x + sign * y * unit : (x, y) -> x * unit + y);
     }
@@ -88,8 +88,8 @@ final class ArithmeticFunctions implements FunctionFamily {
                 return longs(new DecimalType(18, p), a, (x, y) -> x - y);
             }
             int most = Math.max(p, q);
-            long up = io.millrace.sql.time.Ticks.perSecond(most - p);
-            long upOther = io.millrace.sql.time.Ticks.perSecond(most - q);
+            long up = io.millrace.values.column.Ticks.perSecond(most - p);
+            long upOther = io.millrace.values.column.Ticks.perSecond(most - q);
             if (left instanceof DateTime64Type && right instanceof DateTimeType
                     || left instanceof DateTimeType && right instanceof DateTime64Type
                     || left instanceof DateTime64Type && right instanceof DateTime64Type) {

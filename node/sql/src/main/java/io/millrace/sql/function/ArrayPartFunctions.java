@@ -1,18 +1,18 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.cast.Casts;
-import io.millrace.sql.cast.Conversion;
-import io.millrace.sql.type.Supertype;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.LongInput;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.ArrayType;
+import io.millrace.values.column.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
+import io.millrace.values.column.Conversion;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.LongInput;
+import io.millrace.values.column.Supertype;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;

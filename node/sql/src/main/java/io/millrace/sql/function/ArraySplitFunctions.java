@@ -1,9 +1,9 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.value.ColumnShapes;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import java.util.Arrays;
 

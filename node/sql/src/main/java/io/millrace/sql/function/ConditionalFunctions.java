@@ -1,19 +1,19 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.cast.Casts;
-import io.millrace.sql.cast.Conversion;
-import io.millrace.sql.type.Supertype;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.RowComparator;
 import io.millrace.values.column.ArrayType;
+import io.millrace.values.column.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.ConstColumn;
+import io.millrace.values.column.Conversion;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.RowComparator;
+import io.millrace.values.column.Supertype;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;

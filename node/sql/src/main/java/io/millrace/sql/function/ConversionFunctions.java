@@ -1,11 +1,9 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.cast.Casts;
-import io.millrace.sql.cast.Conversion;
-import io.millrace.sql.cast.TextCasts;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
+import io.millrace.values.column.Casts;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
+import io.millrace.values.column.Conversion;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DataTypes;
 import io.millrace.values.column.DateTime64Type;
@@ -16,6 +14,8 @@ import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.TextCasts;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.DateTimeException;

@@ -1,22 +1,22 @@
 package io.millrace.sql.function;
 
-import io.millrace.formats.BestEffort;
 import io.millrace.sql.text.TextBuffer;
-import io.millrace.sql.time.Ticks;
 import io.millrace.sql.time.TimeNames;
-import io.millrace.sql.value.LongInput;
-import io.millrace.sql.value.StringInput;
 import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.calendar.ZoneClock;
+import io.millrace.values.column.BestEffort;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
 import io.millrace.values.column.DateTimeType;
 import io.millrace.values.column.IntColumnBuilder;
 import io.millrace.values.column.LongColumnBuilder;
+import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringInput;
+import io.millrace.values.column.Ticks;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.InstantSource;

@@ -1,22 +1,22 @@
 package io.millrace.sql.function;
 
 import io.millrace.sql.text.TextBuffer;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.LongInput;
-import io.millrace.sql.value.StringInput;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.IntColumnBuilder;
+import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringInput;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Base64;

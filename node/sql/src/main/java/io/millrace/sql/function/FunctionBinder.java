@@ -1,17 +1,17 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.DictionaryEncoder;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.column.DictionaryEncoder;
 import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableColumn;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;

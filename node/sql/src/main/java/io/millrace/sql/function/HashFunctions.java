@@ -1,12 +1,9 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.LongInput;
-import io.millrace.sql.value.StringInput;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
@@ -15,9 +12,12 @@ import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.FixedStringType;
 import io.millrace.values.column.FloatColumn;
+import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.StringInput;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.column.TupleType;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.lang.invoke.MethodHandles;

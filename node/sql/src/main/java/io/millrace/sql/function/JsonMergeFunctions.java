@@ -1,16 +1,16 @@
 package io.millrace.sql.function;
 
-import io.millrace.formats.ByteSink;
-import io.millrace.formats.FormatSettings;
-import io.millrace.formats.ValueText;
 import io.millrace.sql.json.JsonCursor;
 import io.millrace.sql.text.TextBuffer;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.StringInput;
+import io.millrace.values.column.ByteSink;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringInput;
+import io.millrace.values.column.ValueText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;

@@ -1,14 +1,14 @@
 package io.millrace.sql.function;
 
 import io.millrace.sql.text.TextBuffer;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.LongInput;
-import io.millrace.sql.value.StringInput;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.StringInput;
 import java.util.List;
 
 /** Kernels from what is done to one row. */

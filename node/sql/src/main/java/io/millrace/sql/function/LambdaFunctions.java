@@ -1,17 +1,17 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.RowComparator;
-import io.millrace.sql.value.RowSort;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.RowComparator;
+import io.millrace.values.column.RowSort;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 

@@ -1,13 +1,13 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.DoubleInput;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.TypeTraits;
 import java.util.List;
 
 /** and, or, xor, not: three-valued, numbers count as true unless zero. */

@@ -1,8 +1,5 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.time.Ticks;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.DoubleInput;
 import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.Column;
@@ -10,7 +7,10 @@ import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
 import io.millrace.values.column.DateTimeType;
 import io.millrace.values.column.DecimalType;
+import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.Ticks;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.ZoneId;

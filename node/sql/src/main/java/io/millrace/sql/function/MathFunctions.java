@@ -1,14 +1,14 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.DoubleInput;
-import io.millrace.sql.value.LongInput;
-import io.millrace.sql.value.WideIntegers;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DecimalType;
+import io.millrace.values.column.DoubleInput;
+import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.WideIntegers;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
@@ -159,7 +159,7 @@ final class MathFunctions implements FunctionFamily {
             if (scale >= 0) {
                 return new Resolved(number, (columns, n) -> columns[0]);
             }
-            long unit = io.millrace.sql.time.Ticks.perSecond(Math.min(18, -scale));
+            long unit = io.millrace.values.column.Ticks.perSecond(Math.min(18, -scale));
             return new Resolved(number, (columns, n) -> {
                 LongInput in = LongInput.of(columns[0], number);
                 return Kernels.longs(number, n, row -> roundLong(in.at(row), unit, mode));

@@ -1,15 +1,15 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.time.Ticks;
 import io.millrace.sql.time.TimePattern;
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.StringInput;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
 import io.millrace.values.column.DateTimeType;
 import io.millrace.values.column.NullableType;
+import io.millrace.values.column.StringInput;
+import io.millrace.values.column.Ticks;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.ZoneId;

@@ -1,10 +1,10 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.value.StringInput;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;

@@ -1,12 +1,12 @@
 package io.millrace.sql.function;
 
 import io.millrace.sql.text.TextBuffer;
-import io.millrace.sql.value.LongInput;
-import io.millrace.sql.value.StringInput;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
@@ -179,9 +179,9 @@ final class SearchFunctions implements FunctionFamily {
                 throw Signatures.illegal(name, a, 1);
             }
             StringInput parts = StringInput
-                    .of(io.millrace.sql.value.ColumnShapes.compact(Objects.requireNonNull(a.get(1)
+                    .of(io.millrace.values.column.ColumnShapes.compact(Objects.requireNonNull(a.get(1)
                             .constant())).elements());
-            int count = io.millrace.sql.value.ColumnShapes
+            int count = io.millrace.values.column.ColumnShapes
                     .compact(Objects.requireNonNull(a.get(1).constant()))
                     .lengthAt(0);
             Pattern[] patterns = new Pattern[count];

@@ -1,8 +1,8 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.type.TypeTraits;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.value.ColumnShapes;
-import io.millrace.sql.value.LongInput;
-import io.millrace.sql.value.StringInput;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
+import io.millrace.values.column.LongInput;
 import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
@@ -169,7 +169,7 @@ final class SplitFunctions implements FunctionFamily {
         Signatures.count("arrayStringConcat", a, 1, 2);
         var element = Signatures.element("arrayStringConcat", a, 0);
         String separator = a.size() == 2 ? Signatures.constantString("arrayStringConcat", a, 1) : "";
-        var toText = io.millrace.sql.cast.Casts.of(element, element.isNullable()
+        var toText = io.millrace.values.column.Casts.of(element, element.isNullable()
                 ? new io.millrace.values.column.NullableType(SimpleType.STRING)
                 : SimpleType.STRING, c.serverZone());
         return new Resolved(SimpleType.STRING, (columns, n) -> {

@@ -1,17 +1,17 @@
 package io.millrace.sql.function;
 
 import io.millrace.sql.text.TextBuffer;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.DoubleInput;
-import io.millrace.sql.value.LongInput;
-import io.millrace.sql.value.StringInput;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.FixedStringType;
+import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringInput;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
@@ -216,7 +216,7 @@ final class StringFunctions implements FunctionFamily {
         for (int i = 0; i < out.length; i++) {
             DataType type = a.get(i).type();
             out[i] = StringInput.of(TypeTraits.isStringLike(type) ? columns[i]
-                    : io.millrace.sql.cast.Casts.of(type, SimpleType.STRING, c.serverZone()).apply(columns[i]));
+                    : io.millrace.values.column.Casts.of(type, SimpleType.STRING, c.serverZone()).apply(columns[i]));
         }
         return out;
     }

@@ -1,15 +1,15 @@
 package io.millrace.sql.function;
 
 import io.millrace.sql.text.TextBuffer;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.DoubleInput;
-import io.millrace.sql.value.LongInput;
-import io.millrace.sql.value.StringInput;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DecimalType;
+import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.FixedStringType;
+import io.millrace.values.column.LongInput;
 import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringInput;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.HashMap;

@@ -1,19 +1,19 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.cast.Casts;
-import io.millrace.sql.cast.Conversion;
-import io.millrace.sql.time.Ticks;
 import io.millrace.sql.time.Weeks;
-import io.millrace.sql.type.TypeTraits;
-import io.millrace.sql.value.LongInput;
 import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.calendar.ZoneClock;
+import io.millrace.values.column.Casts;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.Conversion;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
 import io.millrace.values.column.DateTimeType;
+import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.Ticks;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package io.millrace.sql.function;
 
 import io.millrace.sql.text.TextBuffer;
-import io.millrace.sql.value.StringInput;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringInput;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

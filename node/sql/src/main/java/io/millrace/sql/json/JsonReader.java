@@ -1,10 +1,7 @@
 package io.millrace.sql.json;
 
-import io.millrace.formats.FormatSettings;
-import io.millrace.formats.ValueText;
 import io.millrace.sql.text.NumberText;
 import io.millrace.sql.text.TextBuffer;
-import io.millrace.sql.type.TypeTraits;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.ByteColumnBuilder;
@@ -14,6 +11,7 @@ import io.millrace.values.column.DictionaryColumnBuilder;
 import io.millrace.values.column.DoubleColumnBuilder;
 import io.millrace.values.column.EnumType;
 import io.millrace.values.column.FloatColumnBuilder;
+import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.IntColumnBuilder;
 import io.millrace.values.column.LongColumnBuilder;
 import io.millrace.values.column.LowCardinalityType;
@@ -23,6 +21,8 @@ import io.millrace.values.column.NumberType;
 import io.millrace.values.column.ShortColumnBuilder;
 import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.ValueText;
 import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 
@@ -206,7 +206,7 @@ public final class JsonReader {
         if (inner == null || !inner.append(cursor, one)) {
             return false;
         }
-        out.appendFrom(new io.millrace.sql.value.DictionaryEncoder(lc).encode(one.build()), 0);
+        out.appendFrom(new io.millrace.values.column.DictionaryEncoder(lc).encode(one.build()), 0);
         return true;
     }
 

@@ -2,11 +2,11 @@ package io.millrace.sql.plan;
 
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Evaluator;
-import io.millrace.sql.value.ColumnShapes;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;

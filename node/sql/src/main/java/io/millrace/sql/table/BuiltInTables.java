@@ -1,9 +1,9 @@
 package io.millrace.sql.table;
 
-import io.millrace.sql.value.ColumnShapes;
 import io.millrace.values.column.Block;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.Field;
 import io.millrace.values.column.LongColumn;

@@ -1,6 +1,5 @@
 package io.millrace.sql.value;
 
-import io.millrace.sql.type.TypeTraits;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
@@ -10,8 +9,10 @@ import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.FloatColumn;
+import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.StringColumn;
+import io.millrace.values.column.TypeTraits;
 import java.util.Arrays;
 
 /**

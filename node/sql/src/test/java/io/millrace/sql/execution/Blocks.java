@@ -1,13 +1,13 @@
 package io.millrace.sql.execution;
 
-import io.millrace.formats.ByteSink;
-import io.millrace.formats.FormatSettings;
-import io.millrace.formats.ValueText;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlParser;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteSink;
+import io.millrace.values.column.FormatSettings;
+import io.millrace.values.column.ValueText;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,0 +1,119 @@
+package io.millrace.values.column;
+
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import org.jspecify.annotations.Nullable;
+
+/** Between decimals and numbers. Digits beyond the scale are cut; what does not fit throws DECIMAL_OVERFLOW (407). */
+final class DecimalCasts {
+    private DecimalCasts() {}
+
+    static @Nullable Conversion of(DataType from, DataType to) {
+        if (to instanceof DecimalType d) {
+            if (from instanceof DecimalType f) {
+                return column -> rescale(column, f.scale(), d);
+            }
+            if (from instanceof DateTime64Type t) {
+                return column -> rescale(column, t.precision(), d);
+            }
+            if (TypeTraits.isFloating(from)) {
+                return column -> fromFloat(column, from, d);
+            }
+            return TypeTraits.isInteger(from) ? column -> fromInteger(column, from, d) : null;
+        }
+        if (from instanceof DecimalType f) {
+            if (to instanceof NumberType n) {
+                return n.isFloating() ? column -> toFloat(column, f, n) : column -> toInteger(column, f, n);
+            }
+            if (to == SimpleType.BOOL) {
+                return DecimalCasts::toBool;
+            }
+        }
+        return null;
+    }
+
+    private static Column toBool(Column column) {
+        byte[] out = new byte[column.rowCount()];
+        for (int i = 0; i < out.length; i++) {
+            out[i] = (byte) (WideIntegers.at(column, i).signum() == 0 ? 0 : 1);
+        }
+        return ColumnShapes.ofBytes(out, out.length);
+    }
+
+    private static Column rescale(Column column, int scale, DecimalType to) {
+        ColumnBuilder out = to.newBuilder(column.rowCount());
+        BigInteger up = BigInteger.TEN.pow(Math.max(0, to.scale() - scale));
+        BigInteger down = BigInteger.TEN.pow(Math.max(0, scale - to.scale()));
+        for (int i = 0; i < column.rowCount(); i++) {
+            append(out, WideIntegers.at(column, i).multiply(up).divide(down), to);
+        }
+        return out.build();
+    }
+
+    private static Column fromInteger(Column column, DataType from, DecimalType to) {
+        LongInput in = LongInput.of(column, from);
+        ColumnBuilder out = to.newBuilder(column.rowCount());
+        BigInteger factor = BigInteger.TEN.pow(to.scale());
+        boolean unsigned = !TypeTraits.isSigned(from);
+        for (int i = 0; i < column.rowCount(); i++) {
+            long v = in.at(i);
+            BigInteger wide = unsigned && v < 0 ? new BigInteger(Long.toUnsignedString(v)) : BigInteger.valueOf(v);
+            append(out, wide.multiply(factor), to);
+        }
+        return out.build();
+    }
+
+    private static Column fromFloat(Column column, DataType from, DecimalType to) {
+        DoubleInput in = DoubleInput.of(column, from);
+        ColumnBuilder out = to.newBuilder(column.rowCount());
+        double factor = Math.pow(10, to.scale());
+        boolean single = from == NumberType.FLOAT32;
+        for (int i = 0; i < column.rowCount(); i++) {
+            // In the float's own precision: 0.1 as a Float32 is 0.1 with six digits, not 0.100000001 cut.
+            double v = single ? (float) in.at(i) * (float) factor : in.at(i) * factor;
+            if (Double.isNaN(v) || Double.isInfinite(v)) {
+                throw new UserException(ErrorCode.DECIMAL_OVERFLOW,
+                        "Decimal convert overflow. Cannot convert infinity or NaN to decimal");
+            }
+            append(out, new BigDecimal(v).setScale(0, RoundingMode.DOWN).toBigInteger(), to);
+        }
+        return out.build();
+    }
+
+    private static void append(ColumnBuilder out, BigInteger unscaled, DecimalType to) {
+        if (!WideIntegers.append(out, unscaled)) {
+            throw new UserException(ErrorCode.DECIMAL_OVERFLOW,
+                    "Decimal convert overflow: " + new BigDecimal(unscaled, to.scale())
+                            .toPlainString() + " does not fit " + to.text());
+        }
+    }
+
+    private static Column toFloat(Column column, DecimalType from, NumberType to) {
+        DoubleInput in = DoubleInput.of(column, from);
+        double[] out = new double[column.rowCount()];
+        for (int i = 0; i < out.length; i++) {
+            out[i] = in.at(i);
+        }
+        return ColumnShapes.ofDoubles(to, out, out.length);
+    }
+
+    private static Column toInteger(Column column, DecimalType from, NumberType to) {
+        BigInteger factor = BigInteger.TEN.pow(from.scale());
+        long[] out = new long[column.rowCount()];
+        for (int i = 0; i < out.length; i++) {
+            BigInteger whole = WideIntegers.at(column, i).divide(factor);
+            int bits = to.widthBytes() * 8;
+            boolean fits = to.isSigned() ? whole.bitLength() <= bits - 1
+                    : whole.signum() >= 0 && whole.bitLength() <= bits;
+            if (!fits) {
+                throw new UserException(ErrorCode.DECIMAL_OVERFLOW,
+                        "Convert overflow: " + whole + " does not fit " + to.text());
+            }
+            out[i] = whole.longValue();
+        }
+        return ColumnShapes.ofLongs(to, out, out.length);
+    }
+}
