@@ -89,8 +89,8 @@
     <skipUTs>${skipTests}</skipUTs>
     <skipITs>${skipTests}</skipITs>
     <test.logLevel>WARN</test.logLevel>
-    <!-- Native access for RocksDB and netty; Unsafe for netty and the Kafka broker. -->
-    <test.jvmArgs>-Xmx1g --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.logLevel=${test.logLevel} -Dlogback.configurationFile=${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</test.jvmArgs>
+    <!-- Stacks as deep as a node has them. Native access for RocksDB and netty; Unsafe for netty and the Kafka broker. -->
+    <test.jvmArgs>-Xmx1g -Xss8m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.logLevel=${test.logLevel} -Dlogback.configurationFile=${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</test.jvmArgs>
     <!-- Set by the coverage profile. -->
     <argLine/>
   </properties>

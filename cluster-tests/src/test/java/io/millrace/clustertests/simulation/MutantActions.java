@@ -4,6 +4,7 @@ import io.millrace.coordination.commit.BlockCommit;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.TargetCommit;
 import io.millrace.coordination.commit.TargetResult;
+import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.LedgerKey;
@@ -188,7 +189,7 @@ public final class MutantActions {
             for (Constructor<?> each : WriterFence.class.getDeclaredConstructors()) {
                 each.setAccessible(true);
                 Object failpoints = arguments.length > 6 ? arguments[6]
-                        : io.millrace.coordination.failpoint.Failpoints.NONE;
+                        : Failpoints.NONE;
                 return each.newInstance(znodes, arguments[1], arguments[2], before, found.get().version(), failpoints);
             }
             throw new IllegalStateException("no constructor");

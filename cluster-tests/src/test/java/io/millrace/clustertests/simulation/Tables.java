@@ -6,7 +6,7 @@ import io.millrace.values.column.Field;
 import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import java.util.List;
 import java.util.UUID;
 
@@ -16,11 +16,11 @@ final class Tables {
     static final String GROUP = "group";
     /** Of a message. */
     static final Schema MESSAGE = new Schema(List.of(new Field("id", NumberType.UINT64),
-            new Field("body", SimpleType.STRING), new Field("crc", NumberType.UINT64)));
+            new Field("body", StringType.STRING), new Field("crc", NumberType.UINT64)));
     /** Of a stored row. */
     static final Schema ROW = new Schema(List.of(new Field("id", NumberType.UINT64),
-            new Field("body", SimpleType.STRING), new Field("crc", NumberType.UINT64),
-            new Field("_topic", new LowCardinalityType(SimpleType.STRING)), new Field("_partition", NumberType.UINT64),
+            new Field("body", StringType.STRING), new Field("crc", NumberType.UINT64),
+            new Field("_topic", new LowCardinalityType(StringType.STRING)), new Field("_partition", NumberType.UINT64),
             new Field("_offset", NumberType.UINT64)));
 
     /** One target. */

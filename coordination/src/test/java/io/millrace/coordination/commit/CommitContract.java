@@ -27,6 +27,7 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.memory.MultiFault;
+import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.table.Tables;
@@ -458,8 +459,8 @@ public abstract class CommitContract {
     void followsTheLogToItsNextGeneration() {
         CommitOutcome first = committer.commit(block(Shape.HASH_ONLY));
         String head = other.read(T1.log()).orElseThrow().text();
-        var old = io.millrace.coordination.table.LogHead.decode(head, "head");
-        var next = new io.millrace.coordination.table.LogHead(old.incarnation(), 1, false);
+        var old = LogHead.decode(head, "head");
+        var next = new LogHead(old.incarnation(), 1, false);
         other.multi(List.of(new ZnodeOp.SetData(T1.log(), next.encode(), 0),
                 new ZnodeOp.Create(next.directory(T1), "", ZnodeOp.CreateMode.PERSISTENT)));
         String token = newToken();

@@ -4,7 +4,6 @@ import io.millrace.values.column.FormatSetting;
 import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.ParseFailure;
 import io.millrace.values.column.ReadContext;
-import io.millrace.values.column.Readers;
 import io.millrace.values.column.Schema;
 import io.millrace.values.column.ValueReader;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +26,7 @@ final class FieldReaders {
         this.reportOmitted = settings.isOn(FormatSetting.INPUT_FORMAT_DEFAULTS_FOR_OMITTED_FIELDS);
         this.target = new BlockBuilder(schema, 0);
         for (int i = 0; i < readers.length; i++) {
-            readers[i] = Readers.of(context, schema.field(i).type(), target.column(i));
+            readers[i] = schema.field(i).type().newReader(context, target.column(i));
             nullAsDefault[i] = settings.isOn(FormatSetting.INPUT_FORMAT_NULL_AS_DEFAULT)
                     && !schema.field(i).type().isNullable();
         }

@@ -10,7 +10,7 @@ import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.ParseFailure;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -229,7 +229,7 @@ abstract class HeaderedReader extends RowReader {
             case NullableType t -> holdsText(t.inner());
             case FixedStringType t -> true;
             case EnumType t -> true;
-            case SimpleType t -> t == SimpleType.STRING;
+            case StringType t -> true;
             default -> false;
         };
     }

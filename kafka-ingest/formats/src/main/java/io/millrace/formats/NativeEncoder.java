@@ -9,15 +9,14 @@ import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.LowCardinalityType;
+import io.millrace.values.column.NothingType;
 import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.column.TupleType;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.column.ValueWriter;
-import io.millrace.values.column.Writers;
 
 /**
  * Native: blocks column by column.
@@ -64,7 +63,7 @@ public final class NativeEncoder implements BlockEncoder {
         out.putVarint(schema.size());
         out.putVarint(block.rowCount());
         for (int i = 0; i < schema.size(); i++) {
-            DataType sent = sentType(schema.field(i).type());
+            DataType sent = TypeTraits.withoutLowCardinality(schema.field(i).type());
             RowBinaryEncoder.string(schema.field(i).name(), out);
             RowBinaryEncoder.string(sent.text(), out);
             if (clientRevision >= REVISION_WITH_CUSTOM_SERIALIZATION) {
@@ -73,15 +72,6 @@ public final class NativeEncoder implements BlockEncoder {
             Column c = block.column(i);
             values(sent, c instanceof ConstColumn k ? k.copyFull() : c, out);
         }
-    }
-
-    private static DataType sentType(DataType type) {
-        return switch (type) {
-            case LowCardinalityType lc -> lc.inner();
-            case ArrayType a -> new ArrayType(sentType(a.element()));
-            case TupleType t -> new TupleType(t.elements().stream().map(NativeEncoder::sentType).toList());
-            default -> type;
-        };
     }
 
     private void values(DataType type, Column c, ByteSink out) {
@@ -115,9 +105,9 @@ public final class NativeEncoder implements BlockEncoder {
                     out.repeat("0", c.rowCount());
                 }
             }
-            case SimpleType s when s == SimpleType.NOTHING -> out.repeat("0", c.rowCount());
+            case NothingType n -> out.repeat("0", c.rowCount());
             default -> {
-                ValueWriter writer = Writers.of(type, settings, false);
+                ValueWriter writer = type.newWriter(settings);
                 for (int r = 0; r < c.rowCount(); r++) {
                     writer.binary(c, r, out);
                 }

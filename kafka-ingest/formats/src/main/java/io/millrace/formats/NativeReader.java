@@ -15,8 +15,8 @@ import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.ParseFailure;
-import io.millrace.values.column.Readers;
 import io.millrace.values.column.Schema;
+import io.millrace.values.column.TypeTraits;
 import io.millrace.values.column.ValueReader;
 import io.millrace.values.error.ErrorCode;
 import java.nio.charset.StandardCharsets;
@@ -96,20 +96,12 @@ final class NativeReader extends RowReader {
             }
             present[position] = true;
             to = fields.target().column(position);
-            if (!plain(type).equals(plain(field.type()))) {
+            if (!TypeTraits.withoutLowCardinality(type).equals(TypeTraits.withoutLowCardinality(field.type()))) {
                 throw new ParseFailure(ErrorCode.TYPE_MISMATCH, "Column " + name + " has type " + field.type().text()
                         + " in the table, and " + type.text() + " in the Native data", p);
             }
         }
         return values(type, to, rows, b, prefixes(type, b, p, end), end);
-    }
-
-    private static DataType plain(DataType type) {
-        return switch (type) {
-            case LowCardinalityType lc -> lc.inner();
-            case ArrayType a -> new ArrayType(plain(a.element()));
-            default -> type;
-        };
     }
 
     private static int prefixes(DataType type, byte[] b, int p, int end) {
@@ -131,7 +123,7 @@ final class NativeReader extends RowReader {
             case NullableType n -> nullable(n, to, rows, b, p, end);
             case ArrayType a -> array(a, (ArrayColumnBuilder) to, rows, b, p, end);
             default -> {
-                ValueReader reader = Readers.of(fields.context, type, to);
+                ValueReader reader = type.newReader(fields.context, to);
                 int q = p;
                 for (int r = 0; r < rows; r++) {
                     q = reader.binary(b, q, end);

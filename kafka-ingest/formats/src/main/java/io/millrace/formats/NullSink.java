@@ -4,10 +4,12 @@ import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.DictionaryColumnBuilder;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.FloatColumn;
+import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.StringColumn;
 
@@ -25,11 +27,11 @@ final class NullSink {
 
     static void append(ColumnBuilder to, Column from, int row) {
         if (to instanceof DictionaryColumnBuilder d
-                && !(from instanceof io.millrace.values.column.DictionaryColumn)) {
+                && !(from instanceof DictionaryColumn)) {
             if (from.isNull(row)) {
                 d.appendNull();
             } else {
-                appendPlain(d, from instanceof io.millrace.values.column.NullableColumn n ? n.values() : from,
+                appendPlain(d, from instanceof NullableColumn n ? n.values() : from,
                         row);
             }
         } else {

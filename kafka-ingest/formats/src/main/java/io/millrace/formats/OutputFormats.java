@@ -4,7 +4,7 @@ import io.millrace.formats.DelimitedEncoder.Notation;
 import io.millrace.values.column.Field;
 import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.ZoneOffset;
@@ -13,7 +13,7 @@ import java.util.Locale;
 
 /** Output formats by name. */
 public final class OutputFormats {
-    private static final Schema PROBE = new Schema(List.of(new Field("x", SimpleType.STRING)));
+    private static final Schema PROBE = new Schema(List.of(new Field("x", StringType.STRING)));
     private static final FormatSettings PROBE_SETTINGS = FormatSettings.defaults(ZoneOffset.UTC);
 
     private OutputFormats() {}

@@ -3,8 +3,6 @@ package io.millrace.formats;
 import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DataType;
-import io.millrace.values.column.DateTime64Type;
-import io.millrace.values.column.DateTimeType;
 import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.FormatSetting;
 import io.millrace.values.column.FormatSettings;
@@ -12,10 +10,8 @@ import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.Utf8;
 import io.millrace.values.column.ValueWriter;
-import io.millrace.values.column.Writers;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
@@ -39,7 +35,7 @@ final class PrettyCells {
         for (int i = 0; i < numeric.length; i++) {
             DataType plain = plain(schema.field(i).type());
             numeric[i] = plain instanceof NumberType || plain instanceof DecimalType;
-            writers[i] = Writers.of(schema.field(i).type(), settings, false);
+            writers[i] = schema.field(i).type().newWriter(settings);
         }
         this.threshold = settings.number(FormatSetting.OUTPUT_FORMAT_PRETTY_SINGLE_LARGE_NUMBER_TIP_THRESHOLD);
         this.color = isColored(settings);
@@ -59,14 +55,7 @@ final class PrettyCells {
     }
 
     static boolean isRightAligned(DataType type) {
-        return switch (plain(type)) {
-            case NumberType t -> true;
-            case DecimalType t -> true;
-            case DateTimeType t -> true;
-            case DateTime64Type t -> true;
-            case SimpleType t -> t == SimpleType.DATE || t == SimpleType.DATE32;
-            default -> false;
-        };
+        return plain(type).isRightAligned();
     }
 
     boolean isNumeric(int field) {

@@ -4,6 +4,7 @@ import io.millrace.values.column.BinaryScan;
 import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.ParseFailure;
 import io.millrace.values.column.Schema;
+import io.millrace.values.error.ErrorCode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -78,7 +79,7 @@ final class RowBinaryReader extends HeaderedReader {
 
     @Override
     int skipField(byte[] b, int p, int end) {
-        throw new ParseFailure(io.millrace.values.error.ErrorCode.INCORRECT_DATA,
+        throw new ParseFailure(ErrorCode.INCORRECT_DATA,
                 "Cannot skip an unknown column in RowBinary without its type", p);
     }
 

@@ -7,7 +7,7 @@ import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.ParseFailure;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 
@@ -37,7 +37,7 @@ final class WholeTextReader extends RowReader {
             type = n.inner();
         }
         if (unit == Unit.LINE) {
-            if (schema.size() != 1 || type != SimpleType.STRING) {
+            if (schema.size() != 1 || type != StringType.STRING) {
                 throw new UserException(ErrorCode.INCORRECT_QUERY, only);
             }
             return;
@@ -46,7 +46,7 @@ final class WholeTextReader extends RowReader {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, only + (unit == Unit.JSON_OBJECT ? " or Object" : "")
                     + ", but the number of columns is " + schema.size());
         }
-        if (type != SimpleType.STRING) {
+        if (type != StringType.STRING) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     only + " but the column type is " + schema.field(0).type().text());
         }

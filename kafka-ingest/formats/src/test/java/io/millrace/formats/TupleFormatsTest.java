@@ -12,8 +12,8 @@ import io.millrace.values.column.DataType;
 import io.millrace.values.column.Field;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.column.TupleType;
 import java.util.HexFormat;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code SELECT (1, 'a"\'b') AS t, [(1, 'a"\'b')] AS v, tuple() AS e} as ClickHouse 26.7 writes it. */
 final class TupleFormatsTest {
-    private static final DataType PAIR = new TupleType(List.of(NumberType.UINT8, SimpleType.STRING));
+    private static final DataType PAIR = new TupleType(List.of(NumberType.UINT8, StringType.STRING));
 
     private static Block rows() {
         StringColumnBuilder text = new StringColumnBuilder(1);

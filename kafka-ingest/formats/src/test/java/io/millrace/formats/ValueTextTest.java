@@ -8,7 +8,6 @@ import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DataTypes;
 import io.millrace.values.column.ValueText;
-import io.millrace.values.column.Writers;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -35,7 +34,7 @@ final class ValueTextTest {
         try {
             text.parse(golden.input(), 0, golden.input().length, to);
             ByteSink out = new ByteSink(16);
-            Writers.of(type, Golden.DEFAULTS, false).escaped(to.build(), 0, out);
+            type.newWriter(Golden.DEFAULTS).escaped(to.build(), 0, out);
             actual = out.copyString() + "\n";
         } catch (UserException e) {
             assertThat(to.rowCount()).isZero();

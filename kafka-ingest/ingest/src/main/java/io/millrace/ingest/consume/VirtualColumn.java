@@ -7,7 +7,7 @@ import io.millrace.values.column.DateTimeType;
 import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -16,20 +16,20 @@ import java.util.stream.Stream;
 
 /** A Kafka table's virtual columns, with ClickHouse's names and types. */
 public enum VirtualColumn {
-    TOPIC("_topic", new LowCardinalityType(SimpleType.STRING)),
-    KEY("_key", SimpleType.STRING),
+    TOPIC("_topic", new LowCardinalityType(StringType.STRING)),
+    KEY("_key", StringType.STRING),
     OFFSET("_offset", NumberType.UINT64),
     PARTITION("_partition", NumberType.UINT64),
     /** Seconds; NULL when the message has none. */
     TIMESTAMP("_timestamp", new NullableType(new DateTimeType(null))),
     TIMESTAMP_MS("_timestamp_ms", new NullableType(new DateTime64Type(3, null))),
-    HEADER_NAMES("_headers.name", new ArrayType(SimpleType.STRING)),
-    HEADER_VALUES("_headers.value", new ArrayType(SimpleType.STRING)),
-    TABLE("_table", new LowCardinalityType(SimpleType.STRING)),
+    HEADER_NAMES("_headers.name", new ArrayType(StringType.STRING)),
+    HEADER_VALUES("_headers.value", new ArrayType(StringType.STRING)),
+    TABLE("_table", new LowCardinalityType(StringType.STRING)),
     /** Only with {@code kafka_handle_error_mode = 'stream'}: the broken message, else empty. */
-    RAW_MESSAGE("_raw_message", SimpleType.STRING),
+    RAW_MESSAGE("_raw_message", StringType.STRING),
     /** Only with {@code kafka_handle_error_mode = 'stream'}: why it is broken, else empty. */
-    ERROR("_error", SimpleType.STRING);
+    ERROR("_error", StringType.STRING);
 
     private static final Map<String, VirtualColumn> BY_NAME = Stream.of(values())
             .collect(Collectors.toMap(VirtualColumn::columnName, Function.identity()));

@@ -9,8 +9,8 @@ import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DateTimeType;
 import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumn;
+import io.millrace.values.column.StringType;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ final class MessageWriter {
         this.isBlockFormat = isBlockFormat(format);
         this.maxRows = maxRowsPerMessage;
         int key = schema.indexOf("_key");
-        this.keyColumn = key >= 0 && schema.field(key).type() == SimpleType.STRING ? key : -1;
+        this.keyColumn = key >= 0 && schema.field(key).type() == StringType.STRING ? key : -1;
         int timestamp = schema.indexOf("_timestamp");
         this.timestampColumn = timestamp >= 0 && schema.field(timestamp).type() instanceof DateTimeType ? timestamp
                 : -1;

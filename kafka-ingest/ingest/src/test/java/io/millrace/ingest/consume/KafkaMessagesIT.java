@@ -18,9 +18,9 @@ import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.LongColumnBuilder;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
@@ -121,7 +121,7 @@ final class KafkaMessagesIT extends BrokerFixture {
     void whatIsInsertedIntoAKafkaTableCanBeConsumed() throws Exception {
         broker.createTopic(topic, 3);
         node.sink().columns = Set.of("_topic", "_partition", "_offset", "_key", "_timestamp_ms");
-        Schema schema = new Schema(List.of(new Field("id", NumberType.UINT64), new Field("_key", SimpleType.STRING)));
+        Schema schema = new Schema(List.of(new Field("id", NumberType.UINT64), new Field("_key", StringType.STRING)));
         KafkaTableSettings settings = KafkaTableSettings.parse(
                 List.of(SettingValue.string(broker.bootstrap()), SettingValue.string(topic), SettingValue.string(group),
                         SettingValue.string("JSONEachRow")),

@@ -20,7 +20,7 @@ import io.millrace.values.column.Field;
 import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -34,7 +34,7 @@ import java.util.UUID;
 /** A node of a test's cluster: its session, its fence, its sink, and one Kafka table. */
 final class TestNode implements AutoCloseable {
     static final Schema SCHEMA = new Schema(
-            List.of(new Field("id", NumberType.UINT64), new Field("name", SimpleType.STRING)));
+            List.of(new Field("id", NumberType.UINT64), new Field("name", StringType.STRING)));
     /** A broker that a slow machine keeps waiting must not be taken for one that does not answer. */
     static final Tuning TUNING = new Tuning(64 << 20, Duration.ofSeconds(3), Duration.ofSeconds(30),
             Duration.ofSeconds(2),

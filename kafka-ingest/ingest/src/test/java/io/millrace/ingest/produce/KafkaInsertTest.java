@@ -7,8 +7,8 @@ import io.millrace.formats.OutputFormats;
 import io.millrace.values.column.Field;
 import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.StringType;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.junit.jupiter.api.Test;
 
 final class KafkaInsertTest {
-    private static final Schema SCHEMA = new Schema(List.of(new Field("text", SimpleType.STRING)));
+    private static final Schema SCHEMA = new Schema(List.of(new Field("text", StringType.STRING)));
 
     /** What each client was asked for, in order. */
     private final List<String> asked = new ArrayList<>();

@@ -11,8 +11,8 @@ import io.millrace.values.column.IntColumnBuilder;
 import io.millrace.values.column.LongColumnBuilder;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.StringType;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 final class MessageWriterTest {
     private static final Schema SCHEMA = new Schema(List.of(new Field("id", NumberType.UINT64),
-            new Field("_key", SimpleType.STRING), new Field("_timestamp", new DateTimeType(ZoneOffset.UTC))));
+            new Field("_key", StringType.STRING), new Field("_timestamp", new DateTimeType(ZoneOffset.UTC))));
 
     private static List<MessageWriter.Message> write(String format, int maxRows, int rows) {
         BlockBuilder block = new BlockBuilder(SCHEMA, rows);

@@ -2,6 +2,7 @@ package io.millrace.server.ddl;
 
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlResult;
+import io.millrace.coordination.ddl.LoggedStatement;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.FaultHandler;
 import io.millrace.coordination.failure.RetriableException;
@@ -167,7 +168,7 @@ public final class DdlService {
         try {
             failpoints.reach(DdlFailpoints.BEFORE_APPEND);
             return log.append(
-                    io.millrace.coordination.ddl.LoggedStatement.of(UUID.randomUUID().toString(), node, text, Map.of())
+                    LoggedStatement.of(UUID.randomUUID().toString(), node, text, Map.of())
                             .withFormatLevel(formatLevel),
                     deadline);
         } catch (SupersededException e) {

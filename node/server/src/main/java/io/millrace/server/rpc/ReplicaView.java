@@ -1,6 +1,7 @@
 package io.millrace.server.rpc;
 
 import io.millrace.coordination.replica.ReplicaStatus;
+import io.millrace.storage.replica.ReplicaSummary;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -31,7 +32,7 @@ public record ReplicaView(String name, String node, boolean isAlive, long applie
     public record Detail(String phase, long queueSize, Optional<String> readOnlyReason,
             Optional<String> lastException) {
         /** What the replica tells of itself. */
-        public static Detail of(io.millrace.storage.replica.ReplicaSummary view) {
+        public static Detail of(ReplicaSummary view) {
             return new Detail(view.phase().name(), view.queueSize(), present(view.reason()),
                     present(view.lastError()));
         }

@@ -20,13 +20,14 @@ import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.ByteColumnBuilder;
 import io.millrace.values.column.Field;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
@@ -171,7 +172,7 @@ final class Shows {
         List<Block> blocks = new ArrayList<>();
         for (Block block = texts.stream().next(); block != null; block = texts.stream().next()) {
             var columns = new ArrayList<>(block.columns());
-            columns.add(new io.millrace.values.column.ByteColumn(new byte[block.rowCount()], 0, block.rowCount()));
+            columns.add(new ByteColumn(new byte[block.rowCount()], 0, block.rowCount()));
             blocks.add(new Block(schema, columns, block.rowCount()));
         }
         return new Answer(BlockStream.of(schema, blocks));
@@ -184,7 +185,7 @@ final class Shows {
                 columns.get(i).append(row.get(i));
             }
         }
-        Schema schema = new Schema(names.stream().map(n -> new Field(n, SimpleType.STRING)).toList());
+        Schema schema = new Schema(names.stream().map(n -> new Field(n, StringType.STRING)).toList());
         return new Answer(BlockStream.of(schema,
                 List.of(new Block(schema, List.copyOf(columns.stream().map(StringColumnBuilder::build).toList()),
                         rows.size()))));

@@ -13,6 +13,7 @@ import io.millrace.server.table.LiveTables;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.SettingType;
+import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.Query;
@@ -181,7 +182,7 @@ public final class StatementRunner implements QueryService {
             String name = setting.name();
             settings.put(name, setting.value() == null
                     ? KnownSettings.get().defaultText(name)
-                    : KnownSettings.get().check(name, io.millrace.sql.settings.Settings.text(setting.value())));
+                    : KnownSettings.get().check(name, Settings.text(setting.value())));
         }
     }
 

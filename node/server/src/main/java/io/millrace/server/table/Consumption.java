@@ -2,10 +2,13 @@ package io.millrace.server.table;
 
 import io.millrace.coordination.meter.BlockStage;
 import io.millrace.coordination.thread.Threads;
+import io.millrace.ingest.consume.BlockSink;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.Departure;
 import io.millrace.ingest.consume.KafkaTableConsumer;
+import io.millrace.ingest.consume.SourceBlock;
 import io.millrace.ingest.consume.Tuning;
+import io.millrace.ingest.consume.UncommittedBlock;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.values.error.ErrorCode;
@@ -87,7 +90,7 @@ public final class Consumption implements AutoCloseable {
     }
 
     private static KafkaTableConsumer consumer(KafkaTable table, TableServices services,
-            io.millrace.ingest.consume.BlockSink sink) {
+            BlockSink sink) {
         TableEntry entry = table.entry();
         return new KafkaTableConsumer(
                 new KafkaTableConsumer.Identity(services.node(), services.processId(), entry.database(),
@@ -103,14 +106,14 @@ public final class Consumption implements AutoCloseable {
     /** Everything that would go wrong at the start of consumption. @throws UserException */
     static void check(KafkaTable table, TableServices services) {
         table.access().check();
-        consumer(table, services, new io.millrace.ingest.consume.BlockSink() {
+        consumer(table, services, new BlockSink() {
             @Override
             public Set<String> requiredColumns() {
                 return Set.of();
             }
 
             @Override
-            public io.millrace.ingest.consume.UncommittedBlock prepare(io.millrace.ingest.consume.SourceBlock block) {
+            public UncommittedBlock prepare(SourceBlock block) {
                 throw new IllegalStateException("never started");
             }
         }).close();

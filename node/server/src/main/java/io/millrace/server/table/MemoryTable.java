@@ -8,6 +8,7 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.column.Block;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.Field;
 import io.millrace.values.column.Schema;
 import java.util.List;
 import java.util.Optional;
@@ -44,7 +45,7 @@ record MemoryTable(TableEntry entry, TableDefinition definition, Rows rows) impl
                 picked.forEach(block -> context.addRead(block.rowCount(), block.sizeBytes()));
                 Schema schema = new Schema(request.columns()
                         .stream()
-                        .map(name -> new io.millrace.values.column.Field(name,
+                        .map(name -> new Field(name,
                                 definition.column(name).orElseThrow().type()))
                         .toList());
                 return BlockStream.of(schema, picked);

@@ -8,6 +8,7 @@ import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -100,7 +101,7 @@ record MergeTreeDefinition(TablePath path, String replica, List<Expression> sort
                 table.columns()
                         .stream()
                         .filter(MergeTreeDefinition::isStored)
-                        .map(c -> new io.millrace.storage.part.TableColumn(c.id(), c.name(), c.type(),
+                        .map(c -> new TableColumn(c.id(), c.name(), c.type(),
                                 defaultText(c)))
                         .toList(),
                 sortingKey.stream().map(SqlText::expression).toList());

@@ -1,5 +1,6 @@
 package io.millrace.server.table;
 
+import io.millrace.coordination.log.SourceRange;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.part.SortKey;
@@ -10,6 +11,7 @@ import io.millrace.values.column.Block;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.Field;
 import io.millrace.values.column.Schema;
+import io.millrace.values.column.TupleType;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -40,14 +42,14 @@ final class MergeTreeRows {
     }
 
     private static void requireStorable(Field key) {
-        if (TypeTraits.hasTuple(key.type())) {
+        if (TypeTraits.contains(key.type(), TupleType.class::isInstance)) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                     "Not supported: a tuple as a value of a table's key: " + key.name());
         }
     }
 
     /** @param maxPartitions table partitions that one block may touch; 0 is no limit */
-    InsertRows of(Block stored, List<io.millrace.coordination.log.SourceRange> ranges, long maxPartitions) {
+    InsertRows of(Block stored, List<SourceRange> ranges, long maxPartitions) {
         List<Field> keys = sorting.fields();
         SortKey key = keys.isEmpty()
                 ? SortKey.NONE

@@ -13,6 +13,7 @@ import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.GranulePruner;
 import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.ReadRequest;
 import io.millrace.storage.table.TableScan;
 import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.column.Block;
@@ -67,7 +68,7 @@ record MergeTreeTable(TableEntry entry, MergeTreeDefinition meaning, TableDefini
                         .toList();
                 return new Stream(snapshot,
                         snapshot.scan(
-                                new io.millrace.storage.table.ReadRequest(columns, pruner, added.constants())),
+                                new ReadRequest(columns, pruner, added.constants())),
                         request.columns(), added, context);
             } catch (RuntimeException | Error e) {
                 snapshot.close();

@@ -2,6 +2,7 @@ package io.millrace.server.table;
 
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.BlockStream;
@@ -43,7 +44,7 @@ record PlainTable(TableEntry entry, TableDefinition definition) implements LiveT
 
     private static Query all(QualifiedName target) {
         return new Query.Select(List.of(), false, List.of(new Expression.Asterisk(List.of(), List.of())),
-                io.millrace.sql.syntax.FromItem.Table.of(target), null, null, null, null, List.of(), null, null,
+                FromItem.Table.of(target), null, null, null, null, List.of(), null, null,
                 null,
                 List.of());
     }

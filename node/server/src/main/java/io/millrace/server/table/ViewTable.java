@@ -3,6 +3,7 @@ package io.millrace.server.table;
 import io.millrace.server.catalog.CatalogColumn;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlParser;
 import io.millrace.sql.table.BlockStream;
@@ -56,7 +57,7 @@ record ViewTable(TableEntry entry, Function<Query, TableDefinition> describe) im
                     new Expression.Cast(value, SqlParser.parseType(column.type().text())), column.name()));
         }
         return new Query.Select(List.of(), false, columns,
-                new io.millrace.sql.syntax.FromItem.QuerySource(written, INNER), null, null, null, null,
+                new FromItem.QuerySource(written, INNER), null, null, null, null,
                 List.of(),
                 null, null, null, List.of());
     }

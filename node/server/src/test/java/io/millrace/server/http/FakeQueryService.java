@@ -8,8 +8,8 @@ import io.millrace.server.query.QueryService;
 import io.millrace.values.column.Block;
 import io.millrace.values.column.Field;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.StringType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Does what a test says, and remembers what it was asked. By default answers each statement with its own text. */
 public final class FakeQueryService implements QueryService {
-    public static final Schema TEXT = new Schema(List.of(new Field("text", SimpleType.STRING)));
+    public static final Schema TEXT = new Schema(List.of(new Field("text", StringType.STRING)));
 
     /** What a statement does. */
     public interface Behaviour {

@@ -11,6 +11,8 @@ import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.ingest.consume.ConsumerState;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.PartitionPhase;
+import io.millrace.storage.replica.ReplicaPhase;
+import io.millrace.storage.replica.ReplicaSummary;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
 import io.millrace.values.error.ErrorCode;
@@ -152,8 +154,8 @@ public final class FakeAdminSource implements AdminSource {
                                 differing.contains(name) ? "ffff" : "abcdef0123456789abcdef"), true),
                         OptionalLong.of(42),
                         name.equals(node) ? Optional.of(ReplicaView.Detail.of(
-                                new io.millrace.storage.replica.ReplicaSummary(
-                                        io.millrace.storage.replica.ReplicaPhase.FOLLOWING, 41, "", "", 2,
+                                new ReplicaSummary(
+                                        ReplicaPhase.FOLLOWING, 41, "", "", 2,
                                         "lost a peer")))
                                 : Optional.empty()))
                 .toList();

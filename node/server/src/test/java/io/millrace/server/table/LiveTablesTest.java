@@ -35,6 +35,7 @@ import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.InsertTarget;
 import io.millrace.storage.replica.PendingInsert;
 import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.IncomingFile;
@@ -151,7 +152,7 @@ final class LiveTablesTest {
             run.tables.start(catalog);
             TableReplica table = run.replicas.find(b.uuid()).orElseThrow();
             await(() -> table.view().appliedIndex() >= -1 && table.view().lastError().isEmpty()
-                    && table.view().phase() == io.millrace.storage.replica.ReplicaPhase.FOLLOWING);
+                    && table.view().phase() == ReplicaPhase.FOLLOWING);
             Block block = TableFixture.row(Map.of("x", 1L));
             try (PendingInsert insert = run.inserter.prepare("t",
                     List.of(new InsertTarget(table,

@@ -3,6 +3,9 @@ package io.millrace.sql.aggregate;
 import io.millrace.sql.function.Argument;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.NothingType;
+import io.millrace.values.column.NumberRules;
+import io.millrace.values.column.NumberType;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -132,7 +135,7 @@ public final class AggregateRegistry {
                     "Incorrect number of arguments for aggregate function with If suffix: " + whole);
         }
         DataType condition = types.getLast();
-        if (!TypeTraits.isNumber(TypeTraits.plain(condition)) && !TypeTraits.isNothing(condition)) {
+        if (!NumberRules.isNumber(TypeTraits.plain(condition)) && !NothingType.isNothing(condition)) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Illegal type " + condition.text()
                     + " of last argument for aggregate function with If suffix");
         }
@@ -171,15 +174,15 @@ public final class AggregateRegistry {
             return signature.bind(whole, parameters, types);
         }
         List<DataType> plain = types.stream().map(TypeTraits::withoutNullable).toList();
-        boolean nothing = types.stream().anyMatch(TypeTraits::isNothing);
+        boolean nothing = types.stream().anyMatch(NothingType::isNothing);
         boolean counts = base.equals("count");
         AggregateFunction nested = signature.bind(whole, parameters, nothing && !counts
                 ? plain.stream()
-                        .map(t -> TypeTraits.isNothing(t) ? io.millrace.values.column.NumberType.UINT8 : t)
+                        .map(t -> NothingType.isNothing(t) ? NumberType.UINT8 : t)
                         .toList()
                 : plain);
         if (nothing && !nested.ofNothing()) {
-            return new AggregateFunction(TypeTraits.NULL, () -> new Combinators.Nothing());
+            return new AggregateFunction(NothingType.NULL, () -> new Combinators.Nothing());
         }
         if (nested.ofNothing()) {
             return new AggregateFunction(nested.type(), true,

@@ -7,7 +7,9 @@ import io.millrace.values.column.DataType;
 import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.LongInput;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.TimeType;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.column.WideIntegers;
 import io.millrace.values.error.ErrorCode;
@@ -32,7 +34,7 @@ final class BasicAggregates {
         r.add("sumWithOverflow", (name, parameters, types) -> sum(name, types, true));
         r.add("sumKahan", (name, parameters, types) -> {
             count(name, types, 1);
-            if (!TypeTraits.isNumber(types.getFirst())) {
+            if (!NumberRules.isNumber(types.getFirst())) {
                 return sum(name, types, false); // decimals lose nothing as they are
             }
             return new AggregateFunction(NumberType.FLOAT64, () -> new KahanSum(types.getFirst()));
@@ -97,7 +99,7 @@ final class BasicAggregates {
             DecimalType result = new DecimalType(Math.max(38, d.precision()), d.scale());
             return new AggregateFunction(result, () -> new DecimalSum(d, result));
         }
-        NumberType number = TypeTraits.number(type);
+        NumberType number = NumberRules.number(type);
         if (number == null) {
             throw illegal(name, type);
         }
@@ -111,7 +113,7 @@ final class BasicAggregates {
 
     private static AggregateFunction bits(String name, List<DataType> types, LongBinaryOperator operator, long start) {
         count(name, types, 1);
-        NumberType number = TypeTraits.number(types.getFirst());
+        NumberType number = NumberRules.number(types.getFirst());
         if (number == null || number.isFloating()) {
             throw illegal(name, types.getFirst());
         }
@@ -218,10 +220,10 @@ final class BasicAggregates {
     private static AggregateFunction average(String name, List<DataType> types) {
         count(name, types, 1);
         DataType type = types.getFirst();
-        if (type instanceof DecimalType || TypeTraits.isTime(type) || TypeTraits.isInteger(type)) {
+        if (type instanceof DecimalType || TimeType.isTime(type) || NumberRules.isInteger(type)) {
             return new AggregateFunction(ExactAverage.resultOf(type), () -> new ExactAverage(type));
         }
-        if (!TypeTraits.isNumber(type)) {
+        if (!NumberRules.isNumber(type)) {
             throw illegal(name, type);
         }
         return new AggregateFunction(NumberType.FLOAT64, () -> new Average(type, NumberType.UINT8, false));
@@ -229,7 +231,7 @@ final class BasicAggregates {
 
     private static AggregateFunction averageWeighted(String name, List<DataType> types) {
         count(name, types, 2);
-        if (!TypeTraits.isNumber(types.get(0)) || !TypeTraits.isNumber(types.get(1))) {
+        if (!NumberRules.isNumber(types.get(0)) || !NumberRules.isNumber(types.get(1))) {
             throw illegal(name, types.get(0));
         }
         return new AggregateFunction(NumberType.FLOAT64, () -> new Average(types.get(0), types.get(1), true));

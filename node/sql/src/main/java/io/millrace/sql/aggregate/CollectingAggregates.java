@@ -11,8 +11,8 @@ import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.IntColumn;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ final class CollectingAggregates {
         if (parameters.isEmpty()) {
             return Long.MAX_VALUE;
         }
-        if (!TypeTraits.isInteger(parameters.getFirst().type())) {
+        if (!NumberRules.isInteger(parameters.getFirst().type())) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Parameter for aggregate function " + name
                     + " should be positive number, not " + parameters.getFirst().type().text());
         }

@@ -9,8 +9,9 @@ import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.IntColumn;
+import io.millrace.values.column.NothingType;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.TypeTraits;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -111,7 +112,7 @@ final class Combinators {
         @Override
         public void add(Column[] arguments, int[] groups, int rowCount, int groupCount) {
             Column[] keys = Arrays.copyOf(arguments, arguments.length + 1);
-            keys[arguments.length] = new io.millrace.values.column.IntColumn(groups, 0, rowCount);
+            keys[arguments.length] = new IntColumn(groups, 0, rowCount);
             byte[] wanted = new byte[rowCount];
             int before = seen.size();
             int[] numbers = seen.add(keys, rowCount);
@@ -253,7 +254,7 @@ final class Combinators {
 
         @Override
         public Column result(int groupCount) {
-            return Columns.full(Columns.defaults(TypeTraits.NULL, groupCount));
+            return Columns.full(Columns.defaults(NothingType.NULL, groupCount));
         }
     }
 }

@@ -5,7 +5,7 @@ import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.TimeType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -24,7 +24,7 @@ final class ExactAverage implements Accumulator {
 
     /** A date or time for these, a Float64 for numbers. */
     static DataType resultOf(DataType type) {
-        return TypeTraits.isTime(type) ? type : NumberType.FLOAT64;
+        return TimeType.isTime(type) ? type : NumberType.FLOAT64;
     }
 
     @Override
@@ -40,7 +40,7 @@ final class ExactAverage implements Accumulator {
 
     @Override
     public Column result(int groupCount) {
-        if (!TypeTraits.isTime(type)) {
+        if (!TimeType.isTime(type)) {
             double one = Math.pow(10, type instanceof DecimalType d ? d.scale() : 0);
             double[] out = new double[groupCount];
             for (int g = 0; g < groupCount; g++) {

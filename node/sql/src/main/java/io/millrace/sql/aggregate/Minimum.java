@@ -3,6 +3,7 @@ package io.millrace.sql.aggregate;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.EnumType;
 import io.millrace.values.column.LongInput;
 import io.millrace.values.column.TypeTraits;
 import java.util.Arrays;
@@ -46,7 +47,7 @@ final class Minimum implements Accumulator {
         for (int g = 0; g < groupCount; g++) {
             // Of no rows: the type's default, which is not zero for an enum.
             out[g] = any.get(g) ? best[g] ^ flip
-                    : type instanceof io.millrace.values.column.EnumType e ? e.defaultValue() : 0;
+                    : type instanceof EnumType e ? e.defaultValue() : 0;
         }
         return ColumnShapes.ofLongs(type, out, groupCount);
     }

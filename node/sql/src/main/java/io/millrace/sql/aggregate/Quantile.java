@@ -10,8 +10,8 @@ import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
 import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.DoubleInput;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.TypeTraits;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 
@@ -78,7 +78,7 @@ final class Quantile implements Accumulator {
             Arrays.sort(held, 0, counts[g]);
             for (int l = 0; l < levels.length; l++) {
                 out[g * levels.length + l] = counts[g] > 0 ? rule.at(held, counts[g], levels[l])
-                        : TypeTraits.isFloating(each) ? Double.NaN : 0;
+                        : NumberRules.isFloating(each) ? Double.NaN : 0;
             }
         }
         Column flat = column(out);
@@ -93,7 +93,7 @@ final class Quantile implements Accumulator {
     }
 
     private Column column(double[] out) {
-        if (TypeTraits.isFloating(each)) {
+        if (NumberRules.isFloating(each)) {
             return ColumnShapes.ofDoubles(each, out, out.length);
         }
         if (each instanceof DecimalType) {

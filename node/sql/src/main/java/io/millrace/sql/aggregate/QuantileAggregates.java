@@ -4,7 +4,9 @@ import io.millrace.sql.function.Argument;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DecimalType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
+import io.millrace.values.column.TimeType;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -58,7 +60,7 @@ final class QuantileAggregates {
         levels[0] = 0.5;
         for (int i = 0; i < parameters.size(); i++) {
             DataType type = TypeTraits.plain(parameters.get(i).type());
-            if (!TypeTraits.isNumber(type) && !(type instanceof DecimalType)) {
+            if (!NumberRules.isNumber(type) && !(type instanceof DecimalType)) {
                 throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE,
                         "The level of " + name + " is a number, not " + type.text());
             }
@@ -71,7 +73,7 @@ final class QuantileAggregates {
     }
 
     private static void checkValue(String name, DataType type) {
-        if (!TypeTraits.isNumber(type) && !(type instanceof DecimalType) && !TypeTraits.isTime(type)) {
+        if (!NumberRules.isNumber(type) && !(type instanceof DecimalType) && !TimeType.isTime(type)) {
             throw BasicAggregates.illegal(name, type);
         }
     }
@@ -83,7 +85,7 @@ final class QuantileAggregates {
         checkValue(name, type);
         double[] levels = levels(name, parameters, many);
         boolean between = rule == QuantileRule.INTERPOLATED || rule == QuantileRule.EXCLUSIVE;
-        boolean kept = TypeTraits.isTime(type) || type instanceof DecimalType;
+        boolean kept = TimeType.isTime(type) || type instanceof DecimalType;
         DataType each = rule != QuantileRule.TIMING && (kept || !between) ? type
                 : shown != null ? shown : NumberType.FLOAT64;
         return new AggregateFunction(many ? new ArrayType(each) : each,
@@ -95,7 +97,7 @@ final class QuantileAggregates {
         BasicAggregates.count(name, types, 2);
         DataType type = types.getFirst();
         checkValue(name, type);
-        NumberType weight = TypeTraits.number(types.get(1));
+        NumberType weight = NumberRules.number(types.get(1));
         if (weight == null || weight.isFloating() || weight.isSigned()) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Second argument (weight) for function " + name
                     + " must be unsigned integer, but it has type " + types.get(1).text());

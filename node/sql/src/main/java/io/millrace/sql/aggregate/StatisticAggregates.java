@@ -5,8 +5,8 @@ import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.DoubleInput;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.TypeTraits;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.DoubleBinaryOperator;
@@ -31,7 +31,7 @@ final class StatisticAggregates {
 
     private static void numeric(String name, List<DataType> types) {
         for (DataType type : types) {
-            if (!TypeTraits.isNumber(type) && !(type instanceof DecimalType)) {
+            if (!NumberRules.isNumber(type) && !(type instanceof DecimalType)) {
                 throw BasicAggregates.illegal(name, type);
             }
         }

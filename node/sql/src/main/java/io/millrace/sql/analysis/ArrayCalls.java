@@ -13,6 +13,7 @@ import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.sql.syntax.SqlParser;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.TupleType;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
@@ -152,7 +153,7 @@ final class ArrayCalls {
             throw calls.inScope(new UserException(ErrorCode.TOO_FEW_ARGUMENTS_FOR_FUNCTION, "Number of arguments for "
                     + "function arrayReduce doesn't match: passed " + arguments.size() + ", should be at least 2"));
         }
-        if (!(arguments.getFirst() instanceof Bound.Constant c) || !TypeTraits.isStringLike(c.type())) {
+        if (!(arguments.getFirst() instanceof Bound.Constant c) || !StringType.isStringLike(c.type())) {
             throw calls.inScope(new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "First argument for function arrayReduce must be constant string: name of aggregate function"));
         }

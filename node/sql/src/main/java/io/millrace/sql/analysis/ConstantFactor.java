@@ -4,6 +4,7 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DecimalType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.TypeTraits;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +40,7 @@ record ConstantFactor(FunctionDefinition operator, Bound.Constant constant, Boun
 
     private static boolean isNumeric(Bound bound) {
         DataType type = TypeTraits.plain(bound.type());
-        return TypeTraits.isNumber(type) || type instanceof DecimalType;
+        return NumberRules.isNumber(type) || type instanceof DecimalType;
     }
 
     List<Bound> around(Bound aggregate) {

@@ -3,9 +3,11 @@ package io.millrace.sql.analysis;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.values.column.BoolType;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -21,19 +23,19 @@ final class ConstantValues {
         }
         Argument argument = new Argument(c.type(), c.value());
         DataType type = TypeTraits.plain(c.type());
-        if (type == SimpleType.BOOL) {
+        if (type == BoolType.BOOL) {
             return argument.integer() != 0;
         }
-        if (TypeTraits.isStringLike(type)) {
+        if (StringType.isStringLike(type)) {
             return argument.string();
         }
         if (type == NumberType.UINT64 && argument.integer() < 0) {
             return new java.math.BigInteger(Long.toUnsignedString(argument.integer()));
         }
-        if (TypeTraits.isInteger(type)) {
+        if (NumberRules.isInteger(type)) {
             return argument.integer();
         }
-        if (TypeTraits.isFloating(type)) {
+        if (NumberRules.isFloating(type)) {
             return argument.number();
         }
         throw new UserException(ErrorCode.BAD_ARGUMENTS,

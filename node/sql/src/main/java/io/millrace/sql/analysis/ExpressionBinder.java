@@ -1,9 +1,11 @@
 package io.millrace.sql.analysis;
 
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.plan.LimitNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnShapes;
@@ -11,9 +13,11 @@ import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DataTypes;
 import io.millrace.values.column.EnumType;
+import io.millrace.values.column.LongInput;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.Supertype;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.column.ValueText;
@@ -97,7 +101,7 @@ final class ExpressionBinder {
     private Bound cast(Expression.Cast c) {
         Bound value = bind(c.value());
         DataType type = DataTypes.parse(SqlText.type(c.type()));
-        Bound text = new Bound.Constant(SimpleType.STRING, ColumnShapes.string(type.text()));
+        Bound text = new Bound.Constant(StringType.STRING, ColumnShapes.string(type.text()));
         return calls.call("CAST", List.of(value, text));
     }
 
@@ -109,7 +113,7 @@ final class ExpressionBinder {
             for (Bound v : values) {
                 builder.appendFrom(((Bound.Constant) analyzer.cast(v, element)).value(), 0);
             }
-            Column array = new io.millrace.values.column.ArrayColumn(new int[] {0, values.size()}, 0, 1,
+            Column array = new ArrayColumn(new int[] {0, values.size()}, 0, 1,
                     builder.build());
             return new Bound.Constant(new ArrayType(element), array);
         }
@@ -130,7 +134,7 @@ final class ExpressionBinder {
             // Clients escape texts as in tab-separated files. Other types have no escapes, or read their own.
             StringColumnBuilder given = new StringColumnBuilder(1);
             given.append(isText(TypeTraits.plain(type)) ? ValueText.unescaped(bytes) : bytes);
-            return analyzer.cast(new Bound.Constant(SimpleType.STRING, given.build()), type);
+            return analyzer.cast(new Bound.Constant(StringType.STRING, given.build()), type);
         } catch (UserException e) {
             throw new UserException(ErrorCode.BAD_QUERY_PARAMETER,
                     "Value " + text + " cannot be parsed as " + type.text()
@@ -140,7 +144,7 @@ final class ExpressionBinder {
     }
 
     private static boolean isText(DataType plain) {
-        return TypeTraits.isStringLike(plain) || plain instanceof EnumType;
+        return StringType.isStringLike(plain) || plain instanceof EnumType;
     }
 
     /** The one value of a subquery; NULL when it has no rows. */
@@ -166,7 +170,7 @@ final class ExpressionBinder {
     Bound exists(Expression.Subquery s) {
         PlannedQuery planned = analyzer.plan(s.query(), scope);
         boolean any = analyzer
-                .run(new PlannedQuery(new io.millrace.sql.plan.LimitNode(planned.node(), 1, 0), planned
+                .run(new PlannedQuery(new LimitNode(planned.node(), 1, 0), planned
                         .outputs(), planned.names()), Long.MAX_VALUE)[0]
                 .rowCount() > 0;
         return new Bound.Constant(NumberType.UINT8,
@@ -176,9 +180,9 @@ final class ExpressionBinder {
     /** An integer that is known before the query runs, as LIMIT wants it. */
     long constantInteger(Expression expression, String clause) {
         Bound bound = bind(expression);
-        if (bound instanceof Bound.Constant c && TypeTraits.isInteger(TypeTraits.plain(c.type()))
+        if (bound instanceof Bound.Constant c && NumberRules.isInteger(TypeTraits.plain(c.type()))
                 && !c.value().isNull(0)) {
-            long value = io.millrace.values.column.LongInput
+            long value = LongInput
                     .of(ColumnShapes.withoutNulls(c.value()), TypeTraits.plain(c.type()))
                     .at(0);
             if (value < 0) {

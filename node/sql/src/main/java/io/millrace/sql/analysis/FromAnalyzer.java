@@ -10,6 +10,7 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.BuiltInTables;
+import io.millrace.sql.table.TableSource;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -58,7 +59,7 @@ final class FromAnalyzer {
         }
         String database = name.inDatabase(analyzer.context().currentDatabase()).database();
         String found = database == null ? "" : database;
-        Optional<io.millrace.sql.table.TableSource> source = analyzer.resolver().table(found, name.name());
+        Optional<TableSource> source = analyzer.resolver().table(found, name.name());
         if (source.isEmpty()) {
             source = BuiltInTables.system(found, name.name());
         }
@@ -102,7 +103,7 @@ final class FromAnalyzer {
         for (Expression argument : f.call().arguments()) {
             arguments.add(ConstantValues.of(binder.bind(argument), f.call()));
         }
-        Optional<io.millrace.sql.table.TableSource> source = BuiltInTables.function(f.call().name(), arguments);
+        Optional<TableSource> source = BuiltInTables.function(f.call().name(), arguments);
         if (source.isEmpty()) {
             source = analyzer.resolver().tableFunction(f.call().name(), arguments, analyzer.context());
         }
@@ -113,7 +114,7 @@ final class FromAnalyzer {
         return scan(source.get(), "table_function", f.alias(), qualifiers, false);
     }
 
-    private FromClause scan(io.millrace.sql.table.TableSource source, String kind, @Nullable String alias,
+    private FromClause scan(TableSource source, String kind, @Nullable String alias,
             List<List<String>> qualifiers, boolean isFinal) {
         ScanColumns scan = new ScanColumns(analyzer, source, isFinal, alias);
         ScopeTable table = new ScopeTable(kind, qualifiers, source.definition().fullName(), scan.columns());

@@ -6,6 +6,7 @@ import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -67,7 +68,7 @@ final class JoinAnalyzer {
     }
 
     private static boolean isCondition(DataType type) {
-        return Evaluator.isCondition(type) && !TypeTraits.isFloating(TypeTraits.plain(type));
+        return Evaluator.isCondition(type) && !NumberRules.isFloating(TypeTraits.plain(type));
     }
 
     /** Names of both sides. {@code *} has the columns joined by USING first, once, then those of the left side, then of the right. */

@@ -4,6 +4,8 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Parts;
 import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.NothingType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.Supertype;
 import io.millrace.values.column.TypeTraits;
@@ -128,7 +130,7 @@ final class JoinCondition {
     private static boolean isExact(DataType left, DataType right) {
         DataType a = TypeTraits.plain(left);
         DataType b = TypeTraits.plain(right);
-        return a.equals(b) && !TypeTraits.isFloating(a) && !TypeTraits.isNothing(a);
+        return a.equals(b) && !NumberRules.isFloating(a) && !NothingType.isNothing(a);
     }
 
     private boolean addEquality(Bound part) {

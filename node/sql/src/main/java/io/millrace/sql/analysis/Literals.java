@@ -2,13 +2,14 @@ package io.millrace.sql.analysis;
 
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.syntax.Literal;
+import io.millrace.values.column.BoolType;
 import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
+import io.millrace.values.column.NothingType;
 import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.StringType;
 
 /** Constants of the text as typed values: integers get the smallest type that holds them. */
 final class Literals {
@@ -17,9 +18,9 @@ final class Literals {
     static Bound.Constant of(Literal literal) {
         return switch (literal) {
             case Literal.NullLiteral n ->
-                new Bound.Constant(TypeTraits.NULL, Columns.defaults(TypeTraits.NULL, 1).single());
+                new Bound.Constant(NothingType.NULL, Columns.defaults(NothingType.NULL, 1).single());
             case Literal.BooleanLiteral b ->
-                new Bound.Constant(SimpleType.BOOL, ColumnShapes.ofLongs(SimpleType.BOOL, new long[] {b
+                new Bound.Constant(BoolType.BOOL, ColumnShapes.ofLongs(BoolType.BOOL, new long[] {b
                         .value() ? 1 : 0}, 1));
             case Literal.IntegerLiteral i -> {
                 long bits = i.value().longValue();
@@ -32,7 +33,7 @@ final class Literals {
             case Literal.StringLiteral s -> {
                 StringColumnBuilder out = new StringColumnBuilder(1);
                 out.append(s.bytes());
-                yield new Bound.Constant(SimpleType.STRING, out.build());
+                yield new Bound.Constant(StringType.STRING, out.build());
             }
         };
     }

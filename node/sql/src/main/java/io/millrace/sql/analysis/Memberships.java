@@ -15,8 +15,11 @@ import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.LongInput;
 import io.millrace.values.column.LowCardinalityType;
+import io.millrace.values.column.NothingType;
 import io.millrace.values.column.NullableType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.Supertype;
 import io.millrace.values.column.TupleColumn;
@@ -57,8 +60,8 @@ final class Memberships {
         if (query != null) {
             return membership(values, subquerySet(values, query), negated);
         }
-        if (values.size() == 1 && TypeTraits.isNothing(values.getFirst().type())) {
-            return new Bound.Constant(TypeTraits.NULL, Columns.defaults(TypeTraits.NULL, 1).single());
+        if (values.size() == 1 && NothingType.isNothing(values.getFirst().type())) {
+            return new Bound.Constant(NothingType.NULL, Columns.defaults(NothingType.NULL, 1).single());
         }
         List<Expression> members = switch (right) {
             case Expression.TupleExpression t -> values.size() > 1 && !(t.elements()
@@ -202,19 +205,19 @@ final class Memberships {
 
     /** The member as a value of the type, or null when the type has no such value, so that nothing can equal it. */
     private @Nullable Column converted(Bound.Constant c, DataType type) {
-        if (c.value().isNull(0) || TypeTraits.isNothing(type)) {
+        if (c.value().isNull(0) || NothingType.isNothing(type)) {
             return null;
         }
         DataType from = TypeTraits.plain(c.type());
         DataType plain = TypeTraits.withoutNullable(type);
         Column value = ColumnShapes.withoutNulls(ColumnShapes.flat(c.value()));
-        if (TypeTraits.isNumber(from) && plain instanceof NumberType) {
+        if (NumberRules.isNumber(from) && plain instanceof NumberType) {
             // 300 is no UInt8, and 1.5 no integer: compared by value, they equal none.
             Column there = Columns.full(Casts.of(from, plain, analyzer.context().serverZone()).apply(value));
             Bound equal = binder.calls()
                     .call("equals", List.of(new Bound.Constant(from, value), new Bound.Constant(plain, there)));
             boolean same = equal instanceof Bound.Constant e
-                    && io.millrace.values.column.LongInput.of(e.value(), false).at(0) == 1;
+                    && LongInput.of(e.value(), false).at(0) == 1;
             return same ? Columns.full(Casts.of(plain, type, analyzer.context().serverZone()).apply(there)) : null;
         }
         return Columns.full(Casts.of(plain, type, analyzer.context().serverZone())

@@ -13,6 +13,7 @@ import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.RowComparator;
+import io.millrace.values.column.TimeType;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.UserException;
 import java.time.ZoneId;
@@ -151,7 +152,7 @@ final class RangePredicate implements ScanPredicate {
             }
         }
         // Text is not in the order of what it says.
-        return only != null && TypeTraits.isTime(TypeTraits.plain(only.type())) ? monotone(only, names) : null;
+        return only != null && TimeType.isTime(TypeTraits.plain(only.type())) ? monotone(only, names) : null;
     }
 
     private static void collectRequired(Bound filter, Map<Integer, String> names, Map<String, Column> out,

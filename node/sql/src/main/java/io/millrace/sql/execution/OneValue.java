@@ -10,10 +10,10 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DateTimeType;
+import io.millrace.values.column.DateType;
 import io.millrace.values.column.IntColumn;
+import io.millrace.values.column.RowComparator;
 import io.millrace.values.column.ShortColumn;
-import io.millrace.values.column.SimpleType;
-import io.millrace.values.column.ValueComparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -46,7 +46,7 @@ final class OneValue {
     private static Optional<ConstColumn> same(Bound.Call call, Bound.Slot time, Column ends, Block block) {
         Column values = Columns.full(
                 new Evaluator(new Batch(new Layout(List.of(time)), List.of(ends), 2)).evaluate(call));
-        return ValueComparator.of(call.type()).compare(values, 0, values, 1) == 0
+        return RowComparator.of(call.type(), values, values).compare(0, 1) == 0
                 ? Optional.of(new ConstColumn(values.gather(new int[1], 1), block.rowCount()))
                 : Optional.empty();
     }
@@ -56,7 +56,7 @@ final class OneValue {
         if (time.type() instanceof DateTimeType && column instanceof IntColumn c) {
             return Optional.of(ends(c));
         }
-        if (time.type() == SimpleType.DATE && column instanceof ShortColumn c) {
+        if (time.type() == DateType.DATE && column instanceof ShortColumn c) {
             return Optional.of(ends(c));
         }
         return Optional.empty();

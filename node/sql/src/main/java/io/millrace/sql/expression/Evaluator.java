@@ -15,7 +15,9 @@ import io.millrace.values.column.DataType;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.DictionaryEncoder;
 import io.millrace.values.column.LowCardinalityType;
+import io.millrace.values.column.NothingType;
 import io.millrace.values.column.NullableType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
@@ -347,6 +349,6 @@ public final class Evaluator {
 
     /** Whether a type can be a condition. */
     public static boolean isCondition(DataType type) {
-        return TypeTraits.isNumber(TypeTraits.plain(type)) || TypeTraits.isNothing(type);
+        return NumberRules.isNumber(TypeTraits.plain(type)) || NothingType.isNothing(type);
     }
 }

@@ -15,9 +15,11 @@ import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.EnumType;
 import io.millrace.values.column.LongInput;
 import io.millrace.values.column.LowCardinalityType;
+import io.millrace.values.column.NothingType;
 import io.millrace.values.column.NullableType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.TextCasts;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
@@ -44,11 +46,11 @@ final class AccurateCastFunctions implements FunctionFamily {
 
     /** Values of which some may have become NULL, as they did not fit. */
     private static Conversion attempt(DataType from, NullableType to, ZoneId zone) {
-        if (TypeTraits.isStringLike(from) && !(to.inner() instanceof EnumType)) {
+        if (StringType.isStringLike(from) && !(to.inner() instanceof EnumType)) {
             return TextCasts.fromTextOrNull(to, zone, true, true);
         }
         Conversion conversion = Casts.of(from, to.inner(), zone);
-        if (TypeTraits.isNumber(from) && (to.inner() instanceof NumberType || to.inner() instanceof DateTimeType)) {
+        if (NumberRules.isNumber(from) && (to.inner() instanceof NumberType || to.inner() instanceof DateTimeType)) {
             NumberType target = to.inner() instanceof NumberType n ? n : NumberType.UINT32;
             return column -> ColumnShapes.withMask(conversion.apply(column), misfits(column, from, target));
         }
@@ -78,7 +80,7 @@ final class AccurateCastFunctions implements FunctionFamily {
 
     private static byte[] misfits(Column column, DataType from, NumberType to) {
         byte[] out = new byte[column.rowCount()];
-        if (TypeTraits.isFloating(from)) {
+        if (NumberRules.isFloating(from)) {
             DoubleInput in = DoubleInput.of(column, from);
             double end = Math.scalb(1.0, to.widthBytes() * 8 - (to.isSigned() ? 1 : 0));
             double start = to.isSigned() ? -end : 0;
@@ -116,7 +118,7 @@ final class AccurateCastFunctions implements FunctionFamily {
         Signatures.count("accurateCast", a, 2);
         DataType to = target("accurateCast", a);
         DataType from = a.getFirst().type();
-        if (TypeTraits.isNothing(from) && from.isNullable() && !to.isNullable()) {
+        if (NothingType.isNothing(from) && from.isNullable() && !to.isNullable()) {
             throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE, "Cannot convert NULL to a non-nullable type");
         }
         Conversion conversion = strict(from, to, c.serverZone());
@@ -132,9 +134,9 @@ final class AccurateCastFunctions implements FunctionFamily {
             };
         }
         DataType plain = TypeTraits.plain(to);
-        if (TypeTraits.isNothing(from) || !TypeTraits.isNumber(TypeTraits.plain(from))
-                && !TypeTraits.isStringLike(TypeTraits.plain(from))
-                || plain == SimpleType.STRING || plain instanceof EnumType || plain instanceof ArrayType) {
+        if (NothingType.isNothing(from) || !NumberRules.isNumber(TypeTraits.plain(from))
+                && !StringType.isStringLike(TypeTraits.plain(from))
+                || plain == StringType.STRING || plain instanceof EnumType || plain instanceof ArrayType) {
             return Casts.of(from, to, zone);
         }
         Conversion attempt = attempt(TypeTraits.plain(from), new NullableType(plain), zone);
@@ -149,7 +151,7 @@ final class AccurateCastFunctions implements FunctionFamily {
                     // CAST says best what is wrong with a text; a number only does not fit.
                     explain.apply(values.slice(row, row + 1));
                     throw new UserException(
-                            TypeTraits.isStringLike(TypeTraits.plain(from)) ? ErrorCode.CANNOT_PARSE_TEXT
+                            StringType.isStringLike(TypeTraits.plain(from)) ? ErrorCode.CANNOT_PARSE_TEXT
                                     : ErrorCode.CANNOT_CONVERT_TYPE,
                             "Value in column " + from.text()
                                     + " cannot be safely converted into type " + to.text());
@@ -168,7 +170,7 @@ final class AccurateCastFunctions implements FunctionFamily {
         }
         NullableType type = new NullableType(to);
         DataType from = a.getFirst().type();
-        if (TypeTraits.isNothing(from)) {
+        if (NothingType.isNothing(from)) {
             return new Resolved(type, (columns, n) -> Columns.defaults(type, n));
         }
         Conversion attempt = attempt(TypeTraits.withoutNullable(from), type, c.serverZone());

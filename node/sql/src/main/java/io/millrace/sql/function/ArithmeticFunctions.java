@@ -1,5 +1,6 @@
 package io.millrace.sql.function;
 
+import io.millrace.values.column.BoolType;
 import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
@@ -9,7 +10,8 @@ import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.Ticks;
+import io.millrace.values.column.TimeType;
 import io.millrace.values.column.TypeTraits;
 import java.util.List;
 import java.util.function.BinaryOperator;
@@ -56,13 +58,13 @@ final class ArithmeticFunctions implements FunctionFamily {
         Signatures.count(name, a, 2);
         DataType left = a.get(0).type();
         DataType right = a.get(1).type();
-        if (TypeTraits.isTime(left) && TypeTraits.isTime(right) && sign < 0) {
+        if (TimeType.isTime(left) && TimeType.isTime(right) && sign < 0) {
             return timeDifference(name, a);
         }
-        if (TypeTraits.isTime(left) && TypeTraits.isInteger(right)) {
+        if (TimeType.isTime(left) && NumberRules.isInteger(right)) {
             return timeShift(left, a, sign);
         }
-        if (sign > 0 && TypeTraits.isTime(right) && TypeTraits.isInteger(left)) {
+        if (sign > 0 && TimeType.isTime(right) && NumberRules.isInteger(left)) {
             return timeShift(right, a, sign);
         }
         return sign > 0 ? binary(name, a, NumberRules::sum, Long::sum, Double::sum)
@@ -71,9 +73,9 @@ final class ArithmeticFunctions implements FunctionFamily {
 
     /** Days are added to dates, seconds to times. */
     private static Resolved timeShift(DataType type, List<Argument> a, int sign) {
-        boolean timeFirst = TypeTraits.isTime(a.getFirst().type());
+        boolean timeFirst = TimeType.isTime(a.getFirst().type());
         long unit = type instanceof DateTime64Type t
-                ? io.millrace.values.column.Ticks.perSecond(t.precision())
+                ? Ticks.perSecond(t.precision())
                 : 1;
         return longs(type, a, timeFirst ? (x, y) -> x + sign * y * unit : (x, y) -> x * unit + y);
     }
@@ -88,8 +90,8 @@ final class ArithmeticFunctions implements FunctionFamily {
                 return longs(new DecimalType(18, p), a, (x, y) -> x - y);
             }
             int most = Math.max(p, q);
-            long up = io.millrace.values.column.Ticks.perSecond(most - p);
-            long upOther = io.millrace.values.column.Ticks.perSecond(most - q);
+            long up = Ticks.perSecond(most - p);
+            long upOther = Ticks.perSecond(most - q);
             if (left instanceof DateTime64Type && right instanceof DateTimeType
                     || left instanceof DateTimeType && right instanceof DateTime64Type
                     || left instanceof DateTime64Type && right instanceof DateTime64Type) {
@@ -110,8 +112,8 @@ final class ArithmeticFunctions implements FunctionFamily {
         if (a.get(0).type() instanceof DecimalType || a.get(1).type() instanceof DecimalType) {
             return DecimalArithmetic.resolve(name, a);
         }
-        NumberType left = TypeTraits.number(a.get(0).type());
-        NumberType right = TypeTraits.number(a.get(1).type());
+        NumberType left = NumberRules.number(a.get(0).type());
+        NumberType right = NumberRules.number(a.get(1).type());
         if (left == null || right == null) {
             throw Signatures.illegalPair(name, a);
         }
@@ -124,7 +126,7 @@ final class ArithmeticFunctions implements FunctionFamily {
         if (a.getFirst().type() instanceof DecimalType d) {
             return DecimalArithmetic.unary(d, java.math.BigInteger::negate);
         }
-        NumberType number = TypeTraits.number(a.getFirst().type());
+        NumberType number = NumberRules.number(a.getFirst().type());
         if (number == null) {
             throw Signatures.illegal("negate", a, 0);
         }
@@ -137,7 +139,7 @@ final class ArithmeticFunctions implements FunctionFamily {
         if (a.getFirst().type() instanceof DecimalType d) {
             return DecimalArithmetic.unary(d, java.math.BigInteger::abs);
         }
-        NumberType number = TypeTraits.number(a.getFirst().type());
+        NumberType number = NumberRules.number(a.getFirst().type());
         if (number == null) {
             throw Signatures.illegal("abs", a, 0);
         }
@@ -150,8 +152,8 @@ final class ArithmeticFunctions implements FunctionFamily {
         Signatures.count(name, a, 2);
         Signatures.integer(name, a, 0);
         Signatures.integer(name, a, 1);
-        NumberType left = TypeTraits.number(a.get(0).type());
-        NumberType right = TypeTraits.number(a.get(1).type());
+        NumberType left = NumberRules.number(a.get(0).type());
+        NumberType right = NumberRules.number(a.get(1).type());
         if (left == null || right == null) {
             throw Signatures.illegalPair(name, a);
         }
@@ -175,7 +177,7 @@ final class ArithmeticFunctions implements FunctionFamily {
     /** One or two long-backed arguments; for one the operator's second operand is 0. */
     static Resolved longs(DataType type, List<Argument> a, LongBinaryOperator operator) {
         DataType first = a.getFirst().type();
-        DataType second = a.size() > 1 ? a.get(1).type() : SimpleType.BOOL;
+        DataType second = a.size() > 1 ? a.get(1).type() : BoolType.BOOL;
         return new Resolved(type, (columns, n) -> {
             LongInput x = LongInput.of(columns[0], first);
             long[] out = new long[n];
@@ -196,7 +198,7 @@ final class ArithmeticFunctions implements FunctionFamily {
     /** One or two numeric arguments; for one the operator's second operand is 0. */
     static Resolved doubles(DataType type, List<Argument> a, DoubleBinaryOperator operator) {
         DataType first = a.getFirst().type();
-        DataType second = a.size() > 1 ? a.get(1).type() : SimpleType.BOOL;
+        DataType second = a.size() > 1 ? a.get(1).type() : BoolType.BOOL;
         return new Resolved(type, (columns, n) -> {
             DoubleInput x = DoubleInput.of(columns[0], first);
             double[] out = new double[n];

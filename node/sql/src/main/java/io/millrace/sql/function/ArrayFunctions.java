@@ -11,12 +11,16 @@ import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.Conversion;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.DateTimeType;
+import io.millrace.values.column.DateType;
 import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.LongInput;
+import io.millrace.values.column.NothingType;
 import io.millrace.values.column.NullableType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.RowComparator;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.Supertype;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
@@ -57,10 +61,10 @@ final class ArrayFunctions implements FunctionFamily {
         for (NumberType type : NumberType.values()) {
             r.add("emptyArray" + type.text(), (a, c) -> empty("emptyArray" + type.text(), a, type));
         }
-        r.add("emptyArrayString", (a, c) -> empty("emptyArrayString", a, SimpleType.STRING));
-        r.add("emptyArrayDate", (a, c) -> empty("emptyArrayDate", a, SimpleType.DATE));
+        r.add("emptyArrayString", (a, c) -> empty("emptyArrayString", a, StringType.STRING));
+        r.add("emptyArrayDate", (a, c) -> empty("emptyArrayDate", a, DateType.DATE));
         r.add("emptyArrayDateTime",
-                (a, c) -> empty("emptyArrayDateTime", a, new io.millrace.values.column.DateTimeType(
+                (a, c) -> empty("emptyArrayDateTime", a, new DateTimeType(
                         null)));
     }
 
@@ -95,7 +99,7 @@ final class ArrayFunctions implements FunctionFamily {
 
     /** The arguments have one type by now: the analysis cast them. */
     private static Resolved array(List<Argument> a) {
-        DataType element = a.isEmpty() ? SimpleType.NOTHING : a.getFirst().type();
+        DataType element = a.isEmpty() ? NothingType.NOTHING : a.getFirst().type();
         DataType type = new ArrayType(element);
         return new Resolved(type, (columns, n) -> {
             ArrayColumnBuilder out = (ArrayColumnBuilder) type.newBuilder(n);
@@ -113,11 +117,11 @@ final class ArrayFunctions implements FunctionFamily {
         Signatures.count("arrayElement", a, 2);
         DataType element = Signatures.element("arrayElement", a, 0);
         DataType given = a.get(1).type();
-        if (TypeTraits.isNothing(given)) {
-            return new Resolved(TypeTraits.NULL, (columns, n) -> Columns.defaults(TypeTraits.NULL, n));
+        if (NothingType.isNothing(given)) {
+            return new Resolved(NothingType.NULL, (columns, n) -> Columns.defaults(NothingType.NULL, n));
         }
         DataType indexType = TypeTraits.plain(given);
-        if (!TypeTraits.isInteger(indexType)) {
+        if (!NumberRules.isInteger(indexType)) {
             throw Signatures.illegal("arrayElement", a, 1);
         }
         // NULL as the place gives NULL, where elements can be.
@@ -150,7 +154,7 @@ final class ArrayFunctions implements FunctionFamily {
     private static Resolved search(String name, List<Argument> a, FunctionContext c, Found found, DataType type) {
         Signatures.count(name, a, 2);
         DataType element = Signatures.element(name, a, 0);
-        if (TypeTraits.isNothing(element)) {
+        if (NothingType.isNothing(element)) {
             return Kernels.constantLong(type, found.answer(0, 0));
         }
         DataType common = comparable(TypeTraits.withoutLowCardinality(element),
@@ -180,7 +184,7 @@ final class ArrayFunctions implements FunctionFamily {
     private static DataType comparable(DataType a, DataType b) {
         DataType x = TypeTraits.plain(a);
         DataType y = TypeTraits.plain(b);
-        boolean mixed = TypeTraits.isInteger(x) && TypeTraits.isInteger(y)
+        boolean mixed = NumberRules.isInteger(x) && NumberRules.isInteger(y)
                 && TypeTraits.isSigned(x) != TypeTraits.isSigned(
                         y)
                 && Math.max(TypeTraits.widthBytes(x), TypeTraits.widthBytes(y)) == 8;

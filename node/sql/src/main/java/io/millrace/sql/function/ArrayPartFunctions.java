@@ -11,6 +11,8 @@ import io.millrace.values.column.Columns;
 import io.millrace.values.column.Conversion;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.LongInput;
+import io.millrace.values.column.NothingType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.Supertype;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
@@ -47,7 +49,7 @@ final class ArrayPartFunctions implements FunctionFamily {
         Signatures.count("arraySlice", a, 2, 3);
         ArrayType type = new ArrayType(Signatures.element("arraySlice", a, 0));
         for (int i = 1; i < a.size(); i++) {
-            if (!TypeTraits.isNothing(a.get(i).type()) && !TypeTraits.isInteger(TypeTraits.plain(a.get(i).type()))) {
+            if (!NothingType.isNothing(a.get(i).type()) && !NumberRules.isInteger(TypeTraits.plain(a.get(i).type()))) {
                 throw Signatures.illegal("arraySlice", a, i);
             }
         }
@@ -108,7 +110,7 @@ final class ArrayPartFunctions implements FunctionFamily {
         Signatures.count("arrayResize", a, 2, 3);
         Signatures.integer("arrayResize", a, 1);
         Filled filled = Filled.of("arrayResize", a, 2, c);
-        if (TypeTraits.isNothing(filled.type().element())) {
+        if (NothingType.isNothing(filled.type().element())) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "arrayResize of an array without a type of elements");
         }
         return new Resolved(filled.type(), (columns, n) -> {

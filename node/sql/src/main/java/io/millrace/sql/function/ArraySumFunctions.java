@@ -11,7 +11,6 @@ import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.TypeTraits;
 import io.millrace.values.column.WideIntegers;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -57,7 +56,7 @@ final class ArraySumFunctions implements FunctionFamily {
 
         @Override
         public DataType resultType(String name, DataType lambdaType, DataType elementType) {
-            NumberType number = TypeTraits.number(lambdaType);
+            NumberType number = NumberRules.number(lambdaType);
             if (number == null && !(lambdaType instanceof DecimalType)) {
                 throw illegal(lambdaType);
             }
@@ -74,7 +73,7 @@ final class ArraySumFunctions implements FunctionFamily {
                 return ofDecimals(results, d, array);
             }
             int n = array.rowCount();
-            if (this == SUM && !TypeTraits.isFloating(lambdaType)) {
+            if (this == SUM && !NumberRules.isFloating(lambdaType)) {
                 LongInput in = LongInput.of(results, lambdaType);
                 return Kernels.longs(NumberType.INT64, n, row -> {
                     long sum = 0;
@@ -132,7 +131,7 @@ final class ArraySumFunctions implements FunctionFamily {
             if (lambdaType instanceof DecimalType d) {
                 return new ArrayType(this == DIFFERENCE ? d : widest(d));
             }
-            NumberType number = TypeTraits.number(lambdaType);
+            NumberType number = NumberRules.number(lambdaType);
             if (number == null) {
                 throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                         name + " cannot add values of type " + lambdaType.text());
@@ -154,7 +153,7 @@ final class ArraySumFunctions implements FunctionFamily {
             if (type instanceof DecimalType d) {
                 return ColumnShapes.withElements(array, ofDecimals(results, d, array));
             }
-            if (TypeTraits.isFloating(type)) {
+            if (NumberRules.isFloating(type)) {
                 DoubleInput in = DoubleInput.of(results, lambdaType);
                 double[] out = new double[total];
                 for (int row = 0; row < array.rowCount(); row++) {

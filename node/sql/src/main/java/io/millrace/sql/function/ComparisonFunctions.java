@@ -15,13 +15,17 @@ import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.EnumType;
 import io.millrace.values.column.FixedStringType;
 import io.millrace.values.column.LongInput;
+import io.millrace.values.column.NothingType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.RowComparator;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringInput;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.Supertype;
+import io.millrace.values.column.TimeType;
 import io.millrace.values.column.TupleType;
 import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.UuidType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.math.BigDecimal;
@@ -79,12 +83,12 @@ final class ComparisonFunctions implements FunctionFamily {
         if (op != Op.NOT_EQUALS && (isForeign(a.get(0), right) || isForeign(a.get(1), left))) {
             return Kernels.constantLong(NumberType.UINT8, 0);
         }
-        if (isText(a.get(0)) && !TypeTraits.isStringLike(right) && !(right instanceof ArrayType)) {
+        if (isText(a.get(0)) && !StringType.isStringLike(right) && !(right instanceof ArrayType)) {
             Column converted = literal(a.get(0), right, context);
             return new Resolved(NumberType.UINT8, (columns, n) -> compare(op, right, right, new Column[] {
                 new ConstColumn(converted, n), columns[1]}, n, context));
         }
-        if (isText(a.get(1)) && !TypeTraits.isStringLike(left) && !(left instanceof ArrayType)) {
+        if (isText(a.get(1)) && !StringType.isStringLike(left) && !(left instanceof ArrayType)) {
             Column converted = literal(a.get(1), left, context);
             return new Resolved(NumberType.UINT8,
                     (columns, n) -> compare(op, left, left, new Column[] {columns[0],
@@ -95,7 +99,7 @@ final class ComparisonFunctions implements FunctionFamily {
     }
 
     private static boolean isText(Argument argument) {
-        return argument.isConstant() && argument.type() == SimpleType.STRING;
+        return argument.isConstant() && argument.type() == StringType.STRING;
     }
 
     /** A text that is no element of the enum it is compared with; ClickHouse refuses it only for != . */
@@ -105,13 +109,13 @@ final class ComparisonFunctions implements FunctionFamily {
     }
 
     private static Column literal(Argument text, DataType type, FunctionContext context) {
-        if (type == SimpleType.NOTHING) {
+        if (type == NothingType.NOTHING) {
             return Columns.defaults(type, 1).single();
         }
         try {
-            return Columns.full(Casts.of(SimpleType.STRING, type, context.serverZone()).apply(constant(text)));
+            return Columns.full(Casts.of(StringType.STRING, type, context.serverZone()).apply(constant(text)));
         } catch (UserException e) {
-            if (type instanceof EnumType || TypeTraits.isTime(type) || type == SimpleType.UUID
+            if (type instanceof EnumType || TimeType.isTime(type) || type == UuidType.UUID
                     || type instanceof TupleType) {
                 throw e;
             }
@@ -134,14 +138,14 @@ final class ComparisonFunctions implements FunctionFamily {
         DataType left = a.get(0).type();
         DataType right = a.get(1).type();
         boolean numbers = isNumeric(left) && isNumeric(right);
-        boolean texts = TypeTraits.isStringLike(left) && TypeTraits.isStringLike(right);
-        boolean times = TypeTraits.isTime(left) && TypeTraits.isTime(right);
-        boolean enums = left instanceof EnumType && (left.equals(right) || TypeTraits.isInteger(right))
-                || right instanceof EnumType && TypeTraits.isInteger(left);
+        boolean texts = StringType.isStringLike(left) && StringType.isStringLike(right);
+        boolean times = TimeType.isTime(left) && TimeType.isTime(right);
+        boolean enums = left instanceof EnumType && (left.equals(right) || NumberRules.isInteger(right))
+                || right instanceof EnumType && NumberRules.isInteger(left);
         // A date is no number of days here: 20240303 or a year would be meant.
-        boolean timeNumbers = isMoment(left) && TypeTraits.isNumber(right)
-                || isMoment(right) && TypeTraits.isNumber(left);
-        boolean nothing = left == SimpleType.NOTHING || right == SimpleType.NOTHING;
+        boolean timeNumbers = isMoment(left) && NumberRules.isNumber(right)
+                || isMoment(right) && NumberRules.isNumber(left);
+        boolean nothing = left == NothingType.NOTHING || right == NothingType.NOTHING;
         boolean arrays = left instanceof ArrayType && right instanceof ArrayType;
         boolean tuples = left instanceof TupleType l && right instanceof TupleType r
                 && l.elements().size() == r.elements().size();
@@ -157,22 +161,23 @@ final class ComparisonFunctions implements FunctionFamily {
     }
 
     private static boolean isNumeric(DataType type) {
-        return TypeTraits.isNumber(type) || type instanceof DecimalType;
+        return NumberRules.isNumber(type) || type instanceof DecimalType;
     }
 
     private static Column compare(Op op, DataType left, DataType right, Column[] columns, int n,
             FunctionContext context) {
         byte[] out = new byte[n];
-        if (isWide(left) && TypeTraits.isFloating(right) || isWide(right) && TypeTraits.isFloating(left)) {
+        if (isWide(left) && NumberRules.isFloating(right) || isWide(right) && NumberRules.isFloating(left)) {
             exactly(op, left, right, columns, n, out);
-        } else if (isMoment(left) && TypeTraits.isFloating(right) || isMoment(right) && TypeTraits.isFloating(left)
-                || TypeTraits.isFloating(left) && isNumeric(right) || TypeTraits.isFloating(right) && isNumeric(left)) {
+        } else if (isMoment(left) && NumberRules.isFloating(right) || isMoment(right) && NumberRules.isFloating(left)
+                || NumberRules.isFloating(left) && isNumeric(right)
+                || NumberRules.isFloating(right) && isNumeric(left)) {
             DoubleInput x = DoubleInput.of(columns[0], left);
             DoubleInput y = DoubleInput.of(columns[1], right);
             for (int i = 0; i < n; i++) {
                 out[i] = (byte) (op.holds(x.at(i), y.at(i)) ? 1 : 0);
             }
-        } else if (TypeTraits.isStringLike(left) && TypeTraits.isStringLike(right)) {
+        } else if (StringType.isStringLike(left) && StringType.isStringLike(right)) {
             strings(op, columns, left, right, n, out);
         } else if (comparesAsLongs(left, right)) {
             longs(op, left, right, columns, n, out);
@@ -188,7 +193,7 @@ final class ComparisonFunctions implements FunctionFamily {
 
     /** An integer beyond 2^53 is not the same as its nearest double. */
     private static void exactly(Op op, DataType left, DataType right, Column[] columns, int n, byte[] out) {
-        boolean turned = TypeTraits.isFloating(left);
+        boolean turned = NumberRules.isFloating(left);
         LongInput x = LongInput.of(columns[turned ? 1 : 0], turned ? right : left);
         DoubleInput y = DoubleInput.of(columns[turned ? 0 : 1], turned ? left : right);
         boolean unsigned = (turned ? right : left) == NumberType.UINT64;
@@ -219,7 +224,7 @@ final class ComparisonFunctions implements FunctionFamily {
             return left instanceof DecimalType l && right instanceof DecimalType r && l.scale() == r.scale()
                     && l.widthBytes() <= 8 && r.widthBytes() <= 8;
         }
-        if (TypeTraits.isTime(left) && TypeTraits.isTime(right)) {
+        if (TimeType.isTime(left) && TimeType.isTime(right)) {
             return left.equals(right) || left instanceof DateTimeType
                     && right instanceof DateTimeType;
         }

@@ -10,6 +10,9 @@ import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.Conversion;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.LowCardinalityType;
+import io.millrace.values.column.NothingType;
+import io.millrace.values.column.NullableType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.RowComparator;
 import io.millrace.values.column.Supertype;
@@ -40,7 +43,7 @@ final class ConditionalFunctions implements FunctionFamily {
         r.add("isZeroOrNull", (a, c) -> {
             Signatures.count("isZeroOrNull", a, 1);
             DataType type = a.getFirst().type();
-            if (!TypeTraits.isNumber(TypeTraits.plain(type)) && !TypeTraits.isNothing(type)) {
+            if (!NumberRules.isNumber(TypeTraits.plain(type)) && !NothingType.isNothing(type)) {
                 throw Signatures.illegal("isZeroOrNull", a, 0);
             }
             return new Resolved(NumberType.UINT8, (columns, n) -> {
@@ -72,8 +75,8 @@ final class ConditionalFunctions implements FunctionFamily {
         int count = a.size() / 2;
         for (int i = 0; i < count; i++) {
             DataType condition = a.get(2 * i).type();
-            if (TypeTraits.number(TypeTraits.plain(condition)) != NumberType.UINT8
-                    && !TypeTraits.isNothing(condition)) {
+            if (NumberRules.number(TypeTraits.plain(condition)) != NumberType.UINT8
+                    && !NothingType.isNothing(condition)) {
                 throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Illegal type " + condition.text()
                         + " of " + (name.equals("if") ? "first argument (condition)" : "argument (condition)")
                         + " of function "
@@ -173,14 +176,14 @@ final class ConditionalFunctions implements FunctionFamily {
         List<Integer> places = new ArrayList<>();
         boolean closed = false;
         for (int i = 0; i < a.size() && !closed; i++) {
-            if (!TypeTraits.isNothing(a.get(i).type())) {
+            if (!NothingType.isNothing(a.get(i).type())) {
                 kept.add(a.get(i));
                 places.add(i);
                 closed = !a.get(i).type().isNullable();
             }
         }
         if (kept.isEmpty()) {
-            return new Resolved(TypeTraits.NULL, (columns, n) -> Columns.defaults(TypeTraits.NULL, n));
+            return new Resolved(NothingType.NULL, (columns, n) -> Columns.defaults(NothingType.NULL, n));
         }
         List<DataType> types = new ArrayList<>(kept.stream().map(Argument::type).toList());
         boolean total = closed;
@@ -211,8 +214,8 @@ final class ConditionalFunctions implements FunctionFamily {
 
     private static Resolved nullIf(List<Argument> a, FunctionContext context) {
         Signatures.count("nullIf", a, 2);
-        if (TypeTraits.isNothing(a.getFirst().type())) {
-            return new Resolved(TypeTraits.NULL, (columns, n) -> Columns.defaults(TypeTraits.NULL, n));
+        if (NothingType.isNothing(a.getFirst().type())) {
+            return new Resolved(NothingType.NULL, (columns, n) -> Columns.defaults(NothingType.NULL, n));
         }
         FunctionDefinition equals = FunctionRegistry.builtIn().find("equals");
         if (equals == null) {
@@ -274,7 +277,7 @@ final class ConditionalFunctions implements FunctionFamily {
         }
         DataType type = TypeTraits.asNullable(from);
         Conversion widen = Casts.of(from, type, context.serverZone());
-        boolean mask = type instanceof io.millrace.values.column.NullableType && !from.isNullable();
+        boolean mask = type instanceof NullableType && !from.isNullable();
         return new Resolved(type, (columns, n) -> mask && !(columns[0] instanceof ConstColumn)
                 ? ColumnShapes.withMask(columns[0], null)
                 : mask ? new ConstColumn(ColumnShapes.withMask(((ConstColumn) columns[0]).single(), null), n)

@@ -1,5 +1,6 @@
 package io.millrace.sql.function;
 
+import io.millrace.values.column.BoolType;
 import io.millrace.values.column.Casts;
 import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
@@ -8,14 +9,17 @@ import io.millrace.values.column.DataType;
 import io.millrace.values.column.DataTypes;
 import io.millrace.values.column.DateTime64Type;
 import io.millrace.values.column.DateTimeType;
+import io.millrace.values.column.DateType;
 import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.FixedStringType;
 import io.millrace.values.column.LowCardinalityType;
+import io.millrace.values.column.NothingType;
 import io.millrace.values.column.NullableType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.TextCasts;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.UuidType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.DateTimeException;
@@ -32,12 +36,12 @@ final class ConversionFunctions implements FunctionFamily {
         for (NumberType type : NumberType.values()) {
             family(r, "to" + type.text(), (a, from) -> type, 1);
         }
-        family(r, "toDate", (a, from) -> SimpleType.DATE, 2);
-        family(r, "toDate32", (a, from) -> SimpleType.DATE32, 2);
+        family(r, "toDate", (a, from) -> DateType.DATE, 2);
+        family(r, "toDate32", (a, from) -> DateType.DATE32, 2);
         family(r, "toDateTime", (a, from) -> dateTime("toDateTime", a, from), 3);
         family(r, "toDateTime64", (a, from) -> dateTime64("toDateTime64", a, from, 1), 3);
-        family(r, "toUUID", (a, from) -> SimpleType.UUID, 1);
-        family(r, "toBool", (a, from) -> SimpleType.BOOL, 1);
+        family(r, "toUUID", (a, from) -> UuidType.UUID, 1);
+        family(r, "toBool", (a, from) -> BoolType.BOOL, 1);
         for (int precision : new int[] {9, 18, 38, 76}) {
             String name = "toDecimal" + (precision == 9 ? 32 : precision == 18 ? 64 : precision == 38 ? 128 : 256);
             family(r, name, (a, from) -> decimal(name, a, precision), 2);
@@ -61,7 +65,7 @@ final class ConversionFunctions implements FunctionFamily {
         r.add("toLowCardinality", (a, c) -> {
             Signatures.count("toLowCardinality", a, 1);
             DataType from = a.getFirst().type();
-            if (!(from instanceof LowCardinalityType) && !TypeTraits.canBeLowCardinality(from)) {
+            if (!(from instanceof LowCardinalityType) && !from.canBeLowCardinality()) {
                 throw Signatures.illegal("toLowCardinality", a, 0);
             }
             return cast(from, from instanceof LowCardinalityType ? from : new LowCardinalityType(from), c);
@@ -87,7 +91,7 @@ final class ConversionFunctions implements FunctionFamily {
         r.add(name, (a, c) -> {
             Signatures.count(name, a, 1, most);
             DataType to = target.of(a, a.getFirst().type());
-            if (a.size() == 2 && (to == SimpleType.DATE || to == SimpleType.DATE32)) {
+            if (a.size() == 2 && (to == DateType.DATE || to == DateType.DATE32)) {
                 return inZone(name, a, to, c);
             }
             return cast(a.getFirst().type(), to, c);
@@ -125,7 +129,7 @@ final class ConversionFunctions implements FunctionFamily {
     }
 
     private static DataType dateTime(String name, List<Argument> a, DataType from) {
-        if (a.size() > 1 && TypeTraits.isInteger(a.get(1).type())) {
+        if (a.size() > 1 && NumberRules.isInteger(a.get(1).type())) {
             // A number says how many digits of the second's fraction are kept.
             DateTime64Type scaled = (DateTime64Type) dateTime64(name, a, from, 1);
             return scaled.precision() == 0 ? new DateTimeType(scaled.zone()) : scaled;
@@ -197,21 +201,21 @@ final class ConversionFunctions implements FunctionFamily {
                 default -> throw Signatures.illegal("toString", a, 0);
             };
         }
-        return cast(from, SimpleType.STRING, c);
+        return cast(from, StringType.STRING, c);
     }
 
     private static Resolved castTo(String name, List<Argument> a, FunctionContext c) {
         Signatures.count(name, a, 2);
         DataType to = DataTypes.parse(Signatures.constantString(name, a, 1));
         DataType from = a.getFirst().type();
-        if (TypeTraits.isNothing(from) && from.isNullable() && !to.isNullable()) {
+        if (NothingType.isNothing(from) && from.isNullable() && !to.isNullable()) {
             throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE, "Cannot convert NULL to a non-nullable type");
         }
         return cast(from, to, c);
     }
 
     private static void requireString(String name, List<Argument> a) {
-        if (!TypeTraits.isStringLike(a.getFirst().type())) {
+        if (!StringType.isStringLike(a.getFirst().type())) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Illegal type " + a.getFirst().type().text()
                     + " of first argument of function " + name
                     + ". Conversion functions with postfix 'OrZero' or 'OrNull' "
@@ -248,7 +252,7 @@ final class ConversionFunctions implements FunctionFamily {
                     "Default value type should be same as cast type. Expected "
                             + to.text() + ". Actual " + a.getLast().type().text());
         }
-        Conversion attempt = TypeTraits.isStringLike(a.getFirst().type())
+        Conversion attempt = StringType.isStringLike(a.getFirst().type())
                 ? TextCasts.fromTextOrNull(new NullableType(to), c.serverZone(), true, false)
                 : Casts.of(a.getFirst().type(), new NullableType(to), c.serverZone());
         return new Resolved(to, (columns, n) -> {

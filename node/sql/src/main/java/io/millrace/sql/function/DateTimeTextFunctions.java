@@ -9,13 +9,15 @@ import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
 import io.millrace.values.column.DateTimeType;
+import io.millrace.values.column.DateType;
 import io.millrace.values.column.IntColumnBuilder;
 import io.millrace.values.column.LongColumnBuilder;
 import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.NullableType;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.NumberType;
 import io.millrace.values.column.StringInput;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.Ticks;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -109,9 +111,9 @@ final class DateTimeTextFunctions implements FunctionFamily {
         TimeFunctions.time(function, a, index);
         DataType from = a.get(index).type();
         ZoneId zone = TimeFunctions.zone(from, c);
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             LongInput days = LongInput
-                    .of(TimeFunctions.parts(columns[index], from, zone, io.millrace.values.column.NumberType.INT64,
+                    .of(TimeFunctions.parts(columns[index], from, zone, NumberType.INT64,
                             n, (day, second) -> day), true);
             return Kernels.strings(n, (row, out) -> text.put(days.at(row), out));
         });
@@ -152,10 +154,10 @@ final class DateTimeTextFunctions implements FunctionFamily {
         }
         ZoneId given = zoneOfRow ? null : ConversionFunctions.zone("formatDateTime", a, 2);
         ZoneId zone = given == null ? TimeFunctions.zone(from, c) : given;
-        boolean date = from == SimpleType.DATE || from == SimpleType.DATE32;
+        boolean date = from == DateType.DATE || from == DateType.DATE32;
         int digits = from instanceof DateTime64Type t ? t.precision() : 0;
         long ticks = Ticks.perSecond(digits);
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             LongInput in = LongInput.of(columns[0], from);
             ZoneClock same = new ZoneClock(zone);
             StringInput zones = zoneOfRow ? StringInput.of(columns[2]) : null;

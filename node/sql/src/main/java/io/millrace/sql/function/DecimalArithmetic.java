@@ -23,7 +23,7 @@ final class DecimalArithmetic {
     static Resolved resolve(String name, List<Argument> a) {
         DataType left = a.get(0).type();
         DataType right = a.get(1).type();
-        if (TypeTraits.isFloating(left) || TypeTraits.isFloating(right)) {
+        if (NumberRules.isFloating(left) || NumberRules.isFloating(right)) {
             return ArithmeticFunctions.doubles(NumberType.FLOAT64, a, switch (name) {
                 case "plus" -> Double::sum;
                 case "minus" -> (x, y) -> x - y;
@@ -83,7 +83,7 @@ final class DecimalArithmetic {
     static Resolved divide(String name, List<Argument> a, boolean quotient, boolean strict) {
         DataType left = a.get(0).type();
         DataType right = a.get(1).type();
-        if (TypeTraits.isFloating(left) || TypeTraits.isFloating(right)) {
+        if (NumberRules.isFloating(left) || NumberRules.isFloating(right)) {
             return ArithmeticFunctions.doubles(NumberType.FLOAT64, a, quotient ? (x, y) -> Math.rint(x / y)
                     : (x, y) -> x - (x / y < 0 ? Math.ceil(x / y) : Math.floor(x / y)) * y);
         }
@@ -136,7 +136,7 @@ final class DecimalArithmetic {
     }
 
     private static boolean isExact(DataType type) {
-        return type instanceof DecimalType || TypeTraits.isInteger(type);
+        return type instanceof DecimalType || NumberRules.isInteger(type);
     }
 
     private static int scale(DataType type) {

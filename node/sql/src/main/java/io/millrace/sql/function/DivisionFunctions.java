@@ -4,13 +4,13 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTimeType;
+import io.millrace.values.column.DateType;
 import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -81,10 +81,10 @@ final class DivisionFunctions implements FunctionFamily {
         if ((left instanceof DecimalType || right instanceof DecimalType) && failure != OnFailure.NULL) {
             return DecimalArithmetic.divide(name, a, operation == Operation.QUOTIENT, failure == OnFailure.THROW);
         }
-        boolean ofTime = operation != Operation.QUOTIENT && TypeTraits.isInteger(right)
-                && (left == SimpleType.DATE || left instanceof DateTimeType);
-        NumberType x = ofTime ? NumberRules.integer(false, TypeTraits.widthBytes(left)) : TypeTraits.number(left);
-        NumberType y = TypeTraits.number(right);
+        boolean ofTime = operation != Operation.QUOTIENT && NumberRules.isInteger(right)
+                && (left == DateType.DATE || left instanceof DateTimeType);
+        NumberType x = ofTime ? NumberRules.integer(false, TypeTraits.widthBytes(left)) : NumberRules.number(left);
+        NumberType y = NumberRules.number(right);
         if (x == null || y == null) {
             throw Signatures.illegalPair(name, a);
         }
@@ -190,8 +190,8 @@ final class DivisionFunctions implements FunctionFamily {
 
     private static Resolved divisors(String name, List<Argument> a, boolean multiple) {
         Signatures.count(name, a, 2);
-        NumberType x = TypeTraits.number(a.get(0).type());
-        NumberType y = TypeTraits.number(a.get(1).type());
+        NumberType x = NumberRules.number(a.get(0).type());
+        NumberType y = NumberRules.number(a.get(1).type());
         if (x == null || y == null || x.isFloating() || y.isFloating()) {
             throw Signatures.illegalPair(name, a);
         }

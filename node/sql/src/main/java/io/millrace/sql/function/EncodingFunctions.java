@@ -13,10 +13,12 @@ import io.millrace.values.column.IntColumnBuilder;
 import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.NullableType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringInput;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.UuidType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Base64;
@@ -70,9 +72,9 @@ final class EncodingFunctions implements FunctionFamily {
         Signatures.count(name, a, 1);
         DataType type = a.getFirst().type();
         boolean wideDecimal = type instanceof DecimalType d && d.widthBytes() > 8;
-        if (TypeTraits.isStringLike(type) || type == SimpleType.UUID || wideDecimal) {
-            boolean uuid = type == SimpleType.UUID;
-            return new Resolved(SimpleType.STRING, (columns, n) -> {
+        if (StringType.isStringLike(type) || type == UuidType.UUID || wideDecimal) {
+            boolean uuid = type == UuidType.UUID;
+            return new Resolved(StringType.STRING, (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
                 return Kernels.strings(n, (row, out) -> {
                     for (int i = 0; i < in.length(row); i++) {
@@ -82,8 +84,8 @@ final class EncodingFunctions implements FunctionFamily {
                 });
             });
         }
-        if (TypeTraits.isFloating(type)) {
-            return new Resolved(SimpleType.STRING, (columns, n) -> {
+        if (NumberRules.isFloating(type)) {
+            return new Resolved(StringType.STRING, (columns, n) -> {
                 Column full = Columns.full(columns[0]);
                 return Kernels.strings(n, (row, out) -> {
                     long bits = full instanceof FloatColumn f ? Float.floatToRawIntBits(f.valueAt(row))
@@ -98,7 +100,7 @@ final class EncodingFunctions implements FunctionFamily {
             throw Signatures.illegal(name, a, 0);
         }
         int width = TypeTraits.widthBytes(type);
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             LongInput in = LongInput.of(columns[0], false);
             return Kernels.strings(n, (row, out) -> {
                 if (type instanceof DecimalType) {
@@ -148,7 +150,7 @@ final class EncodingFunctions implements FunctionFamily {
     private static Resolved ipv4(String name, List<Argument> a, boolean hideLast) {
         Signatures.count(name, a, 1);
         Signatures.integer(name, a, 0);
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             LongInput in = Kernels.integers(columns, a, 0);
             return Kernels.strings(n, (row, out) -> {
                 for (int shift = 24; shift >= 0; shift -= 8) {
@@ -211,8 +213,8 @@ final class EncodingFunctions implements FunctionFamily {
     private static Resolved reinterpret(String name, List<Argument> a, NumberType type) {
         Signatures.count(name, a, 1);
         DataType from = a.getFirst().type();
-        boolean text = TypeTraits.isStringLike(from) || from == SimpleType.UUID;
-        if (!text && !TypeTraits.isLongBacked(from) && !TypeTraits.isFloating(from)) {
+        boolean text = StringType.isStringLike(from) || from == UuidType.UUID;
+        if (!text && !TypeTraits.isLongBacked(from) && !NumberRules.isFloating(from)) {
             throw Signatures.illegal(name, a, 0);
         }
         return new Resolved(type, (columns, n) -> {
@@ -252,7 +254,7 @@ final class EncodingFunctions implements FunctionFamily {
             throw Signatures.illegal("reinterpretAsString", a, 0);
         }
         int width = TypeTraits.widthBytes(from);
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             LongInput in = LongInput.of(columns[0], from);
             return Kernels.strings(n, (row, out) -> {
                 int used = width;

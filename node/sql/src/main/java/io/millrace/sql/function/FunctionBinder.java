@@ -10,6 +10,7 @@ import io.millrace.values.column.DataType;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.DictionaryEncoder;
 import io.millrace.values.column.LowCardinalityType;
+import io.millrace.values.column.NothingType;
 import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
@@ -60,7 +61,7 @@ public final class FunctionBinder {
         }
         boolean any = arguments.stream().anyMatch(a -> a.type() instanceof LowCardinalityType);
         boolean alone = dictionaries <= 1 && dictionaries + constants == arguments.size();
-        boolean wraps = any && alone && TypeTraits.canBeLowCardinality(inner.type())
+        boolean wraps = any && alone && inner.type().canBeLowCardinality()
                 && !definition.has(Trait.PLAIN_RESULT)
                 && !definition.has(Trait.VOLATILE);
         boolean[] isLow = new boolean[arguments.size()];
@@ -120,8 +121,8 @@ public final class FunctionBinder {
         if (definition.has(Trait.HANDLES_NULLS) || arguments.stream().noneMatch(a -> a.type().isNullable())) {
             return definition.function().resolve(arguments, context);
         }
-        if (arguments.stream().anyMatch(a -> TypeTraits.isNothing(a.type()) && a.type().isNullable())) {
-            return new Resolved(TypeTraits.NULL, (columns, rowCount) -> Columns.defaults(TypeTraits.NULL, rowCount));
+        if (arguments.stream().anyMatch(a -> NothingType.isNothing(a.type()) && a.type().isNullable())) {
+            return new Resolved(NothingType.NULL, (columns, rowCount) -> Columns.defaults(NothingType.NULL, rowCount));
         }
         List<Argument> plain = arguments.stream().map(Argument::withoutNullable).toList();
         Resolved inner = definition.function().resolve(plain, context);

@@ -13,6 +13,7 @@ import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.FixedStringType;
 import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.LongInput;
+import io.millrace.values.column.NothingType;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.column.TupleColumn;
@@ -134,7 +135,7 @@ final class HashFunctions implements FunctionFamily {
 
     private static long[] ofArrays(HashAlgorithm algorithm, long @Nullable [] before, ArrayColumn arrays,
             ArrayType array, int n) {
-        long[] elements = TypeTraits.isNothing(array.element()) ? new long[0]
+        long[] elements = NothingType.isNothing(array.element()) ? new long[0]
                 : hashes(algorithm, null, ColumnShapes.withoutNulls(ColumnShapes.flat(arrays.elements())),
                         TypeTraits.plain(array.element()), arrays.elements().rowCount());
         long[] out = new long[n];

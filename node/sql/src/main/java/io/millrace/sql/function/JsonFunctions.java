@@ -4,6 +4,7 @@ import io.millrace.sql.json.JsonCursor;
 import io.millrace.sql.json.JsonReader;
 import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.column.ArrayType;
+import io.millrace.values.column.BoolType;
 import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
@@ -12,10 +13,10 @@ import io.millrace.values.column.DataTypes;
 import io.millrace.values.column.EnumType;
 import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.LongInput;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringInput;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.ValueText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -39,11 +40,11 @@ final class JsonFunctions implements FunctionFamily {
     @Override
     public void register(FunctionRegistry.Registration registration) {
         Plain r = new Plain(registration);
-        typed(r, "JSONExtractString", SimpleType.STRING);
+        typed(r, "JSONExtractString", StringType.STRING);
         typed(r, "JSONExtractInt", NumberType.INT64);
         typed(r, "JSONExtractUInt", NumberType.UINT64);
         typed(r, "JSONExtractFloat", NumberType.FLOAT64);
-        r.add("JSONExtractBool", (a, c) -> extract("JSONExtractBool", a, 1, SimpleType.BOOL, NumberType.UINT8, c));
+        r.add("JSONExtractBool", (a, c) -> extract("JSONExtractBool", a, 1, BoolType.BOOL, NumberType.UINT8, c));
         r.add("JSONExtract", (a, c) -> {
             Signatures.count("JSONExtract", a, 2, Integer.MAX_VALUE);
             DataType type = DataTypes.parse(Signatures.constantString("JSONExtract", a, a.size() - 1));
@@ -106,7 +107,7 @@ final class JsonFunctions implements FunctionFamily {
             keys = new StringInput[a.size()];
             places = new LongInput[a.size()];
             for (int i = first; i < a.size(); i++) {
-                if (TypeTraits.isStringLike(a.get(i).type())) {
+                if (StringType.isStringLike(a.get(i).type())) {
                     keys[i] = StringInput.of(columns[i]);
                 } else {
                     places[i] = LongInput.of(columns[i], a.get(i).type());
@@ -132,7 +133,7 @@ final class JsonFunctions implements FunctionFamily {
         Signatures.count(name, a, first, Integer.MAX_VALUE);
         Signatures.string(name, a, 0);
         for (int i = first; i < a.size(); i++) {
-            if (!TypeTraits.isStringLike(a.get(i).type()) && !TypeTraits.isInteger(a.get(i).type())) {
+            if (!StringType.isStringLike(a.get(i).type()) && !NumberRules.isInteger(a.get(i).type())) {
                 throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                         "The argument " + (i + 1) + " of function " + name
                                 + " should be a string specifying key or an integer specifying index, illegal type: "
@@ -169,7 +170,7 @@ final class JsonFunctions implements FunctionFamily {
 
     private static Resolved strings(String name, List<Argument> a, ToText text) {
         checkPath(name, a, 1);
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput json = StringInput.of(columns[0]);
             Path path = new Path(a, columns, 1);
             JsonCursor cursor = new JsonCursor();
@@ -211,7 +212,7 @@ final class JsonFunctions implements FunctionFamily {
 
     private static Resolved arrays(String name, List<Argument> a, char kind) {
         checkPath(name, a, 1);
-        return new Resolved(new ArrayType(SimpleType.STRING), (columns, n) -> {
+        return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
             StringInput json = StringInput.of(columns[0]);
             Path path = new Path(a, columns, 1);
             JsonCursor cursor = new JsonCursor();
@@ -233,7 +234,7 @@ final class JsonFunctions implements FunctionFamily {
 
     private static Resolved keys(String name, List<Argument> a) {
         checkPath(name, a, 1);
-        return new Resolved(new ArrayType(SimpleType.STRING), (columns, n) -> {
+        return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
             StringInput json = StringInput.of(columns[0]);
             Path path = new Path(a, columns, 1);
             JsonCursor cursor = new JsonCursor();
@@ -261,7 +262,7 @@ final class JsonFunctions implements FunctionFamily {
                 List.of(new Argument(names.type(), null), new Argument(a.getLast().type(),
                         null)),
                 c);
-        return new Resolved(SimpleType.STRING,
+        return new Resolved(StringType.STRING,
                 (columns, n) -> pick.kernel()
                         .apply(new Column[] {names.kernel()
                                 .apply(Arrays
@@ -275,7 +276,7 @@ final class JsonFunctions implements FunctionFamily {
         Signatures.string(name, a, 0);
         String path = Signatures.constantString(name, a, 1);
         List<Object> steps = JsonPath.parse(name, path);
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput json = StringInput.of(columns[0]);
             JsonCursor cursor = new JsonCursor();
             return Kernels.strings(n, (row, out) -> {
@@ -295,7 +296,7 @@ final class JsonFunctions implements FunctionFamily {
     private static Resolved toJson(List<Argument> a, FunctionContext c) {
         Signatures.count("toJSONString", a, 1);
         DataType type = a.getFirst().type();
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             ValueText values = new ValueText(type, FormatSettings.defaults(c.serverZone()));
             ByteSink text = new ByteSink(64);
             return Kernels.strings(n, (row, out) -> {

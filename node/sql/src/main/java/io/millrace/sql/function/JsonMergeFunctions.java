@@ -3,13 +3,14 @@ package io.millrace.sql.function;
 import io.millrace.sql.json.JsonCursor;
 import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.column.ByteSink;
+import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.FormatSettings;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringInput;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.ValueText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -50,7 +51,7 @@ final class JsonMergeFunctions implements FunctionFamily {
         for (int i = 0; i < a.size(); i++) {
             Signatures.string("JSONMergePatch", a, i);
         }
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput[] in = new StringInput[columns.length];
             for (int i = 0; i < in.length; i++) {
                 in[i] = StringInput.of(columns[i]);
@@ -126,7 +127,7 @@ final class JsonMergeFunctions implements FunctionFamily {
     }
 
     private static String quoted(String text) {
-        return json(SimpleType.STRING, ColumnShapes.string(text));
+        return json(StringType.STRING, ColumnShapes.string(text));
     }
 
     /** A number with a point or an exponent stays one that shows it is a float. */
@@ -136,7 +137,7 @@ final class JsonMergeFunctions implements FunctionFamily {
         return text.matches("-?\\d+") ? text + ".0" : text;
     }
 
-    private static String json(DataType type, io.millrace.values.column.Column one) {
+    private static String json(DataType type, Column one) {
         ByteSink out = new ByteSink(32);
         new ValueText(type, FormatSettings.defaults(ZoneOffset.UTC)).writeJson(one, 0, out);
         return out.copyString();

@@ -6,9 +6,9 @@ import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
+import io.millrace.values.column.StringType;
 import java.util.List;
 
 /** Kernels from what is done to one row. */
@@ -43,7 +43,7 @@ final class Kernels {
     static Resolved mapString(String name, List<Argument> a, StringToString map) {
         Signatures.count(name, a, 1);
         Signatures.string(name, a, 0);
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             return strings(n, (row, out) -> map.apply(in.bytes(), in.start(row), in.end(row), out));
         });
@@ -71,7 +71,7 @@ final class Kernels {
 
     /** The same for every row: known when the function is resolved. */
     static Resolved constantString(String value) {
-        return new Resolved(SimpleType.STRING, (columns, n) -> ColumnShapes.constantString(value, n));
+        return new Resolved(StringType.STRING, (columns, n) -> ColumnShapes.constantString(value, n));
     }
 
     static Resolved constantLong(DataType type, long value) {

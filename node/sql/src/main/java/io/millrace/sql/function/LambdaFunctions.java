@@ -8,6 +8,8 @@ import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FloatColumn;
+import io.millrace.values.column.NothingType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.RowComparator;
 import io.millrace.values.column.RowSort;
@@ -71,7 +73,7 @@ final class LambdaFunctions implements FunctionFamily {
     }
 
     static DataType condition(String name, DataType lambdaType) {
-        if (!TypeTraits.isNumber(TypeTraits.plain(lambdaType)) && !TypeTraits.isNothing(lambdaType)) {
+        if (!NumberRules.isNumber(TypeTraits.plain(lambdaType)) && !NothingType.isNothing(lambdaType)) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "Unexpected type of filter column: the lambda of " + name
                             + " returns " + lambdaType.text() + " instead of UInt8");
@@ -161,7 +163,7 @@ final class LambdaFunctions implements FunctionFamily {
     private record Extreme(int sign) implements HigherOrderFunction {
         @Override
         public DataType resultType(String name, DataType lambdaType, DataType elementType) {
-            if (TypeTraits.isNothing(lambdaType) && !lambdaType.isNullable()) {
+            if (NothingType.isNothing(lambdaType) && !lambdaType.isNullable()) {
                 throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                         name + " cannot be performed on an array without a type of elements");
             }

@@ -1,13 +1,18 @@
 package io.millrace.sql.function;
 
+import io.millrace.values.column.BoolType;
+import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DoubleInput;
+import io.millrace.values.column.NothingType;
 import io.millrace.values.column.NullableType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.TypeTraits;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.util.List;
 
 /** and, or, xor, not: three-valued, numbers count as true unless zero. */
@@ -27,10 +32,10 @@ public final class LogicFunctions implements FunctionFamily {
     private static Resolved not(List<Argument> a) {
         Signatures.count("not", a, 1);
         DataType type = a.getFirst().type();
-        if (!TypeTraits.isNumber(type)) {
+        if (!NumberRules.isNumber(type)) {
             throw Signatures.illegal("not", a, 0);
         }
-        return new Resolved(type == SimpleType.BOOL ? SimpleType.BOOL : NumberType.UINT8, (columns, n) -> {
+        return new Resolved(type == BoolType.BOOL ? BoolType.BOOL : NumberType.UINT8, (columns, n) -> {
             byte[] out = truths(columns[0], type, n);
             for (int i = 0; i < n; i++) {
                 out[i] ^= 1;
@@ -45,16 +50,16 @@ public final class LogicFunctions implements FunctionFamily {
         boolean anyBool = false;
         for (int i = 0; i < a.size(); i++) {
             DataType type = a.get(i).type();
-            if (!TypeTraits.isNumber(TypeTraits.plain(type)) && !TypeTraits.isNothing(type)) {
-                throw new io.millrace.values.error.UserException(
-                        io.millrace.values.error.ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+            if (!NumberRules.isNumber(TypeTraits.plain(type)) && !NothingType.isNothing(type)) {
+                throw new UserException(
+                        ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                         "Illegal type (" + type.text() + ") of "
                                 + (i + 1) + " argument of function " + name);
             }
             nullable |= type.isNullable();
-            anyBool |= TypeTraits.plain(type) == SimpleType.BOOL;
+            anyBool |= TypeTraits.plain(type) == BoolType.BOOL;
         }
-        DataType plain = anyBool ? SimpleType.BOOL : NumberType.UINT8;
+        DataType plain = anyBool ? BoolType.BOOL : NumberType.UINT8;
         DataType type = nullable ? new NullableType(plain) : plain;
         boolean masked = nullable;
         return new Resolved(type, (columns, n) -> {
@@ -93,14 +98,14 @@ public final class LogicFunctions implements FunctionFamily {
     /** 0, 1 or, for NULL, 2 per row. Fresh. */
     public static byte[] truths(Column column, DataType type, int rowCount) {
         byte[] out = new byte[rowCount];
-        if (TypeTraits.isNothing(type)) {
+        if (NothingType.isNothing(type)) {
             java.util.Arrays.fill(out, UNKNOWN);
             return out;
         }
         Column flat = ColumnShapes.withoutDictionary(column);
         byte[] nulls = type.isNullable() ? ColumnShapes.nullMask(flat) : null;
         Column values = ColumnShapes.withoutNulls(flat);
-        if (values instanceof io.millrace.values.column.ByteColumn bytes) {
+        if (values instanceof ByteColumn bytes) {
             byte[] in = bytes.values();
             int from = bytes.offset();
             for (int i = 0; i < rowCount; i++) {

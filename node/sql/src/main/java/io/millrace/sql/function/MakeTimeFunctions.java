@@ -6,11 +6,11 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
 import io.millrace.values.column.DateTimeType;
+import io.millrace.values.column.DateType;
 import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.DoubleInput;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.Ticks;
-import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.ZoneId;
@@ -22,15 +22,15 @@ final class MakeTimeFunctions implements FunctionFamily {
 
     @Override
     public void register(FunctionRegistry.Registration r) {
-        r.add("makeDate", (a, c) -> date("makeDate", a, SimpleType.DATE, 1970, 0xFFFF));
-        r.add("makeDate32", (a, c) -> date("makeDate32", a, SimpleType.DATE32, 1900, 120_529));
+        r.add("makeDate", (a, c) -> date("makeDate", a, DateType.DATE, 1970, 0xFFFF));
+        r.add("makeDate32", (a, c) -> date("makeDate32", a, DateType.DATE32, 1900, 120_529));
         r.add("makeDateTime", (a, c) -> dateTime(a, c));
         r.add("makeDateTime64", (a, c) -> dateTime64(a, c));
     }
 
     private static void numbers(String name, List<Argument> a, int count) {
         for (int i = 0; i < Math.min(count, a.size()); i++) {
-            if (!TypeTraits.isNumber(a.get(i).type()) && !(a.get(i).type() instanceof DecimalType)) {
+            if (!NumberRules.isNumber(a.get(i).type()) && !(a.get(i).type() instanceof DecimalType)) {
                 throw Signatures.illegal(name, a, i);
             }
         }

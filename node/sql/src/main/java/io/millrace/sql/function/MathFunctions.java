@@ -2,12 +2,14 @@ package io.millrace.sql.function;
 
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ColumnShapes;
+import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.LongInput;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.Ticks;
 import io.millrace.values.column.WideIntegers;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -104,7 +106,7 @@ final class MathFunctions implements FunctionFamily {
 
     private static Resolved real(String name, List<Argument> a, DoubleUnaryOperator operator) {
         Signatures.count(name, a, 1);
-        if (!TypeTraits.isNumber(a.getFirst().type()) && !(a.getFirst().type() instanceof DecimalType)) {
+        if (!NumberRules.isNumber(a.getFirst().type()) && !(a.getFirst().type() instanceof DecimalType)) {
             throw Signatures.illegal(name, a, 0);
         }
         DataType type = a.getFirst().type() == NumberType.FLOAT32 ? NumberType.FLOAT32 : NumberType.FLOAT64;
@@ -114,7 +116,7 @@ final class MathFunctions implements FunctionFamily {
     private static Resolved real2(String name, List<Argument> a, java.util.function.DoubleBinaryOperator operator) {
         Signatures.count(name, a, 2);
         for (int i = 0; i < 2; i++) {
-            if (!TypeTraits.isNumber(a.get(i).type()) && !(a.get(i).type() instanceof DecimalType)) {
+            if (!NumberRules.isNumber(a.get(i).type()) && !(a.get(i).type() instanceof DecimalType)) {
                 throw Signatures.illegal(name, a, i);
             }
         }
@@ -124,7 +126,7 @@ final class MathFunctions implements FunctionFamily {
     private static Resolved constant(String name, List<Argument> a, double value) {
         Signatures.count(name, a, 0);
         return new Resolved(NumberType.FLOAT64,
-                (columns, n) -> new io.millrace.values.column.ConstColumn(ColumnShapes.ofDoubles(
+                (columns, n) -> new ConstColumn(ColumnShapes.ofDoubles(
                         NumberType.FLOAT64, new double[] {value}, 1), n));
     }
 
@@ -151,7 +153,7 @@ final class MathFunctions implements FunctionFamily {
                 return out.build();
             });
         }
-        NumberType number = TypeTraits.number(type);
+        NumberType number = NumberRules.number(type);
         if (number == null) {
             throw Signatures.illegal(name, a, 0);
         }
@@ -159,7 +161,7 @@ final class MathFunctions implements FunctionFamily {
             if (scale >= 0) {
                 return new Resolved(number, (columns, n) -> columns[0]);
             }
-            long unit = io.millrace.values.column.Ticks.perSecond(Math.min(18, -scale));
+            long unit = Ticks.perSecond(Math.min(18, -scale));
             return new Resolved(number, (columns, n) -> {
                 LongInput in = LongInput.of(columns[0], number);
                 return Kernels.longs(number, n, row -> roundLong(in.at(row), unit, mode));

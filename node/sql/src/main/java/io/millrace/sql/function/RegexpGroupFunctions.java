@@ -2,9 +2,9 @@ package io.millrace.sql.function;
 
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.ArrayType;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
+import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,7 @@ final class RegexpGroupFunctions implements FunctionFamily {
     public void register(FunctionRegistry.Registration r) {
         r.add("extractGroups", (a, c) -> {
             Pattern pattern = pattern("extractGroups", a);
-            return new Resolved(new ArrayType(SimpleType.STRING), (columns, n) -> {
+            return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
                 return SplitFunctions.arrays(n, (row, add) -> {
                     Matcher m = WatchedText.matcher(pattern, in.latin1(row));
@@ -58,7 +58,7 @@ final class RegexpGroupFunctions implements FunctionFamily {
     private static Resolved all(String name, List<Argument> a, boolean byGroup) {
         Pattern pattern = pattern(name, a);
         int groupCount = pattern.matcher("").groupCount();
-        ArrayType type = new ArrayType(new ArrayType(SimpleType.STRING));
+        ArrayType type = new ArrayType(new ArrayType(StringType.STRING));
         return new Resolved(type, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             ArrayColumnBuilder out = (ArrayColumnBuilder) type.newBuilder(n);

@@ -3,10 +3,11 @@ package io.millrace.sql.function;
 import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringInput;
+import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
@@ -174,14 +175,14 @@ final class SearchFunctions implements FunctionFamily {
         r.add(name, (a, c) -> {
             Signatures.count(name, a, 2);
             Signatures.string(name, a, 0);
-            if (!(a.get(1).type() instanceof ArrayType t) || t.element() != SimpleType.STRING
+            if (!(a.get(1).type() instanceof ArrayType t) || t.element() != StringType.STRING
                     || !a.get(1).isConstant()) {
                 throw Signatures.illegal(name, a, 1);
             }
             StringInput parts = StringInput
-                    .of(io.millrace.values.column.ColumnShapes.compact(Objects.requireNonNull(a.get(1)
+                    .of(ColumnShapes.compact(Objects.requireNonNull(a.get(1)
                             .constant())).elements());
-            int count = io.millrace.values.column.ColumnShapes
+            int count = ColumnShapes
                     .compact(Objects.requireNonNull(a.get(1).constant()))
                     .lengthAt(0);
             Pattern[] patterns = new Pattern[count];
@@ -272,7 +273,7 @@ final class SearchFunctions implements FunctionFamily {
         for (int i = 0; i < 3; i++) {
             Signatures.string(name, a, i);
         }
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput text = StringInput.of(columns[0]);
             StringInput part = StringInput.of(columns[1]);
             StringInput with = StringInput.of(columns[2]);
@@ -311,7 +312,7 @@ final class SearchFunctions implements FunctionFamily {
             }
         }
         boolean nothing = a.get(1).string().isEmpty();
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput text = StringInput.of(columns[0]);
             return Kernels.strings(n, (row, out) -> {
                 Matcher m = WatchedText.matcher(pattern, text.latin1(row));
@@ -385,7 +386,7 @@ final class SearchFunctions implements FunctionFamily {
         Signatures.count("extractAll", a, 2);
         Signatures.string("extractAll", a, 0);
         Pattern pattern = pattern("extractAll", a, 1, 0);
-        return new Resolved(new ArrayType(SimpleType.STRING), (columns, n) -> {
+        return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
             StringInput text = StringInput.of(columns[0]);
             return SplitFunctions.arrays(n, (row, add) -> {
                 Matcher m = WatchedText.matcher(pattern, text.latin1(row));

@@ -10,9 +10,10 @@ import io.millrace.values.column.DataType;
 import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.FixedStringType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.StringType;
+import io.millrace.values.column.UuidType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.lang.invoke.MethodHandles;
@@ -80,7 +81,7 @@ final class ServerFunctions implements FunctionFamily {
             }
             return ColumnShapes.ofDoubles(NumberType.FLOAT64, out, n);
         }), Trait.VOLATILE);
-        r.add("generateUUIDv4", (a, c) -> new Resolved(SimpleType.UUID, (columns, n) -> {
+        r.add("generateUUIDv4", (a, c) -> new Resolved(UuidType.UUID, (columns, n) -> {
             byte[] bytes = new byte[16 * n];
             for (int i = 0; i < n; i++) {
                 UUID id = UUID.randomUUID();
@@ -104,7 +105,7 @@ final class ServerFunctions implements FunctionFamily {
         });
         r.add("randomPrintableASCII", (a, c) -> {
             long length = Signatures.constantInteger("randomPrintableASCII", a, 0);
-            return new Resolved(SimpleType.STRING, (columns, n) -> {
+            return new Resolved(StringType.STRING, (columns, n) -> {
                 SplittableRandom random = new SplittableRandom();
                 return Kernels.strings(n, (row, out) -> {
                     for (long i = 0; i < length; i++) {
@@ -165,7 +166,7 @@ final class ServerFunctions implements FunctionFamily {
 
     private static Resolved sleep(String name, List<Argument> a, boolean eachRow) {
         Signatures.count(name, a, 1);
-        if (!TypeTraits.isNumber(a.getFirst().type()) || !a.getFirst().isConstant()) {
+        if (!NumberRules.isNumber(a.getFirst().type()) || !a.getFirst().isConstant()) {
             throw new UserException(ErrorCode.ILLEGAL_COLUMN,
                     "The argument of function " + name + " must be constant.");
         }
@@ -198,7 +199,7 @@ final class ServerFunctions implements FunctionFamily {
         Signatures.count(name, a, 1);
         Signatures.number(name, a, 0);
         DataType type = a.getFirst().type();
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             DoubleInput in = DoubleInput.of(columns[0], type);
             return Kernels.strings(n, (row, out) -> readable(in.at(row), step, units, out));
         });

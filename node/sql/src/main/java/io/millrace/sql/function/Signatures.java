@@ -2,6 +2,8 @@ package io.millrace.sql.function;
 
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.NumberRules;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -63,19 +65,19 @@ public final class Signatures {
     }
 
     public static void string(String name, List<Argument> arguments, int index) {
-        if (!TypeTraits.isStringLike(argument(name, arguments, index).type())) {
+        if (!StringType.isStringLike(argument(name, arguments, index).type())) {
             throw illegal(name, arguments, index);
         }
     }
 
     public static void integer(String name, List<Argument> arguments, int index) {
-        if (!TypeTraits.isInteger(argument(name, arguments, index).type())) {
+        if (!NumberRules.isInteger(argument(name, arguments, index).type())) {
             throw illegal(name, arguments, index);
         }
     }
 
     public static void number(String name, List<Argument> arguments, int index) {
-        if (!TypeTraits.isNumber(argument(name, arguments, index).type())) {
+        if (!NumberRules.isNumber(argument(name, arguments, index).type())) {
             throw illegal(name, arguments, index);
         }
     }
@@ -90,7 +92,7 @@ public final class Signatures {
     /** The text of a constant argument. */
     public static String constantString(String name, List<Argument> arguments, int index) {
         Argument argument = argument(name, arguments, index);
-        if (!TypeTraits.isStringLike(TypeTraits.plain(argument.type()))) {
+        if (!StringType.isStringLike(TypeTraits.plain(argument.type()))) {
             throw illegal(name, arguments, index);
         }
         if (!argument.isConstant()) {
@@ -102,7 +104,7 @@ public final class Signatures {
 
     public static long constantInteger(String name, List<Argument> arguments, int index) {
         Argument argument = argument(name, arguments, index);
-        if (!TypeTraits.isInteger(TypeTraits.plain(argument.type()))) {
+        if (!NumberRules.isInteger(TypeTraits.plain(argument.type()))) {
             throw illegal(name, arguments, index);
         }
         if (!argument.isConstant()) {

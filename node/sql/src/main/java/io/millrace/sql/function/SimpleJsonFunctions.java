@@ -6,8 +6,8 @@ import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringInput;
+import io.millrace.values.column.StringType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -80,7 +80,7 @@ final class SimpleJsonFunctions implements FunctionFamily {
     private static void texts(FunctionRegistry.Registration r, String suffix, Kernels.StringToString value) {
         add(r, suffix, (name, a) -> {
             byte[] key = key(name, a);
-            return new Resolved(SimpleType.STRING, (columns, n) -> {
+            return new Resolved(StringType.STRING, (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
                 return Kernels.strings(n, (row, out) -> {
                     int at = after(in, row, key);

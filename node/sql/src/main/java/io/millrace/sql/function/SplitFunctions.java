@@ -3,13 +3,15 @@ package io.millrace.sql.function;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.ArrayType;
+import io.millrace.values.column.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.LongInput;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.NullableType;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
+import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
@@ -65,7 +67,7 @@ final class SplitFunctions implements FunctionFamily {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Second argument to substringIndex must be a single character, not '" + a.get(1).string() + "'");
         }
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             LongInput counts = Kernels.integers(columns, a, 2);
             return Kernels.strings(n, (row, out) -> {
@@ -88,7 +90,7 @@ final class SplitFunctions implements FunctionFamily {
     }
 
     static Column arrays(int rowCount, RowToStrings row) {
-        ArrayColumnBuilder out = (ArrayColumnBuilder) new ArrayType(SimpleType.STRING).newBuilder(rowCount);
+        ArrayColumnBuilder out = (ArrayColumnBuilder) new ArrayType(StringType.STRING).newBuilder(rowCount);
         StringColumnBuilder elements = (StringColumnBuilder) out.elements();
         for (int i = 0; i < rowCount; i++) {
             row.apply(i, elements::append);
@@ -102,7 +104,7 @@ final class SplitFunctions implements FunctionFamily {
         Signatures.string(name, a, 1);
         byte[] by = separator.getBytes(StandardCharsets.UTF_8);
         long most = a.size() == 3 ? Signatures.constantInteger(name, a, 2) : 0;
-        return new Resolved(new ArrayType(SimpleType.STRING), (columns, n) -> {
+        return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
             StringInput in = StringInput.of(columns[1]);
             return arrays(n, (row, add) -> {
                 byte[] bytes = in.bytes();
@@ -134,7 +136,7 @@ final class SplitFunctions implements FunctionFamily {
             return split("splitByRegexp", a, "");
         }
         Pattern pattern = SearchFunctions.pattern("splitByRegexp", a, 0, 0);
-        return new Resolved(new ArrayType(SimpleType.STRING), (columns, n) -> {
+        return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
             StringInput in = StringInput.of(columns[1]);
             return arrays(n, (row, add) -> {
                 String text = in.latin1(row);
@@ -154,7 +156,7 @@ final class SplitFunctions implements FunctionFamily {
     private static Resolved byPattern(String name, List<Argument> a, Pattern word) {
         Signatures.count(name, a, 1, 2);
         Signatures.string(name, a, 0);
-        return new Resolved(new ArrayType(SimpleType.STRING), (columns, n) -> {
+        return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             return arrays(n, (row, add) -> {
                 Matcher m = WatchedText.matcher(word, in.latin1(row));
@@ -169,10 +171,10 @@ final class SplitFunctions implements FunctionFamily {
         Signatures.count("arrayStringConcat", a, 1, 2);
         var element = Signatures.element("arrayStringConcat", a, 0);
         String separator = a.size() == 2 ? Signatures.constantString("arrayStringConcat", a, 1) : "";
-        var toText = io.millrace.values.column.Casts.of(element, element.isNullable()
-                ? new io.millrace.values.column.NullableType(SimpleType.STRING)
-                : SimpleType.STRING, c.serverZone());
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        var toText = Casts.of(element, element.isNullable()
+                ? new NullableType(StringType.STRING)
+                : StringType.STRING, c.serverZone());
+        return new Resolved(StringType.STRING, (columns, n) -> {
             ArrayColumn array = ColumnShapes.compact(columns[0]);
             Column texts = Columns.full(toText.apply(array.elements()));
             StringInput in = StringInput.of(ColumnShapes.withoutNulls(texts));

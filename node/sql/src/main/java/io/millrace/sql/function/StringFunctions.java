@@ -3,15 +3,17 @@ package io.millrace.sql.function;
 import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayType;
+import io.millrace.values.column.Casts;
+import io.millrace.values.column.Column;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.FixedStringType;
 import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringInput;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.StringType;
+import io.millrace.values.column.UuidType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
@@ -71,7 +73,7 @@ final class StringFunctions implements FunctionFamily {
         r.add("space", (a, c) -> {
             Signatures.count("space", a, 1);
             Signatures.integer("space", a, 0);
-            return new Resolved(SimpleType.STRING, (columns, n) -> {
+            return new Resolved(StringType.STRING, (columns, n) -> {
                 LongInput count = Kernels.integers(columns, a, 0);
                 return Kernels.strings(n, (row, out) -> {
                     long spaces = repetitions(count.at(row));
@@ -102,7 +104,7 @@ final class StringFunctions implements FunctionFamily {
             Signatures.count("appendTrailingCharIfAbsent", a, 2);
             Signatures.string("appendTrailingCharIfAbsent", a, 0);
             String suffix = Signatures.constantString("appendTrailingCharIfAbsent", a, 1);
-            return new Resolved(SimpleType.STRING, (columns, n) -> {
+            return new Resolved(StringType.STRING, (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
                 return Kernels.strings(n, (row, out) -> {
                     out.put(in.bytes(), in.start(row), in.length(row));
@@ -162,7 +164,7 @@ final class StringFunctions implements FunctionFamily {
                 return Kernels.longs(Kernels.UINT8, n, row -> array.lengthAt(row) == 0 ? whenEmpty : 1 - whenEmpty);
             });
         }
-        if (a.getFirst().type() == SimpleType.UUID || a.getFirst().type() instanceof FixedStringType) {
+        if (a.getFirst().type() == UuidType.UUID || a.getFirst().type() instanceof FixedStringType) {
             return new Resolved(Kernels.UINT8, (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
                 return Kernels.longs(Kernels.UINT8, n, row -> {
@@ -193,7 +195,7 @@ final class StringFunctions implements FunctionFamily {
             Signatures.count(name, a, 1, 2);
             Signatures.string(name, a, 0);
             String strip = a.size() > 1 ? Signatures.constantString(name, a, 1) : " ";
-            return new Resolved(SimpleType.STRING, (columns, n) -> {
+            return new Resolved(StringType.STRING, (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
                 return Kernels.strings(n, (row, out) -> {
                     int from = in.start(row);
@@ -211,12 +213,12 @@ final class StringFunctions implements FunctionFamily {
     }
 
     /** Arguments that are not strings are printed as toString does. */
-    static StringInput[] texts(FunctionContext c, List<Argument> a, io.millrace.values.column.Column[] columns) {
+    static StringInput[] texts(FunctionContext c, List<Argument> a, Column[] columns) {
         StringInput[] out = new StringInput[columns.length];
         for (int i = 0; i < out.length; i++) {
             DataType type = a.get(i).type();
-            out[i] = StringInput.of(TypeTraits.isStringLike(type) ? columns[i]
-                    : io.millrace.values.column.Casts.of(type, SimpleType.STRING, c.serverZone()).apply(columns[i]));
+            out[i] = StringInput.of(StringType.isStringLike(type) ? columns[i]
+                    : Casts.of(type, StringType.STRING, c.serverZone()).apply(columns[i]));
         }
         return out;
     }
@@ -226,7 +228,7 @@ final class StringFunctions implements FunctionFamily {
         if (a.stream().allMatch(x -> x.type() instanceof ArrayType)) {
             return ArrayFunctions.concat("concat", a, c);
         }
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput[] in = texts(c, a, columns);
             return Kernels.strings(n, (row, out) -> {
                 for (StringInput part : in) {
@@ -239,7 +241,7 @@ final class StringFunctions implements FunctionFamily {
     private static Resolved concatWithSeparator(List<Argument> a, FunctionContext c) {
         Signatures.count("concatWithSeparator", a, 1, Integer.MAX_VALUE);
         String separator = Signatures.constantString("concatWithSeparator", a, 0);
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput[] in = texts(c, a, columns);
             return Kernels.strings(n, (row, out) -> {
                 for (int i = 1; i < in.length; i++) {
@@ -259,7 +261,7 @@ final class StringFunctions implements FunctionFamily {
         if (a.size() == 3) {
             Signatures.integer(name, a, 2);
         }
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             LongInput offset = Kernels.integers(columns, a, 1);
             LongInput count = a.size() == 3 ? Kernels.integers(columns, a, 2) : null;
@@ -294,7 +296,7 @@ final class StringFunctions implements FunctionFamily {
         Signatures.count(name, a, 2);
         Signatures.string(name, a, 0);
         Signatures.integer(name, a, 1);
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             LongInput count = Kernels.integers(columns, a, 1);
             return Kernels.strings(n, (row, out) -> {
@@ -311,7 +313,7 @@ final class StringFunctions implements FunctionFamily {
         Signatures.integer(name, a, 1);
         String fill = a.size() == 3 ? Signatures.constantString(name, a, 2) : " ";
         byte[] padding = (fill.isEmpty() ? " " : fill).getBytes(StandardCharsets.UTF_8);
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             LongInput length = Kernels.integers(columns, a, 1);
             return Kernels.strings(n, (row, out) -> {
@@ -339,7 +341,7 @@ final class StringFunctions implements FunctionFamily {
         Signatures.count("repeat", a, 2);
         Signatures.string("repeat", a, 0);
         Signatures.integer("repeat", a, 1);
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             LongInput times = Kernels.integers(columns, a, 1);
             return Kernels.strings(n, (row, out) -> {
@@ -367,7 +369,7 @@ final class StringFunctions implements FunctionFamily {
         for (int i = 0; i < a.size(); i++) {
             Signatures.number("char", a, i);
         }
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             DoubleInput[] codes = new DoubleInput[columns.length];
             for (int i = 0; i < codes.length; i++) {
                 codes[i] = DoubleInput.of(columns[i], a.get(i).type());
@@ -383,7 +385,7 @@ final class StringFunctions implements FunctionFamily {
     private static Resolved format(List<Argument> a, FunctionContext c) {
         Signatures.count("format", a, 2, Integer.MAX_VALUE);
         List<BracePattern.Part> parts = BracePattern.parse(Signatures.constantString("format", a, 0), a.size() - 1);
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput[] in = texts(c, a, columns);
             return Kernels.strings(n, (row, out) -> {
                 for (BracePattern.Part part : parts) {

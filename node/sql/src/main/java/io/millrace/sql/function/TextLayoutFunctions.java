@@ -7,9 +7,9 @@ import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.DoubleInput;
 import io.millrace.values.column.FixedStringType;
 import io.millrace.values.column.LongInput;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.StringInput;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.HashMap;
@@ -56,12 +56,12 @@ final class TextLayoutFunctions implements FunctionFamily {
     private static Resolved bar(List<Argument> a) {
         Signatures.count("bar", a, 3, 4);
         for (Argument argument : a) {
-            if (!TypeTraits.isNumber(argument.type()) && !(argument.type() instanceof DecimalType)) {
+            if (!NumberRules.isNumber(argument.type()) && !(argument.type() instanceof DecimalType)) {
                 throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                         "All arguments for function bar must be numeric");
             }
         }
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             DoubleInput[] in = new DoubleInput[columns.length];
             for (int i = 0; i < in.length; i++) {
                 in[i] = DoubleInput.of(columns[i], a.get(i).type());
@@ -88,14 +88,14 @@ final class TextLayoutFunctions implements FunctionFamily {
         Signatures.string("printf", a, 0);
         for (int i = 1; i < a.size(); i++) {
             DataType type = a.get(i).type();
-            if (!TypeTraits.isNumber(type) && !TypeTraits.isStringLike(type)) {
+            if (!NumberRules.isNumber(type) && !StringType.isStringLike(type)) {
                 throw Signatures.illegal("printf", a, i);
             }
         }
         if (a.getFirst().isConstant()) {
             check(PrintfPattern.of(a.getFirst().string()), a);
         }
-        return new Resolved(SimpleType.STRING, (columns, n) -> {
+        return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput patterns = StringInput.of(columns[0]);
             Map<String, PrintfPattern> known = new HashMap<>();
             Object[] in = new Object[columns.length];
@@ -122,8 +122,8 @@ final class TextLayoutFunctions implements FunctionFamily {
     }
 
     private static Object input(Column column, DataType type) {
-        return TypeTraits.isInteger(type) ? LongInput.of(column, type)
-                : TypeTraits.isFloating(type) ? DoubleInput.of(column, type) : StringInput.of(column);
+        return NumberRules.isInteger(type) ? LongInput.of(column, type)
+                : NumberRules.isFloating(type) ? DoubleInput.of(column, type) : StringInput.of(column);
     }
 
     private static void check(PrintfPattern pattern, List<Argument> a) {
@@ -135,9 +135,9 @@ final class TextLayoutFunctions implements FunctionFamily {
         for (int i = 0; i < conversions.size(); i++) {
             DataType type = a.get(i + 1).type();
             boolean fits = switch (conversions.get(i).kind()) {
-                case INTEGER -> TypeTraits.isInteger(type);
-                case FLOAT -> TypeTraits.isFloating(type);
-                case STRING -> TypeTraits.isStringLike(type);
+                case INTEGER -> NumberRules.isInteger(type);
+                case FLOAT -> NumberRules.isFloating(type);
+                case STRING -> StringType.isStringLike(type);
             };
             if (!fits) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, "Bad format %" + conversions.get(i).conversion()

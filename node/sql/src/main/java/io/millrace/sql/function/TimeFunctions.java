@@ -9,11 +9,13 @@ import io.millrace.values.column.Conversion;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
 import io.millrace.values.column.DateTimeType;
+import io.millrace.values.column.DateType;
 import io.millrace.values.column.LongInput;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.Ticks;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.TimeType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Instant;
@@ -160,7 +162,7 @@ final class TimeFunctions implements FunctionFamily {
     /** Reads dates and times of any type as local days and seconds. */
     static Column parts(Column column, DataType type, ZoneId zone, DataType result, int n, LocalPart part) {
         LongInput in = LongInput.of(column, type);
-        if (type == SimpleType.DATE || type == SimpleType.DATE32) {
+        if (type == DateType.DATE || type == DateType.DATE32) {
             return Kernels.longs(result, n, row -> part.of(in.at(row), 0));
         }
         ZoneClock clock = new ZoneClock(zone);
@@ -172,7 +174,7 @@ final class TimeFunctions implements FunctionFamily {
     }
 
     static void time(String name, List<Argument> a, int index) {
-        if (!TypeTraits.isTime(a.get(index).type())) {
+        if (!TimeType.isTime(a.get(index).type())) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Illegal type " + a.get(index).type().text()
                     + " of argument of function " + name + ". Should be Date, Date32, DateTime or DateTime64");
         }
@@ -207,7 +209,7 @@ final class TimeFunctions implements FunctionFamily {
 
     private static Resolved day(List<Argument> a, FunctionContext c, int shift) {
         Signatures.count("today", a, 0);
-        return Kernels.constantLong(SimpleType.DATE,
+        return Kernels.constantLong(DateType.DATE,
                 new ZoneClock(c.serverZone()).localDay(c.now().getEpochSecond()) + shift);
     }
 
@@ -236,7 +238,7 @@ final class TimeFunctions implements FunctionFamily {
 
     private static Resolved week(String name, List<Argument> a, FunctionContext c, DataType type, WeekNumber number) {
         Signatures.count(name, a, 1, 3);
-        if (TypeTraits.isStringLike(a.getFirst().type())) {
+        if (StringType.isStringLike(a.getFirst().type())) {
             Conversion read = Casts.of(a.getFirst().type(), new DateTimeType(null), c.serverZone());
             List<Argument> asTime = new ArrayList<>(a);
             asTime.set(0, new Argument(new DateTimeType(null), null));
@@ -260,7 +262,7 @@ final class TimeFunctions implements FunctionFamily {
         DataType from = a.getFirst().type();
         ZoneId given = ConversionFunctions.zone("toUnixTimestamp", a, 1);
         DateTimeType as = new DateTimeType(given);
-        if (!TypeTraits.isTime(from) && !TypeTraits.isStringLike(from) && !TypeTraits.isInteger(from)) {
+        if (!TimeType.isTime(from) && !StringType.isStringLike(from) && !NumberRules.isInteger(from)) {
             throw Signatures.illegal("toUnixTimestamp", a, 0);
         }
         Conversion conversion = Casts.of(from, as, c.serverZone());

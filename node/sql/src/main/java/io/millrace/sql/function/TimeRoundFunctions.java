@@ -6,8 +6,8 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
 import io.millrace.values.column.DateTimeType;
+import io.millrace.values.column.DateType;
 import io.millrace.values.column.LongInput;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.Ticks;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -85,8 +85,8 @@ final class TimeRoundFunctions implements FunctionFamily {
         DataType from = a.getFirst().type();
         ZoneId given = ConversionFunctions.zone(name, a, zoneAt);
         ZoneId zone = given == null ? TimeFunctions.zone(from, c) : given;
-        return new Resolved(SimpleType.DATE,
-                (columns, n) -> TimeFunctions.parts(columns[0], from, zone, SimpleType.DATE, n, (day,
+        return new Resolved(DateType.DATE,
+                (columns, n) -> TimeFunctions.parts(columns[0], from, zone, DateType.DATE, n, (day,
                         second) -> Math.max(0, operator.applyAsLong(day))));
     }
 
@@ -99,7 +99,7 @@ final class TimeRoundFunctions implements FunctionFamily {
         TimeFunctions.time(name, a, 0);
         DataType from = a.getFirst().type();
         ZoneId given = ConversionFunctions.zone(name, a, 1);
-        if (unit < DAY && (from == SimpleType.DATE || from == SimpleType.DATE32)) {
+        if (unit < DAY && (from == DateType.DATE || from == DateType.DATE32)) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "Illegal type " + from.text() + " of argument of function "
                             + name + ". Should be DateTime or DateTime64");
@@ -113,7 +113,7 @@ final class TimeRoundFunctions implements FunctionFamily {
 
     private static Column startOf(Column column, DataType from, ZoneId zone, DataType type, int n, long unit) {
         ZoneClock clock = new ZoneClock(zone);
-        if (from == SimpleType.DATE || from == SimpleType.DATE32) {
+        if (from == DateType.DATE || from == DateType.DATE32) {
             LongInput in = LongInput.of(column, from);
             return Kernels.longs(type, n, row -> clock.startOfDay(in.at(row)));
         }
@@ -175,7 +175,7 @@ final class TimeRoundFunctions implements FunctionFamily {
                 return CivilDate.epochDay((int) (months / 12), (int) (months % 12) + 1, 1);
             });
             case DAY, HOUR, MINUTE, SECOND -> {
-                boolean date = from == SimpleType.DATE || from == SimpleType.DATE32;
+                boolean date = from == DateType.DATE || from == DateType.DATE32;
                 if (date && unit != TimeUnit.DAY) {
                     throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Illegal type " + from.text()
                             + " of argument of function " + name + " for an interval shorter than a day");
@@ -224,8 +224,8 @@ final class TimeRoundFunctions implements FunctionFamily {
     }
 
     private static Resolved toDate(DataType from, ZoneId zone, LongUnaryOperator operator) {
-        return new Resolved(SimpleType.DATE,
-                (columns, n) -> TimeFunctions.parts(columns[0], from, zone, SimpleType.DATE, n, (day,
+        return new Resolved(DateType.DATE,
+                (columns, n) -> TimeFunctions.parts(columns[0], from, zone, DateType.DATE, n, (day,
                         second) -> Math.max(0, operator.applyAsLong(day))));
     }
 

@@ -3,15 +3,18 @@ package io.millrace.sql.function;
 import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.Casts;
+import io.millrace.values.column.Column;
 import io.millrace.values.column.Conversion;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
 import io.millrace.values.column.DateTimeType;
+import io.millrace.values.column.DateType;
 import io.millrace.values.column.LongInput;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.Ticks;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.TimeType;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.function.LongBinaryOperator;
@@ -37,21 +40,21 @@ final class TimeShiftFunctions implements FunctionFamily {
         Signatures.count(name, a, 2, 3);
         DataType from = a.getFirst().type();
         DataType countType = a.get(1).type();
-        if (!TypeTraits.isNumber(countType)) {
+        if (!NumberRules.isNumber(countType)) {
             throw Signatures.illegal(name, a, 1);
         }
-        if (TypeTraits.isStringLike(from)) {
+        if (StringType.isStringLike(from)) {
             // Text is read as a time of millisecond precision.
             DataType type = new DateTime64Type(3, null);
             Conversion read = Casts.of(from, type, c.serverZone());
             Resolved inner = shift(name, List.of(new Argument(type, null), a.get(1)), c, unit, sign);
             return new Resolved(inner.type(),
                     (columns, n) -> inner.kernel()
-                            .apply(new io.millrace.values.column.Column[] {
+                            .apply(new Column[] {
                                 read.apply(columns[0]), columns[1]}, n));
         }
         TimeFunctions.time(name, a, 0);
-        boolean date = from == SimpleType.DATE || from == SimpleType.DATE32;
+        boolean date = from == DateType.DATE || from == DateType.DATE32;
         DataType type = result(from, unit, date);
         ZoneId zone = TimeFunctions.zone(from, c);
         Conversion counts = Casts.of(countType, NumberType.INT64, c.serverZone());
@@ -66,7 +69,7 @@ final class TimeShiftFunctions implements FunctionFamily {
     private static DataType result(DataType from, TimeUnit unit, boolean date) {
         if (date && !unit.isDayOrLonger()) {
             return unit.isSubSecond() ? new DateTime64Type(precision(unit), null)
-                    : from == SimpleType.DATE32 ? new DateTime64Type(0, null) : new DateTimeType(null);
+                    : from == DateType.DATE32 ? new DateTime64Type(0, null) : new DateTimeType(null);
         }
         if (unit.isSubSecond()) {
             int precision = from instanceof DateTime64Type t ? t.precision() : 0;
@@ -86,7 +89,7 @@ final class TimeShiftFunctions implements FunctionFamily {
     }
 
     private static long clamp(DataType type, long value) {
-        return type == SimpleType.DATE ? value & 0xFFFF : value;
+        return type == DateType.DATE ? value & 0xFFFF : value;
     }
 
     private static LongBinaryOperator operator(DataType from, DataType type, boolean date, TimeUnit unit, ZoneId zone) {
@@ -128,7 +131,7 @@ final class TimeShiftFunctions implements FunctionFamily {
         DataType right = a.get(2).type();
         DataType nine = new DateTime64Type(9, null);
         for (int i = 1; i <= 2; i++) {
-            if (!TypeTraits.isTime(a.get(i).type()) && !TypeTraits.isStringLike(a.get(i).type())) {
+            if (!TimeType.isTime(a.get(i).type()) && !StringType.isStringLike(a.get(i).type())) {
                 throw Signatures.illegal(name, a, i);
             }
         }

@@ -6,9 +6,10 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.NumberRules;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.column.TupleType;
-import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
@@ -77,8 +78,8 @@ final class TupleFunctions implements FunctionFamily {
     /** From 0; -1 when there is none but a default for it. Negative numbers count from the end. */
     private static int place(List<Argument> a, TupleType tuple) {
         Argument wanted = a.get(1);
-        boolean isName = TypeTraits.isStringLike(wanted.type());
-        if (!wanted.isConstant() || !isName && !TypeTraits.isInteger(wanted.type())) {
+        boolean isName = StringType.isStringLike(wanted.type());
+        if (!wanted.isConstant() || !isName && !NumberRules.isInteger(wanted.type())) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "Second argument to tupleElement must be a constant Int, UInt or String");
         }

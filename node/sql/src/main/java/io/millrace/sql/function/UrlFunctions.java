@@ -3,8 +3,8 @@ package io.millrace.sql.function;
 import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringInput;
+import io.millrace.values.column.StringType;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
@@ -71,7 +71,7 @@ final class UrlFunctions implements FunctionFamily {
             Signatures.count("extractURLParameter", a, 2);
             Signatures.string("extractURLParameter", a, 0);
             Signatures.string("extractURLParameter", a, 1);
-            return new Resolved(SimpleType.STRING, (columns, n) -> {
+            return new Resolved(StringType.STRING, (columns, n) -> {
                 StringInput url = StringInput.of(columns[0]);
                 StringInput name = StringInput.of(columns[1]);
                 return Kernels.strings(n, (row, out) -> {
@@ -100,7 +100,7 @@ final class UrlFunctions implements FunctionFamily {
         r.add(name, (a, c) -> {
             Signatures.count(name, a, 1);
             Signatures.string(name, a, 0);
-            return new Resolved(new ArrayType(SimpleType.STRING), (columns, n) -> {
+            return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
                 StringInput url = StringInput.of(columns[0]);
                 return SplitFunctions.arrays(n, (row, add) -> {
                     for (String parameter : parameters(url.latin1(row))) {

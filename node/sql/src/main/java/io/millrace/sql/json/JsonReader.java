@@ -4,10 +4,13 @@ import io.millrace.sql.text.NumberText;
 import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.ArrayType;
+import io.millrace.values.column.BoolType;
 import io.millrace.values.column.ByteColumnBuilder;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.DataType;
+import io.millrace.values.column.DateType;
 import io.millrace.values.column.DictionaryColumnBuilder;
+import io.millrace.values.column.DictionaryEncoder;
 import io.millrace.values.column.DoubleColumnBuilder;
 import io.millrace.values.column.EnumType;
 import io.millrace.values.column.FloatColumnBuilder;
@@ -19,8 +22,8 @@ import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.NullableType;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.ShortColumnBuilder;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.StringType;
 import io.millrace.values.column.TypeTraits;
 import io.millrace.values.column.ValueText;
 import java.time.ZoneId;
@@ -85,14 +88,14 @@ public final class JsonReader {
         } else {
             cursor.minified(text);
         }
-        if (type == SimpleType.STRING) {
+        if (type == StringType.STRING) {
             ((StringColumnBuilder) out).append(text.bytes(), 0, text.length());
             return true;
         }
-        if (type == SimpleType.BOOL) {
+        if (type == BoolType.BOOL) {
             return bool(kind, (ByteColumnBuilder) out);
         }
-        if ((type == SimpleType.DATE || type == SimpleType.DATE32) && text.length() > MAX_DATE_BYTES) {
+        if ((type == DateType.DATE || type == DateType.DATE32) && text.length() > MAX_DATE_BYTES) {
             return false; // a time of day is not cut off
         }
         if (type instanceof EnumType e && isNumber(kind)) {
@@ -188,7 +191,7 @@ public final class JsonReader {
     }
 
     private boolean dictionary(JsonCursor cursor, LowCardinalityType lc, DictionaryColumnBuilder out) {
-        if (TypeTraits.plain(lc) == SimpleType.STRING) {
+        if (TypeTraits.plain(lc) == StringType.STRING) {
             byte kind = cursor.kind();
             if (kind == 'n') {
                 return false;
@@ -206,7 +209,7 @@ public final class JsonReader {
         if (inner == null || !inner.append(cursor, one)) {
             return false;
         }
-        out.appendFrom(new io.millrace.values.column.DictionaryEncoder(lc).encode(one.build()), 0);
+        out.appendFrom(new DictionaryEncoder(lc).encode(one.build()), 0);
         return true;
     }
 

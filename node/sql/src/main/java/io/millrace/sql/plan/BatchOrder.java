@@ -7,6 +7,7 @@ import io.millrace.values.column.Columns;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FloatColumn;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.RowComparator;
 import io.millrace.values.column.TypeTraits;
 import java.util.List;
@@ -35,9 +36,9 @@ final class BatchOrder {
 
     private static RowComparator one(Column column, OrderColumn key) {
         Column full = Columns.full(column);
-        RowComparator values = RowComparator.of(key.slot().type(), full, full);
+        RowComparator values = RowComparator.forSorting(key.slot().type(), full);
         int sign = key.descending() ? -1 : 1;
-        boolean special = key.slot().type().isNullable() || TypeTraits.isFloating(TypeTraits.plain(key.slot().type()));
+        boolean special = key.slot().type().isNullable() || NumberRules.isFloating(TypeTraits.plain(key.slot().type()));
         if (!special) {
             return sign > 0 ? values : (a, b) -> values.compare(b, a);
         }

@@ -3,6 +3,7 @@ package io.millrace.sql.plan;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
+import io.millrace.values.column.Column;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -68,9 +69,9 @@ public record JoinNode(PlanNode left, PlanNode right, List<Bound> leftKeys, List
     }
 
     /** Puts the columns of both sides in the layout's order. */
-    Batch output(List<io.millrace.values.column.Column> streamed, List<io.millrace.values.column.Column> held,
-            List<io.millrace.values.column.Column> keys, int rowCount) {
-        List<io.millrace.values.column.Column> all = new java.util.ArrayList<>(kind.isSwapped() ? held : streamed);
+    Batch output(List<Column> streamed, List<Column> held,
+            List<Column> keys, int rowCount) {
+        List<Column> all = new java.util.ArrayList<>(kind.isSwapped() ? held : streamed);
         all.addAll(kind.isSwapped() ? streamed : held);
         all.addAll(keys.subList(0, layout.size() - all.size()));
         return new Batch(layout, all, rowCount);

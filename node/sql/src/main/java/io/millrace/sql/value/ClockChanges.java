@@ -4,11 +4,11 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
 import io.millrace.values.column.DateTimeType;
+import io.millrace.values.column.DateType;
 import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.NullableType;
-import io.millrace.values.column.SimpleType;
 import java.util.Optional;
 
 /**
@@ -37,8 +37,8 @@ public final class ClockChanges {
             case DateTime64Type t when ends instanceof LongColumn c -> widened(c, t.precision());
             case NullableType n when ends instanceof NullableColumn c -> widened(n.inner(), c.values())
                     .map(values -> new NullableColumn(c.nulls(), c.offset(), values));
-            case SimpleType t when t == SimpleType.DATE -> Optional.of(ends);
-            case SimpleType t when t == SimpleType.DATE32 && ends instanceof IntColumn c && c.valueAt(0) >= 0
+            case DateType t when t == DateType.DATE -> Optional.of(ends);
+            case DateType t when t == DateType.DATE32 && ends instanceof IntColumn c && c.valueAt(0) >= 0
                     && c.valueAt(1) < MAX_DAY ->
                 Optional.of(ends);
             default -> Optional.empty();

@@ -11,6 +11,7 @@ import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NullableColumn;
+import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TypeTraits;
 import java.util.Arrays;
@@ -33,7 +34,7 @@ final class ValueIndex {
         this.type = type;
         this.distinct = type.newBuilder(16);
         DataType plain = TypeTraits.plain(type);
-        this.byLong = TypeTraits.isLongBacked(plain) || TypeTraits.isFloating(plain);
+        this.byLong = TypeTraits.isLongBacked(plain) || NumberRules.isFloating(plain);
         this.bytes = new BytesTable();
         this.longs = new LongTable();
     }

@@ -9,7 +9,7 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.values.column.Block;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.Field;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Instant;
@@ -30,7 +30,7 @@ class CompiledViewTest {
                     .map(f -> ColumnDefinition.plain(f.name(), f.type()))
                     .toList(),
             List.of(new Field(
-                    "_topic", SimpleType.STRING)),
+                    "_topic", StringType.STRING)),
             List.of(), List.of(), null);
 
     private final MemoryTables tables = new MemoryTables();

@@ -14,8 +14,9 @@ import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.column.Block;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DataTypes;
+import io.millrace.values.column.DateType;
 import io.millrace.values.column.Field;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
@@ -36,10 +37,10 @@ class TableReadingTest {
                             "Array(UInt64)"),
                     new ColumnDefinition("twice", DataTypes.parse("UInt64"), ColumnDefinition.Kind.MATERIALIZED,
                             SqlParser.parseExpression("id * 2"), ""),
-                    new ColumnDefinition("day", SimpleType.DATE,
+                    new ColumnDefinition("day", DateType.DATE,
                             ColumnDefinition.Kind.ALIAS, SqlParser.parseExpression("toDate(ts)"), "")),
             List.of(new Field(
-                    "_part", SimpleType.STRING)),
+                    "_part", StringType.STRING)),
             List.of(), List.of(), null);
 
     private final MemoryTables tables = new MemoryTables().with(EVENTS, BLOCK, true);

@@ -4,27 +4,18 @@ import static io.millrace.storage.part.IntCodec.require;
 
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.values.column.ArrayColumn;
-import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DataType;
-import io.millrace.values.column.DateTime64Type;
-import io.millrace.values.column.DateTimeType;
-import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.DoubleColumn;
-import io.millrace.values.column.EnumType;
 import io.millrace.values.column.FixedBytesColumn;
-import io.millrace.values.column.FixedStringType;
 import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
-import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableColumn;
-import io.millrace.values.column.NullableType;
-import io.millrace.values.column.NumberType;
+import io.millrace.values.column.Shape;
 import io.millrace.values.column.ShortColumn;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleType;
 import java.util.Arrays;
@@ -53,33 +44,27 @@ public final class ChunkDecoder {
     }
 
     Column decode(DataType type, ByteReader in, int count) {
-        return switch (type) {
-            case NumberType t -> t.isFloating() ? floats(in, t.widthBytes(), count) : ints(in, t.widthBytes(), count);
-            case SimpleType t -> switch (t) {
-                case BOOL, NOTHING -> ints(in, 1, count);
-                case STRING -> strings(in, count);
-                case DATE -> ints(in, 2, count);
-                case DATE32 -> ints(in, 4, count);
-                case UUID -> fixedBytes(in, 16, count);
-            };
-            case FixedStringType t -> fixedBytes(in, t.lengthBytes(), count);
-            case DateTimeType t -> ints(in, 4, count);
-            case DateTime64Type t -> ints(in, 8, count);
-            case EnumType t -> ints(in, t.widthBytes(), count);
-            case DecimalType t -> t.widthBytes() <= 8
-                    ? ints(in, t.widthBytes(), count)
-                    : fixedBytes(in, t.widthBytes(), count);
-            case LowCardinalityType t -> dictionary(t, in, count);
-            case NullableType t -> {
+        return decode(type.shape(), in, count);
+    }
+
+    private Column decode(Shape shape, ByteReader in, int count) {
+        return switch (shape) {
+            case Shape.OfInteger s -> ints(in, s.widthBytes(), count);
+            case Shape.OfFloat s -> floats(in, s.widthBytes(), count);
+            case Shape.OfWideInteger _,Shape.OfFixedBytes _,Shape.OfLongPair _ ->
+                fixedBytes(in, shape.widthBytes(), count);
+            case Shape.OfBytes s -> strings(in, count);
+            case Shape.OfDictionary s -> dictionary(s, in, count);
+            case Shape.OfNullable s -> {
                 byte[] nulls = ((ByteColumn) ints(in, 1, count)).values();
-                yield new NullableColumn(nulls, 0, decode(t.inner(), in, count));
+                yield new NullableColumn(nulls, 0, decode(s.values(), in, count));
             }
-            case ArrayType t -> {
+            case Shape.OfArray s -> {
                 int[] offsets = offsets(in, count);
                 require(offsets[count] <= MAX_ELEMENTS, "too many array elements");
-                yield new ArrayColumn(offsets, 0, count, decode(t.element(), in, offsets[count]));
+                yield new ArrayColumn(offsets, 0, count, decode(s.element(), in, offsets[count]));
             }
-            case TupleType t -> throw TupleType.notStored();
+            case Shape.OfTuple s -> throw TupleType.notStored();
         };
     }
 
@@ -208,17 +193,16 @@ public final class ChunkDecoder {
         return narrow(from, count);
     }
 
-    private Column dictionary(LowCardinalityType type, ByteReader in, int count) {
+    private Column dictionary(Shape.OfDictionary shape, ByteReader in, int count) {
         int encoding = in.u8();
         if (encoding != ChunkEncoder.DICTIONARY) {
             throw unknown(encoding);
         }
         int distinct = in.count();
-        boolean nullable = type.inner() instanceof NullableType;
+        boolean nullable = shape.isNullable();
         require(distinct <= count + (nullable ? 1 : 0), "more entries in the dictionary than rows");
         int[] codes = codes(in, count, distinct);
-        DataType plain = type.inner() instanceof NullableType n ? n.inner() : type.inner();
-        return new DictionaryColumn(decode(plain, in, distinct), nullable, codes, 0, count);
+        return new DictionaryColumn(decode(shape.entries(), in, distinct), nullable, codes, 0, count);
     }
 
     private static CorruptionException unknown(int encoding) {

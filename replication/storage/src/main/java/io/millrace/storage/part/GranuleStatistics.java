@@ -10,8 +10,8 @@ import io.millrace.values.column.FloatColumnBuilder;
 import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.NullableType;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.ValueComparator;
+import io.millrace.values.column.RowComparator;
+import io.millrace.values.column.Shape;
 import java.util.Arrays;
 
 /**
@@ -22,7 +22,7 @@ final class GranuleStatistics {
     private static final int[] NO_CODES = {};
 
     private final DataType plain;
-    private final ValueComparator comparator;
+    private final DataType type;
     private final ColumnBuilder min;
     private final ColumnBuilder max;
     private long[] codes = new long[0];
@@ -34,7 +34,7 @@ final class GranuleStatistics {
     private int highRow;
 
     GranuleStatistics(DataType type, int granuleCount) {
-        this.comparator = ValueComparator.of(type);
+        this.type = type;
         this.plain = type instanceof NullableType n ? n.inner() : type;
         this.min = type.newBuilder(granuleCount);
         this.max = type.newBuilder(granuleCount);
@@ -127,7 +127,7 @@ final class GranuleStatistics {
     }
 
     private boolean isFloat() {
-        return plain instanceof NumberType n && n.isFloating();
+        return plain.shape() instanceof Shape.OfFloat;
     }
 
     private static void appendInfinity(ColumnBuilder to, double value) {
@@ -154,6 +154,7 @@ final class GranuleStatistics {
 
     private void addCompared(Column granule) {
         granules++;
+        RowComparator comparator = RowComparator.of(type, granule, granule);
         int low = -1;
         int high = -1;
         int[] codes = granule instanceof DictionaryColumn d ? d.codes() : NO_CODES;
@@ -173,9 +174,9 @@ final class GranuleStatistics {
             if (low < 0) {
                 low = i;
                 high = i;
-            } else if (comparator.compare(granule, i, granule, high) > 0) { // first, as rows are often in order
+            } else if (comparator.compare(i, high) > 0) { // first, as rows are often in order
                 high = i;
-            } else if (comparator.compare(granule, i, granule, low) < 0) {
+            } else if (comparator.compare(i, low) < 0) {
                 low = i;
             }
         }

@@ -1,24 +1,14 @@
 package io.millrace.storage.part;
 
-import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DataType;
-import io.millrace.values.column.DateTime64Type;
-import io.millrace.values.column.DateTimeType;
-import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.DoubleColumn;
-import io.millrace.values.column.EnumType;
-import io.millrace.values.column.FixedStringType;
 import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
-import io.millrace.values.column.LowCardinalityType;
-import io.millrace.values.column.NullableType;
-import io.millrace.values.column.NumberType;
+import io.millrace.values.column.Shape;
 import io.millrace.values.column.ShortColumn;
-import io.millrace.values.column.SimpleType;
-import io.millrace.values.column.TupleType;
 
 /**
  * Longs whose signed order is the order of the values, for types of up to eight bytes. Floats: -0.0 is 0.0, every NaN is the
@@ -30,43 +20,12 @@ final class OrderedCodes {
     private OrderedCodes() {}
 
     static boolean isSupported(DataType type) {
-        return switch (type) {
-            case NumberType t -> true;
-            case SimpleType t -> switch (t) {
-                case BOOL, NOTHING, DATE, DATE32 -> true;
-                case STRING, UUID -> false;
-            };
-            case FixedStringType t -> false;
-            case DateTimeType t -> true;
-            case DateTime64Type t -> true;
-            case EnumType t -> true;
-            case DecimalType t -> t.widthBytes() <= 8;
-            case LowCardinalityType t -> false;
-            case NullableType t -> false;
-            case ArrayType t -> false;
-            case TupleType t -> false;
-        };
-    }
-
-    private static boolean isUnsigned(DataType type) {
-        return switch (type) {
-            case NumberType t -> !t.isSigned();
-            case SimpleType t -> t != SimpleType.DATE32;
-            case DateTimeType t -> true;
-            case FixedStringType t -> true;
-            case DateTime64Type t -> false;
-            case EnumType t -> false;
-            case DecimalType t -> false;
-            case LowCardinalityType t -> false;
-            case NullableType t -> false;
-            case ArrayType t -> false;
-            case TupleType t -> false;
-        };
+        return type.shape() instanceof Shape.OfInteger || type.shape() instanceof Shape.OfFloat;
     }
 
     /** Fills {@code out[0, rowCount)} from a plain column of a supported type. */
     static void load(DataType type, Column column, long[] out) {
-        boolean unsigned = isUnsigned(type);
+        boolean unsigned = !type.shape().isSigned();
         int count = column.rowCount();
         switch (column) {
             case ByteColumn c -> load(c.values(), c.offset(), count, unsigned ? 0xFFL : -1L, out);

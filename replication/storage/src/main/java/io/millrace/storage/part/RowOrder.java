@@ -1,6 +1,6 @@
 package io.millrace.storage.part;
 
-import io.millrace.values.column.ValueComparator;
+import io.millrace.values.column.RowComparator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,9 +16,8 @@ public final class RowOrder {
     private static final int SMALL = 16;
     private static final int MIN_PARTIAL_BITS = 8;
 
-    private final SortKey key;
     private final List<SortWords> columns = new ArrayList<>();
-    private final List<ValueComparator> comparators = new ArrayList<>();
+    private final List<RowComparator> comparators = new ArrayList<>();
     private final int[] rows;
     private final long[] word;
     private long[] packed;
@@ -27,16 +26,15 @@ public final class RowOrder {
     private final RadixSort radix = new RadixSort();
 
     private RowOrder(SortKey key, int rowCount) {
-        this.key = key;
         this.rows = asTheyCome(rowCount);
         this.word = new long[rowCount];
         this.packed = new long[rowCount];
         for (int i = 0; i < key.size(); i++) {
             SortWords words = SortWords.of(key.types().get(i), key.columns().get(i));
-            ValueComparator comparator = ValueComparator.of(key.types().get(i));
+            RowComparator comparator = RowComparator.of(key.types().get(i), key.columns().get(i), key.columns().get(i));
             boolean isDescending = key.descending().get(i);
             columns.add(isDescending && !(words instanceof SortWords.Opaque) ? new SortWords.Descending(words) : words);
-            comparators.add(isDescending ? (a, x, b, y) -> comparator.compare(b, y, a, x) : comparator);
+            comparators.add(isDescending ? (a, b) -> comparator.compare(b, a) : comparator);
         }
     }
 
@@ -185,7 +183,7 @@ public final class RowOrder {
 
     private int compare(int left, int right, int column) {
         for (int i = column; i < comparators.size(); i++) {
-            int order = comparators.get(i).compare(key.columns().get(i), left, key.columns().get(i), right);
+            int order = comparators.get(i).compare(left, right);
             if (order != 0) {
                 return order;
             }

@@ -2,16 +2,13 @@ package io.millrace.storage.part;
 
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DataType;
-import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.FixedBytesColumn;
-import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableColumn;
-import io.millrace.values.column.NullableType;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.RowComparator;
+import io.millrace.values.column.Shape;
 import io.millrace.values.column.StringColumn;
-import io.millrace.values.column.ValueComparator;
+import io.millrace.values.column.TypeTraits;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -26,25 +23,28 @@ sealed interface SortWords {
     void load(int word, int[] rows, int from, int to, long[] out);
 
     static SortWords of(DataType type, Column column) {
-        if (OrderedCodes.isSupported(type)) {
-            long[] codes = new long[column.rowCount()];
-            OrderedCodes.load(type, column, codes);
-            return new Codes(codes);
-        }
-        return switch (column) {
-            case StringColumn c -> new Strings(c);
-            case FixedBytesColumn c when type instanceof DecimalType -> new LittleEndian(c);
-            case FixedBytesColumn c when type == SimpleType.UUID -> new Uuids(c);
-            case FixedBytesColumn c -> new FixedStrings(c);
-            case DictionaryColumn c -> new Codes(ranks((LowCardinalityType) type, c));
-            case NullableColumn c -> new Nullables(c, of(((NullableType) type).inner(), c.values()));
-            default -> new Opaque();
+        return switch (type.shape()) {
+            case Shape.OfInteger _,Shape.OfFloat _ -> {
+                long[] codes = new long[column.rowCount()];
+                OrderedCodes.load(type, column, codes);
+                yield new Codes(codes);
+            }
+            case Shape.OfWideInteger s -> new LittleEndian((FixedBytesColumn) column, s.isSigned());
+            case Shape.OfFixedBytes s -> new FixedStrings((FixedBytesColumn) column);
+            case Shape.OfLongPair s -> new LongPairs((FixedBytesColumn) column);
+            case Shape.OfBytes s -> new Strings((StringColumn) column);
+            case Shape.OfDictionary s -> new Codes(ranks(TypeTraits.plain(type), (DictionaryColumn) column));
+            case Shape.OfNullable s -> {
+                NullableColumn nullable = (NullableColumn) column;
+                SortWords values = of(TypeTraits.plain(type), nullable.values());
+                yield values instanceof Opaque ? values : new Nullables(nullable, values);
+            }
+            case Shape.OfArray _,Shape.OfTuple _ -> new Opaque();
         };
     }
 
     /** The rank of each row's entry among the entries that occur; equal values have equal ranks, NULL the highest. */
-    private static long[] ranks(LowCardinalityType type, DictionaryColumn column) {
-        DataType inner = type.inner() instanceof NullableType n ? n.inner() : type.inner();
+    private static long[] ranks(DataType inner, DictionaryColumn column) {
         int rowCount = column.rowCount();
         int[] codes = column.codes();
         int offset = column.offset();
@@ -54,12 +54,13 @@ sealed interface SortWords {
         Column entries = column.dictionary().gather(used, usedCount);
         int[] order = RowOrder.sort(new SortKey(List.of("entry"), List.of(inner), List.of(entries)), usedCount);
         // Entries are distinct, but for floats distinct bits may be equal values.
-        ValueComparator floats = inner instanceof NumberType n && n.isFloating() ? ValueComparator.of(inner) : null;
+        RowComparator floats = inner.shape() instanceof Shape.OfFloat ? RowComparator.of(inner, entries, entries)
+                : null;
         int next = 0;
         for (int i = 0; i < usedCount; i++) {
             int at = order == null ? i : order[i];
             if (i > 0 && (floats == null
-                    || floats.compare(entries, order == null ? i - 1 : order[i - 1], entries, at) != 0)) {
+                    || floats.compare(order == null ? i - 1 : order[i - 1], at) != 0)) {
                 next++;
             }
             rank[used[at]] = next;
@@ -186,7 +187,7 @@ sealed interface SortWords {
     }
 
     /** Two unsigned little-endian halves, the high one first. */
-    record Uuids(FixedBytesColumn column) implements SortWords {
+    record LongPairs(FixedBytesColumn column) implements SortWords {
         @Override
         public int wordCount(int[] rows, int from, int to) {
             return 2;
@@ -200,8 +201,8 @@ sealed interface SortWords {
         }
     }
 
-    /** Two's complement of 16 or 32 bytes. */
-    record LittleEndian(FixedBytesColumn column) implements SortWords {
+    /** Integers of 16 or 32 bytes. */
+    record LittleEndian(FixedBytesColumn column, boolean isSigned) implements SortWords {
         @Override
         public int wordCount(int[] rows, int from, int to) {
             return column.width() / 8;
@@ -210,7 +211,7 @@ sealed interface SortWords {
         @Override
         public void load(int word, int[] rows, int from, int to, long[] out) {
             int at = column.width() - 8 - word * 8;
-            long flip = word == 0 ? 0 : Long.MIN_VALUE; // only the top word has a sign
+            long flip = word == 0 && isSigned ? 0 : Long.MIN_VALUE; // only the top word has a sign
             for (int i = from; i < to; i++) {
                 out[i - from] = ByteHash.loadLong(column.bytes(), column.startAt(rows[i]) + at) ^ flip;
             }

@@ -1,5 +1,7 @@
 package io.millrace.storage.store;
 
+import io.millrace.coordination.failure.CorruptionException;
+
 /** What the store's record says of a part. */
 public enum PartState {
     /** The bytes are here; the log is not known to name the part. */
@@ -25,7 +27,7 @@ public enum PartState {
                 return state;
             }
         }
-        throw new io.millrace.coordination.failure.CorruptionException("unknown part state " + code
+        throw new CorruptionException("unknown part state " + code
                 + "; the store was written by a newer version or is damaged");
     }
 

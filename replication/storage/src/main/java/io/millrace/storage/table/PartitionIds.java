@@ -1,31 +1,29 @@
 package io.millrace.storage.table;
 
 import io.millrace.storage.part.ByteWriter;
-import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.Columns;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DateTime64Type;
-import io.millrace.values.column.DateTimeType;
+import io.millrace.values.column.DateType;
 import io.millrace.values.column.DecimalType;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.DictionaryColumnBuilder;
 import io.millrace.values.column.DoubleColumn;
-import io.millrace.values.column.EnumType;
 import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.FixedStringType;
 import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.LowCardinalityType;
-import io.millrace.values.column.NullableType;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.ShortColumn;
-import io.millrace.values.column.SimpleType;
 import io.millrace.values.column.StringColumn;
-import io.millrace.values.column.TupleType;
+import io.millrace.values.column.StringType;
+import io.millrace.values.column.TypeTraits;
+import io.millrace.values.column.UuidType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.LocalDate;
@@ -124,7 +122,7 @@ public final class PartitionIds {
                 }
             }
             case StringColumn c -> {
-                DictionaryColumnBuilder distinct = distinct(SimpleType.STRING);
+                DictionaryColumnBuilder distinct = distinct(StringType.STRING);
                 for (int i = 0; i < count; i++) {
                     out[i] = distinct.code(c.bytes(), c.startAt(i), c.lengthAt(i));
                 }
@@ -162,47 +160,21 @@ public final class PartitionIds {
 
     /** Whether ClickHouse holds the value as a whole number. */
     private static boolean isWhole(DataType type) {
-        return switch (plain(type)) {
-            case NumberType t -> !t.isFloating();
-            case SimpleType t -> switch (t) {
-                case BOOL, DATE, DATE32 -> true;
-                case STRING, UUID, NOTHING -> false;
-            };
-            case DateTimeType t -> true;
-            case EnumType t -> true;
-            case FixedStringType t -> false;
-            case DateTime64Type t -> false;
-            case DecimalType t -> false;
-            case LowCardinalityType t -> false;
-            case NullableType t -> false;
-            case ArrayType t -> false;
-            case TupleType t -> false;
-        };
+        return TypeTraits.isLongBacked(plain(type)) && !(type instanceof DecimalType)
+                && !(type instanceof DateTime64Type);
     }
 
     private static String wholeText(DataType type, Column column, int row) {
         DataType plain = plain(type);
         long value = whole(plain, column, row);
-        if (plain == SimpleType.DATE) {
+        if (plain == DateType.DATE) {
             return LocalDate.ofEpochDay(value).format(DateTimeFormatter.BASIC_ISO_DATE);
         }
         return plain == NumberType.UINT64 ? Long.toUnsignedString(value) : Long.toString(value);
     }
 
     private static long whole(DataType type, Column column, int row) {
-        boolean unsigned = switch (type) {
-            case NumberType t -> !t.isSigned();
-            case SimpleType t -> t != SimpleType.DATE32;
-            case DateTimeType t -> true;
-            case EnumType t -> false;
-            case FixedStringType t -> false;
-            case DateTime64Type t -> false;
-            case DecimalType t -> false;
-            case LowCardinalityType t -> false;
-            case NullableType t -> false;
-            case ArrayType t -> false;
-            case TupleType t -> false;
-        };
+        boolean unsigned = !type.shape().isSigned();
         return switch (column) {
             case ByteColumn c -> unsigned ? c.unsignedAt(row) : c.valueAt(row);
             case ShortColumn c -> unsigned ? c.unsignedAt(row) : c.valueAt(row);
@@ -235,7 +207,7 @@ public final class PartitionIds {
                     out.u8(16);
                     out.i64(c.width());
                 } else {
-                    out.u8(type == SimpleType.UUID ? 4 : c.width() == 16 ? 21 : 23);
+                    out.u8(type == UuidType.UUID ? 4 : c.width() == 16 ? 21 : 23);
                 }
                 out.raw(c.bytes(), c.startAt(row), c.width());
             }
@@ -258,9 +230,7 @@ public final class PartitionIds {
     }
 
     private static void wholeField(DataType type, Column column, int row, ByteWriter out) {
-        boolean signed = type instanceof NumberType n && n.isSigned() || type instanceof EnumType
-                || type == SimpleType.DATE32;
-        out.u8(signed ? 2 : 1);
+        out.u8(type.shape().isSigned() ? 2 : 1);
         out.i64(whole(type, column, row));
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.storage.table;
 
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.part.PartSpec;
@@ -365,7 +366,7 @@ public final class TableStorage implements AutoCloseable {
                 return new PartSnapshot(seen);
             }
             if (isClosed) {
-                throw new io.millrace.coordination.failure.RetriableException("table " + tableId
+                throw new RetriableException("table " + tableId
                         + " is being dropped or the node is stopping");
             }
             Thread.onSpinWait();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
@@ -209,7 +210,7 @@ final class FullDiskTest {
             node.disk.flipBit(aside, 500);
             StoredPart part = node.store.retain(aside).orElseThrow();
             assertThatThrownBy(part::verifyFile).isInstanceOf(
-                    io.millrace.coordination.failure.CorruptionException.class);
+                    CorruptionException.class);
             part.release();
             node.withFullDiskAt(step, () -> node.table.change().lose(part).commit());
             assertThat(node.table.rowCount()).isZero();
@@ -226,7 +227,7 @@ final class FullDiskTest {
         node.table.change().add(fact, "me").commit();
         node.disk.flipBit(fact.partId(), 500);
         StoredPart part = node.store.retain(fact.partId()).orElseThrow();
-        assertThatThrownBy(part::verifyFile).isInstanceOf(io.millrace.coordination.failure.CorruptionException.class);
+        assertThatThrownBy(part::verifyFile).isInstanceOf(CorruptionException.class);
         node.disk.flipBit(fact.partId(), 500);
         node.table.change().lose(part).commit();
         part.release();
@@ -301,7 +302,7 @@ final class FullDiskTest {
             back[0].verifyFile();
             node.disk.flipBit(fact.partId(), 500);
             assertThatThrownBy(back[0]::verifyFile).isInstanceOf(
-                    io.millrace.coordination.failure.CorruptionException.class);
+                    CorruptionException.class);
             node.disk.flipBit(fact.partId(), 500);
             node.table.change().lose(back[0]).commit();
         }

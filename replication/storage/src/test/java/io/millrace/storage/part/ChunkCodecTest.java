@@ -12,7 +12,7 @@ import io.millrace.values.column.ColumnFixtures.Draw;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DataTypes;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -82,10 +82,10 @@ class ChunkCodecTest {
     @Test
     void aShorterChunkThanTheRowsIsCorrupt() {
         ByteWriter out = new ByteWriter(16);
-        encoder.encode(column(SimpleType.STRING, 100, Draw.WILD, new Random(1)), out);
-        assertThatThrownBy(() -> decoder.decode(SimpleType.STRING, out.copyBytes(), 101))
+        encoder.encode(column(StringType.STRING, 100, Draw.WILD, new Random(1)), out);
+        assertThatThrownBy(() -> decoder.decode(StringType.STRING, out.copyBytes(), 101))
                 .isInstanceOf(CorruptionException.class);
-        assertThatThrownBy(() -> decoder.decode(SimpleType.STRING, out.copyBytes(), 99))
+        assertThatThrownBy(() -> decoder.decode(StringType.STRING, out.copyBytes(), 99))
                 .isInstanceOf(CorruptionException.class);
     }
 

@@ -9,6 +9,7 @@ import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.values.column.Block;
+import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnFixtures;
 import io.millrace.values.column.ColumnFixtures.Draw;
@@ -181,7 +182,7 @@ class PartFormatTest {
         Block block = new Block(
                 new Schema(List.of(new Field("b", NumberType.INT64), new Field("extra", NumberType.INT8), new Field(
                         "a", NumberType.INT64))),
-                List.of(longs(1, 2), ((Column) new io.millrace.values.column.ByteColumn(new byte[2],
+                List.of(longs(1, 2), ((Column) new ByteColumn(new byte[2],
                         0, 2)), longs(3, 4)),
                 2);
         TableLayout layout = new TableLayout(5,

@@ -8,9 +8,9 @@ import io.millrace.values.column.ColumnFixtures;
 import io.millrace.values.column.ColumnFixtures.Draw;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DataTypes;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.RowComparator;
 import io.millrace.values.column.StringColumnBuilder;
-import io.millrace.values.column.ValueComparator;
+import io.millrace.values.column.StringType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -71,7 +71,7 @@ class RowOrderTest {
         for (int i = 0; i < 3000; i++) {
             b.append(prefix + (random.nextInt(3) == 0 ? "\0".repeat(random.nextInt(12)) : "x" + random.nextInt(400)));
         }
-        check(List.of(SimpleType.STRING), List.of(b.build()), 3000);
+        check(List.of(StringType.STRING), List.of(b.build()), 3000);
     }
 
     @Test
@@ -87,10 +87,12 @@ class RowOrderTest {
     }
 
     private static void check(List<DataType> types, List<Column> columns, List<Boolean> descending, int rowCount) {
-        List<ValueComparator> comparators = types.stream().map(ValueComparator::of).toList();
+        List<RowComparator> comparators = IntStream.range(0, types.size())
+                .mapToObj(i -> RowComparator.of(types.get(i), columns.get(i), columns.get(i)))
+                .toList();
         int[] expected = IntStream.range(0, rowCount).boxed().sorted((a, b) -> {
             for (int i = 0; i < columns.size(); i++) {
-                int order = comparators.get(i).compare(columns.get(i), a, columns.get(i), b);
+                int order = comparators.get(i).compare(a, b);
                 if (order != 0) {
                     return descending.get(i) ? -order : order;
                 }

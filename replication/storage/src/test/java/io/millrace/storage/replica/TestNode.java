@@ -12,12 +12,14 @@ import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.storage.part.SortKey;
+import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.store.PartStore;
 import io.millrace.storage.store.StoreOptions;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.storage.table.PartitionIds;
 import io.millrace.storage.table.RowPartitions;
+import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.transfer.TransferClient;
 import io.millrace.storage.transfer.TransferServer;
 import io.millrace.values.column.Block;
@@ -41,7 +43,7 @@ final class TestNode implements AutoCloseable {
     static final TablePath PATH = TablePath.of(TABLE, "01");
     static final Schema SCHEMA = new Schema(List.of(new Field("a", NumberType.UINT64)));
     static final TableLayout LAYOUT = new TableLayout(0,
-            List.of(new io.millrace.storage.part.TableColumn(1, "a", NumberType.UINT64)), List.of("a"));
+            List.of(new TableColumn(1, "a", NumberType.UINT64)), List.of("a"));
 
     final String name;
     final MemoryZnodes znodes;
@@ -68,7 +70,7 @@ final class TestNode implements AutoCloseable {
                 new Committer(znodes, fence, Duration.ofMinutes(1), failpoints),
                 ephemerals, members, new TransferClient("cluster", Duration.ofSeconds(20), Duration.ofSeconds(20)),
                 ticker, Threads.PLATFORM, java.time.InstantSource.system(),
-                io.millrace.storage.table.TableStorage.randomPartIds(), failpoints,
+                TableStorage.randomPartIds(), failpoints,
                 (where, failure) -> faults.add(failure));
         replicas = new Replicas(context);
         server = TransferServer.start("127.0.0.1", 0, "cluster", replicas.source(), Duration.ofSeconds(30));

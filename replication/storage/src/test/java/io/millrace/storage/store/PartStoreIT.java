@@ -23,7 +23,8 @@ import io.millrace.values.column.ColumnFixtures.Draw;
 import io.millrace.values.column.Field;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.StringType;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PartStoreIT {
     private static final UUID TABLE = new UUID(11, 12);
     private static final Schema SCHEMA = new Schema(List.of(new Field("n", NumberType.UINT64), new Field("s",
-            SimpleType.STRING)));
+            StringType.STRING)));
     private static final TableLayout LAYOUT = TableLayout.of(SCHEMA, List.of("n"));
 
     @TempDir
@@ -56,7 +57,7 @@ class PartStoreIT {
         Random random = new Random(seed);
         return new Block(SCHEMA,
                 List.of(ColumnFixtures.column(NumberType.UINT64, rowCount, Draw.WILD, random), ColumnFixtures
-                        .column(SimpleType.STRING, rowCount, Draw.WILD, random)),
+                        .column(StringType.STRING, rowCount, Draw.WILD, random)),
                 rowCount);
     }
 
@@ -424,7 +425,7 @@ class PartStoreIT {
         StoreOptions tiny = new StoreOptions(256 << 10, 64 << 10, 16);
         try (PartStore store = PartStore.open(directory, tiny)) {
             Random random = new Random(9);
-            io.millrace.values.column.StringColumnBuilder big = new io.millrace.values.column.StringColumnBuilder(
+            StringColumnBuilder big = new StringColumnBuilder(
                     0);
             byte[] value = new byte[4096];
             for (int i = 0; i < 1000; i++) {

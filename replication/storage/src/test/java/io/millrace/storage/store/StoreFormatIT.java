@@ -17,7 +17,7 @@ import io.millrace.values.column.ColumnFixtures.Draw;
 import io.millrace.values.column.Field;
 import io.millrace.values.column.NumberType;
 import io.millrace.values.column.Schema;
-import io.millrace.values.column.SimpleType;
+import io.millrace.values.column.StringType;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,9 +51,9 @@ class StoreFormatIT {
     @Test
     void aPartFileOfVersionOneStaysReadable() throws Exception {
         Random random = new Random(5);
-        Schema schema = new Schema(List.of(new Field("n", NumberType.UINT64), new Field("s", SimpleType.STRING)));
+        Schema schema = new Schema(List.of(new Field("n", NumberType.UINT64), new Field("s", StringType.STRING)));
         Block block = new Block(schema, List.of(ColumnFixtures.column(NumberType.UINT64, 500, Draw.GROWING, random),
-                ColumnFixtures.column(SimpleType.STRING, 500, Draw.FEW, random)), 500);
+                ColumnFixtures.column(StringType.STRING, 500, Draw.FEW, random)), 500);
         PartId id = new PartId(31, 32);
         try (PartStore store = PartStore.open(directory, StoreOptions.DEFAULT)) {
             if (Boolean.getBoolean("golden.write")) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.values.column.ByteColumnBuilder;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.Columns;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DataType;
 import io.millrace.values.column.DataTypes;
@@ -116,7 +117,7 @@ class PartitionIdsTest {
     @CsvSource({"Nullable(Int32)", "Float64", "LowCardinality(Nullable(String))", "Array(Int8)"})
     void whatClickHouseRefusesByDefaultIsRefused(String type) {
         DataType parsed = DataTypes.parse(type);
-        Column column = io.millrace.values.column.Columns.defaults(parsed, 1);
+        Column column = Columns.defaults(parsed, 1);
         assertThatThrownBy(() -> PartitionIds.assign(List.of(parsed), List.of(column), 1)).isInstanceOfSatisfying(
                 UserException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.ILLEGAL_COLUMN));
     }

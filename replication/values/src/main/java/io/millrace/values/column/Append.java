@@ -4,11 +4,11 @@ package io.millrace.values.column;
  * Appends a value to a builder of whatever physical shape its column has. Chains of exact-class tests, as they cost less per value
  * than a call through an interface.
  */
-final class Append {
+public final class Append {
     private Append() {}
 
     /** The low bits of {@code value}, as many as the column is wide. */
-    static void bits(ColumnBuilder to, long value) {
+    public static void bits(ColumnBuilder to, long value) {
         if (to instanceof LongColumnBuilder c) {
             c.append(value);
         } else if (to instanceof IntColumnBuilder c) {
@@ -24,7 +24,7 @@ final class Append {
         }
     }
 
-    static void floating(ColumnBuilder to, double value) {
+    public static void floating(ColumnBuilder to, double value) {
         if (to instanceof DoubleColumnBuilder c) {
             c.append(value);
         } else if (to instanceof DictionaryColumnBuilder c) {
@@ -34,7 +34,7 @@ final class Append {
         }
     }
 
-    static void floating(ColumnBuilder to, float value) {
+    public static void floating(ColumnBuilder to, float value) {
         if (to instanceof FloatColumnBuilder c) {
             c.append(value);
         } else if (to instanceof DictionaryColumnBuilder c) {
@@ -44,7 +44,7 @@ final class Append {
         }
     }
 
-    static void bytes(ColumnBuilder to, byte[] b, int from, int length) {
+    public static void bytes(ColumnBuilder to, byte[] b, int from, int length) {
         if (to instanceof StringColumnBuilder c) {
             c.append(b, from, length);
         } else if (to instanceof DictionaryColumnBuilder c) {

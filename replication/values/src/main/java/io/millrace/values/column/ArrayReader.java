@@ -14,7 +14,7 @@ final class ArrayReader extends ValueReader {
         super(context, to);
         this.type = type;
         this.rows = to;
-        this.element = Readers.of(context, type.element(), to.elements());
+        this.element = type.element().newReader(context, to.elements());
         this.nullAsDefault = context.settings.isOn(FormatSetting.INPUT_FORMAT_NULL_AS_DEFAULT)
                 && !type.element().isNullable();
     }
@@ -37,7 +37,7 @@ final class ArrayReader extends ValueReader {
     }
 
     @Override
-    int bare(byte[] b, int p, int end) {
+    public int bare(byte[] b, int p, int end) {
         return elements(b, p, end, false);
     }
 
@@ -135,7 +135,7 @@ final class ArrayReader extends ValueReader {
     }
 
     @Override
-    String typeName() {
+    public String typeName() {
         return type.text();
     }
 }

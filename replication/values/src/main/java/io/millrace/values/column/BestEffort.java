@@ -173,7 +173,7 @@ public final class BestEffort {
     }
 
     private boolean unix(int extraDigits) {
-        long unit = DecimalReader.POWERS[extraDigits];
+        long unit = Integers.powerOfTen(extraDigits);
         seconds = digits / unit;
         fraction = digits % unit;
         fractionDigits = extraDigits;

@@ -34,7 +34,7 @@ final class BoolReader extends ValueReader {
     }
 
     @Override
-    int bare(byte[] b, int p, int end) {
+    public int bare(byte[] b, int p, int end) {
         int q = p;
         while (q < end && (b[q] | 0x20) >= 'a' && (b[q] | 0x20) <= 'z') {
             q++;
@@ -75,7 +75,7 @@ final class BoolReader extends ValueReader {
     }
 
     @Override
-    String typeName() {
+    public String typeName() {
         return "Bool";
     }
 }

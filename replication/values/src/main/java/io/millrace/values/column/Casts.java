@@ -3,11 +3,16 @@ package io.millrace.values.column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.ZoneId;
-import java.util.ArrayList;
-import java.util.List;
 
-/** Finds the conversion between two types: what is around the values (constants, dictionaries, NULLs, arrays) is taken off here. */
+/** Finds the conversion between two types: what is around the values (constants, dictionaries, NULLs) is taken off here. */
 public final class Casts {
+    private record Context(ZoneId serverZone) implements CastContext {
+        @Override
+        public Conversion between(DataType from, DataType to) {
+            return of(from, to, serverZone);
+        }
+    }
+
     private Casts() {}
 
     /**
@@ -28,7 +33,7 @@ public final class Casts {
 
     /** The same to a common type of several values: a FixedString keeps its zero bytes there, which CAST takes off. */
     public static Conversion widening(DataType from, DataType to, ZoneId serverZone) {
-        if (TypeTraits.plain(from) instanceof FixedStringType && TypeTraits.plain(to) == SimpleType.STRING
+        if (TypeTraits.plain(from) instanceof FixedStringType && TypeTraits.plain(to) == StringType.STRING
                 && !(from instanceof LowCardinalityType) && !(to instanceof LowCardinalityType)) {
             return column -> {
                 Column full = Columns.full(column);
@@ -66,58 +71,32 @@ public final class Casts {
                 return inner.apply(ColumnShapes.withoutNulls(column));
             };
         }
-        if (to instanceof ArrayType a && from instanceof ArrayType fromArray) {
-            Conversion inner = of(fromArray.element(), a.element(), zone);
-            return column -> {
-                ArrayColumn array = ColumnShapes.compact(column);
-                return ColumnShapes.withElements(array, Columns.full(inner.apply(array.elements())));
-            };
-        }
-        if (to instanceof TupleType t && from instanceof TupleType fromTuple
-                && t.elements().size() == fromTuple.elements().size()) {
-            List<Conversion> elements = new ArrayList<>();
-            for (int i = 0; i < t.elements().size(); i++) {
-                elements.add(of(fromTuple.elements().get(i), t.elements().get(i), zone));
-            }
-            return column -> tuple((TupleColumn) column, elements);
-        }
         return plain(from, to, zone);
     }
 
-    private static Column tuple(TupleColumn column, List<Conversion> conversions) {
-        List<Column> elements = new ArrayList<>();
-        for (int i = 0; i < conversions.size(); i++) {
-            elements.add(Columns.full(conversions.get(i).apply(column.elements().get(i))));
-        }
-        return new TupleColumn(elements, column.rowCount());
-    }
-
     private static Conversion plain(DataType from, DataType to, ZoneId zone) {
-        if (from == SimpleType.NOTHING) {
-            return column -> Columns.full(Columns.defaults(to, column.rowCount()));
+        Context context = new Context(zone);
+        Conversion own = to.castFrom(from, context);
+        own = own == null ? from.castTo(to, context) : own;
+        if (own != null) {
+            return own;
         }
-        if (to == SimpleType.STRING) {
+        if (to == StringType.STRING) {
             return TextCasts.toText(from, zone);
         }
-        if (TypeTraits.isStringLike(from)) {
+        if (StringType.isStringLike(from)) {
             return TextCasts.fromText(to, zone);
         }
-        Conversion found = TimeCasts.of(from, to, zone);
-        found = found == null ? DecimalCasts.of(from, to) : found;
-        found = found == null ? NumberCasts.of(from, to) : found;
-        if (found == null && from instanceof TupleType) {
+        if (from instanceof TupleType) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "Illegal type " + from.text() + " of a value to be converted to " + to.text());
         }
-        if (found == null) {
-            throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE, "Conversion from " + from.text() + " to " + to.text()
-                    + " is not supported");
-        }
-        return found;
+        throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE, "Conversion from " + from.text() + " to " + to.text()
+                + " is not supported");
     }
 
     private static Conversion toNullable(DataType from, NullableType to, ZoneId zone) {
-        if (TypeTraits.isNothing(from)) {
+        if (NothingType.isNothing(from)) {
             return column -> {
                 ColumnBuilder out = to.newBuilder(column.rowCount());
                 for (int i = 0; i < column.rowCount(); i++) {
@@ -128,9 +107,9 @@ public final class Casts {
         }
         if (from instanceof NullableType fromNullable) {
             // CAST(Nullable(String) AS Nullable(T)): what cannot be read becomes NULL, and NULLs are not looked at.
-            Conversion inner = TypeTraits.isStringLike(fromNullable.inner()) && to.inner() instanceof EnumType
+            Conversion inner = StringType.isStringLike(fromNullable.inner()) && to.inner() instanceof EnumType
                     ? null
-                    : TypeTraits.isStringLike(fromNullable.inner())
+                    : StringType.isStringLike(fromNullable.inner())
                             ? TextCasts.fromTextOrNull(to, zone, false, true)
                             : of(fromNullable.inner(), to, zone);
             if (inner == null) {
@@ -142,7 +121,7 @@ public final class Casts {
                 return mask == null ? values : merge((NullableColumn) values, mask);
             };
         }
-        if (TypeTraits.isStringLike(from) && to.inner() != SimpleType.STRING && !(to.inner() instanceof EnumType)) {
+        if (StringType.isStringLike(from) && to.inner() != StringType.STRING && !(to.inner() instanceof EnumType)) {
             return TextCasts.fromTextOrNull(to, zone, false, true);
         }
         Conversion inner = of(from, to.inner(), zone);

@@ -2,7 +2,7 @@ package io.millrace.values.column;
 
 /**
  * Values of one physical shape, immutable once built, safe to share between threads. The meaning (sign, unit, zone) is the
- * {@link DataType}'s. Slices are views that share arrays; {@code gather} copies.
+ * type's. Slices are views that share arrays; {@code gather} copies.
  */
 public sealed interface Column
         permits ByteColumn, ShortColumn, IntColumn, LongColumn, FloatColumn, DoubleColumn, FixedBytesColumn,

@@ -73,16 +73,27 @@ public final class ColumnShapes {
         return full instanceof DictionaryColumn d ? d.copyFlat() : full;
     }
 
-    /** Without DictionaryColumn, constants kept. */
+    /** Without DictionaryColumn at any depth, constants kept. */
     public static Column withoutDictionary(Column column) {
         return switch (column) {
             case DictionaryColumn d -> d.copyFlat();
-            case ConstColumn c when c.single() instanceof DictionaryColumn d ->
-                new ConstColumn(d.copyFlat(), c.rowCount());
-            case ArrayColumn a when a.elements() instanceof DictionaryColumn d -> withElements(a, d.copyFlat());
-            case ConstColumn c when c.single() instanceof ArrayColumn a && a.elements() instanceof DictionaryColumn d ->
-                new ConstColumn(withElements(a, d.copyFlat()), c.rowCount());
+            case ConstColumn c when hasDictionary(c.single()) ->
+                new ConstColumn(withoutDictionary(c.single()), c.rowCount());
+            case ArrayColumn a when hasDictionary(a) -> withElements(a, withoutDictionary(a.elements()));
+            case NullableColumn n when hasDictionary(n) ->
+                new NullableColumn(n.nulls(), n.offset(), withoutDictionary(n.values()));
+            case TupleColumn t when hasDictionary(t) ->
+                new TupleColumn(t.elements().stream().map(ColumnShapes::withoutDictionary).toList(), t.rowCount());
             default -> column;
+        };
+    }
+
+    private static boolean hasDictionary(Column column) {
+        return switch (column) {
+            case ArrayColumn a -> hasDictionary(a.elements());
+            case NullableColumn n -> hasDictionary(n.values());
+            case TupleColumn t -> t.elements().stream().anyMatch(ColumnShapes::hasDictionary);
+            default -> column instanceof DictionaryColumn;
         };
     }
 

@@ -21,7 +21,7 @@ public final class Columns {
 
     /** A copy of the rows of all {@code parts}, in order; constants are spelled out. One part is returned as it is. */
     public static Column concat(DataType type, List<? extends Column> parts) {
-        return Concatenation.of(type, parts);
+        return Concatenation.of(type.shape(), parts);
     }
 
     /** A copy of the rows of all blocks, which have one schema. */

@@ -5,21 +5,21 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Columns of one type after each other, by copying their arrays. */
-final class Concatenation {
+/** Columns of one shape after each other, by copying their arrays. */
+public final class Concatenation {
     private Concatenation() {}
 
-    static Column of(DataType type, List<? extends Column> parts) {
+    public static Column of(Shape shape, List<? extends Column> parts) {
         if (parts.isEmpty()) {
-            return type.newBuilder(0).build();
+            return shape.newBuilder(0).build();
         }
         if (parts.size() == 1) {
-            return Columns.full(parts.getFirst());
+            return full(parts.getFirst());
         }
         List<Column> plain = new ArrayList<>(parts.size());
         long total = 0;
         for (Column part : parts) {
-            plain.add(Columns.full(part));
+            plain.add(full(part));
             total += part.rowCount();
         }
         int rowCount = Allowance.arrayLength(total, 1);
@@ -32,12 +32,16 @@ final class Concatenation {
             case DoubleColumn first -> doubles(plain, rowCount);
             case FixedBytesColumn first -> fixedBytes(plain, first.width(), rowCount);
             case StringColumn first -> strings(plain, rowCount);
-            case DictionaryColumn first -> dictionaries(type, plain, first, rowCount);
-            case NullableColumn first -> nullables(type, plain, rowCount);
-            case ArrayColumn first -> arrays(type, plain, rowCount);
-            case TupleColumn first -> tuples((TupleType) type, plain, rowCount);
+            case DictionaryColumn first -> dictionaries(shape, plain, first, rowCount);
+            case NullableColumn first -> nullables(shape, plain, rowCount);
+            case ArrayColumn first -> arrays(shape, plain, rowCount);
+            case TupleColumn first -> tuples((Shape.OfTuple) shape, plain, rowCount);
             case ConstColumn first -> throw new IllegalStateException("constant inside a constant");
         };
+    }
+
+    private static Column full(Column column) {
+        return column instanceof ConstColumn c ? c.copyFull() : column;
     }
 
     private static Column bytes(List<Column> parts, int rowCount) {
@@ -145,7 +149,7 @@ final class Concatenation {
         return row + rowCount;
     }
 
-    private static Column dictionaries(DataType type, List<Column> parts, DictionaryColumn first, int rowCount) {
+    private static Column dictionaries(Shape shape, List<Column> parts, DictionaryColumn first, int rowCount) {
         if (parts.stream().allMatch(p -> ((DictionaryColumn) p).dictionary() == first.dictionary())) {
             int[] codes = new int[Allowance.arrayLength(rowCount, 4)];
             int at = 0;
@@ -156,7 +160,7 @@ final class Concatenation {
             }
             return new DictionaryColumn(first.dictionary(), first.isNullable(), codes, 0, rowCount);
         }
-        DictionaryColumnBuilder out = (DictionaryColumnBuilder) type.newBuilder(rowCount);
+        DictionaryColumnBuilder out = (DictionaryColumnBuilder) shape.newBuilder(rowCount);
         for (Column part : parts) {
             DictionaryColumn c = (DictionaryColumn) part;
             int[] known = new int[c.dictionary().rowCount()];
@@ -174,7 +178,7 @@ final class Concatenation {
         return out.build();
     }
 
-    private static Column nullables(DataType type, List<Column> parts, int rowCount) {
+    private static Column nullables(Shape shape, List<Column> parts, int rowCount) {
         byte[] nulls = new byte[rowCount];
         List<Column> values = new ArrayList<>(parts.size());
         int at = 0;
@@ -184,10 +188,10 @@ final class Concatenation {
             values.add(c.values());
             at += c.rowCount();
         }
-        return new NullableColumn(nulls, 0, of(((NullableType) type).inner(), values));
+        return new NullableColumn(nulls, 0, of(((Shape.OfNullable) shape).values(), values));
     }
 
-    private static Column arrays(DataType type, List<Column> parts, int rowCount) {
+    private static Column arrays(Shape shape, List<Column> parts, int rowCount) {
         int[] offsets = new int[Allowance.arrayLength(rowCount + 1L, 4)];
         List<Column> elements = new ArrayList<>(parts.size());
         int at = 0;
@@ -200,14 +204,14 @@ final class Concatenation {
             row = shiftOffsets(c.offsets(), c.offset(), c.rowCount(), at - start, offsets, row);
             at = Math.addExact(at, end - start);
         }
-        return new ArrayColumn(offsets, 0, rowCount, of(((ArrayType) type).element(), elements));
+        return new ArrayColumn(offsets, 0, rowCount, of(((Shape.OfArray) shape).element(), elements));
     }
 
-    private static Column tuples(TupleType type, List<Column> parts, int rowCount) {
-        List<Column> elements = new ArrayList<>(type.elements().size());
-        for (int i = 0; i < type.elements().size(); i++) {
+    private static Column tuples(Shape.OfTuple shape, List<Column> parts, int rowCount) {
+        List<Column> elements = new ArrayList<>(shape.elements().size());
+        for (int i = 0; i < shape.elements().size(); i++) {
             int place = i;
-            elements.add(of(type.elements().get(i),
+            elements.add(of(shape.elements().get(i),
                     parts.stream().map(p -> ((TupleColumn) p).elements().get(place)).toList()));
         }
         return new TupleColumn(elements, rowCount);

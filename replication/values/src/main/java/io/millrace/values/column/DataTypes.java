@@ -2,9 +2,37 @@ package io.millrace.values.column;
 
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
-/** Text to types, and the quoting of ClickHouse's literals. */
+/** The one list of all types, and text to types. */
 public final class DataTypes {
+    private static final List<TypeFamily> FAMILIES = Stream.of(
+            NumberType.families(),
+            BoolType.families(),
+            DecimalType.families(),
+            StringType.families(),
+            FixedStringType.families(),
+            DateType.families(),
+            DateTimeType.families(),
+            EnumType.families(),
+            UuidType.families(),
+            NothingType.families(),
+            NullableType.families(),
+            LowCardinalityType.families(),
+            ArrayType.families()).flatMap(List::stream).toList();
+    private static final Map<String, TypeFamily> BY_NAME = new HashMap<>();
+    private static final Map<String, TypeFamily> BY_ANY_CASE = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+    static {
+        for (TypeFamily family : FAMILIES) {
+            family.names().forEach(name -> (family.isAnyCase() ? BY_ANY_CASE : BY_NAME).put(name, family));
+        }
+    }
+
     private DataTypes() {}
 
     /**
@@ -13,30 +41,14 @@ public final class DataTypes {
      * @throws UserException UNKNOWN_TYPE (50) and what ClickHouse says of bad arguments
      */
     public static DataType parse(String text) {
-        return new DataTypeParser(text).parse();
+        return new DataTypeParser(text, DataTypes::family).parse();
     }
 
-    /** A string as a single-quoted ClickHouse literal. */
-    public static String quote(String value) {
-        StringBuilder out = new StringBuilder(value.length() + 2).append('\'');
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            switch (c) {
-                case '\'' -> out.append("\\'");
-                case '\\' -> out.append("\\\\");
-                case '\n' -> out.append("\\n");
-                case '\t' -> out.append("\\t");
-                case '\r' -> out.append("\\r");
-                case '\b' -> out.append("\\b");
-                case '\f' -> out.append("\\f");
-                case '\0' -> out.append("\\0");
-                default -> out.append(c);
-            }
+    private static TypeFamily family(String name) {
+        TypeFamily family = BY_NAME.getOrDefault(name, BY_ANY_CASE.get(name));
+        if (family == null) {
+            throw new UserException(ErrorCode.UNKNOWN_TYPE, "Unknown data type family: " + name);
         }
-        return out.append('\'').toString();
-    }
-
-    static UserException unknown(String name) {
-        return new UserException(ErrorCode.UNKNOWN_TYPE, "Unknown data type family: " + name);
+        return family;
     }
 }

@@ -14,9 +14,9 @@ final class DateReader extends ValueReader {
     private short lastTail;
     private int lastDays;
 
-    DateReader(ReadContext context, ColumnBuilder to, SimpleType type) {
+    DateReader(ReadContext context, ColumnBuilder to, DateType type) {
         super(context, to);
-        this.wide = type == SimpleType.DATE32;
+        this.wide = type == DateType.DATE32;
         this.dayNumbers = new IntegerRange(wide ? NumberType.INT32 : NumberType.UINT16, typeName(), context.settings);
     }
 
@@ -107,7 +107,7 @@ final class DateReader extends ValueReader {
     }
 
     @Override
-    int bare(byte[] b, int p, int end) {
+    public int bare(byte[] b, int p, int end) {
         int q = parse(b, p, end);
         Append.bits(to, days);
         return q;
@@ -164,7 +164,7 @@ final class DateReader extends ValueReader {
     }
 
     @Override
-    boolean saysType() {
+    public boolean saysType() {
         return true;
     }
 
@@ -176,7 +176,7 @@ final class DateReader extends ValueReader {
     }
 
     @Override
-    String typeName() {
+    public String typeName() {
         return wide ? "Date32" : "Date";
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.values.column;
 
 /** The values of {@code date_time_input_format}. */
-enum DateTimeInput {
+public enum DateTimeInput {
     /** {@code YYYY-MM-DD[ hh:mm:ss]} and unix time. */
     BASIC,
     /** Whatever can be recognised, day before month where the text leaves it open. */

@@ -32,7 +32,7 @@ final class DateTimeReader extends ValueReader {
     }
 
     @Override
-    int bare(byte[] b, int p, int end) {
+    public int bare(byte[] b, int p, int end) {
         int afterZero = p < end && b[p] == '0' ? ZeroDate.end(b, p, end) : -1;
         if (afterZero >= 0) {
             Append.bits(to, 0);
@@ -50,9 +50,9 @@ final class DateTimeReader extends ValueReader {
             return;
         }
         long fraction = text.fractionDigits > precision
-                ? text.fraction / DecimalReader.POWERS[text.fractionDigits - precision]
-                : text.fraction * DecimalReader.POWERS[precision - text.fractionDigits];
-        long unit = DecimalReader.POWERS[precision];
+                ? text.fraction / Integers.powerOfTen(text.fractionDigits - precision)
+                : text.fraction * Integers.powerOfTen(precision - text.fractionDigits);
+        long unit = Integers.powerOfTen(precision);
         long high = Math.multiplyHigh(text.seconds, unit);
         long ticks = text.seconds * unit;
         if (high != ticks >> 63 || ticks > Long.MAX_VALUE - fraction) {
@@ -110,7 +110,7 @@ final class DateTimeReader extends ValueReader {
     }
 
     @Override
-    boolean saysType() {
+    public boolean saysType() {
         return precision < 0;
     }
 
@@ -122,7 +122,7 @@ final class DateTimeReader extends ValueReader {
     }
 
     @Override
-    String typeName() {
+    public String typeName() {
         return type.text();
     }
 }

@@ -112,7 +112,7 @@ final class DateTimeText {
     /** Seconds of a number that may count milli-, micro- or nanoseconds, as so many digits can be no seconds. */
     static long seconds(long number, int digitCount) {
         return switch (digitCount) {
-            case 13, 16, 19 -> number / DecimalReader.POWERS[digitCount - 10];
+            case 13, 16, 19 -> number / Integers.powerOfTen(digitCount - 10);
             default -> number;
         };
     }
@@ -190,7 +190,7 @@ final class DateTimeText {
             // Long whole numbers are finer ticks, as nobody means the year 50000.
             int extra = withFraction && digits > 10 ? digits - 10 : 0;
             if (extra > 0) {
-                long unit = DecimalReader.POWERS[extra];
+                long unit = Integers.powerOfTen(extra);
                 seconds = Math.floorDiv(unix, unit);
                 fraction = Math.floorMod(unix, unit);
                 fractionDigits = extra;
@@ -201,7 +201,7 @@ final class DateTimeText {
                 int afterFraction = fraction(b, point + 1, end);
                 if (fraction != 0) { // it counts back from the second
                     seconds--;
-                    fraction = DecimalReader.POWERS[fractionDigits] - fraction;
+                    fraction = Integers.powerOfTen(fractionDigits) - fraction;
                 }
                 return afterFraction;
             }

@@ -32,7 +32,7 @@ final class DateTimeWriter extends PlainTextWriter {
     @Override
     public void text(Column c, int row, ByteSink out) {
         long value = Cells.integer(c, row, precision >= 0);
-        long unit = precision > 0 ? DecimalReader.POWERS[precision] : 1;
+        long unit = precision > 0 ? Integers.powerOfTen(precision) : 1;
         long seconds = Math.floorDiv(value, unit);
         long fraction = Math.floorMod(value, unit);
         switch (style) {

@@ -5,6 +5,7 @@ import io.millrace.values.error.UserException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Between decimals and numbers. Digits beyond the scale are cut; what does not fit throws DECIMAL_OVERFLOW (407). */
@@ -16,19 +17,16 @@ final class DecimalCasts {
             if (from instanceof DecimalType f) {
                 return column -> rescale(column, f.scale(), d);
             }
-            if (from instanceof DateTime64Type t) {
-                return column -> rescale(column, t.precision(), d);
-            }
-            if (TypeTraits.isFloating(from)) {
+            if (NumberRules.isFloating(from)) {
                 return column -> fromFloat(column, from, d);
             }
-            return TypeTraits.isInteger(from) ? column -> fromInteger(column, from, d) : null;
+            return NumberRules.isInteger(from) ? column -> fromInteger(column, from, d) : null;
         }
         if (from instanceof DecimalType f) {
             if (to instanceof NumberType n) {
                 return n.isFloating() ? column -> toFloat(column, f, n) : column -> toInteger(column, f, n);
             }
-            if (to == SimpleType.BOOL) {
+            if (to == BoolType.BOOL) {
                 return DecimalCasts::toBool;
             }
         }
@@ -115,5 +113,40 @@ final class DecimalCasts {
             out[i] = whole.longValue();
         }
         return ColumnShapes.ofLongs(to, out, out.length);
+    }
+
+    /** Of decimals and numbers. */
+    static DataType common(List<DataType> types) {
+        int scale = 0;
+        int digits = 0;
+        for (DataType t : types) {
+            if (t instanceof DecimalType d) {
+                scale = Math.max(scale, d.scale());
+                digits = Math.max(digits, maxPrecision(d) - d.scale());
+            } else if (NumberRules.isFloating(t)) {
+                return NumberType.FLOAT64;
+            } else {
+                digits = Math.max(digits, switch (TypeTraits.widthBytes(t)) {
+                    case 1 -> 3;
+                    case 2 -> 5;
+                    case 4 -> 10;
+                    default -> TypeTraits.isSigned(t) ? 19 : 20;
+                });
+            }
+        }
+        int precision = digits + scale;
+        if (precision > 76) {
+            throw NoCommonType.of(types, "some of them have no lossless conversion to Decimal");
+        }
+        return new DecimalType(precision <= 9 ? 9 : precision <= 18 ? 18 : precision <= 38 ? 38 : 76, scale);
+    }
+
+    private static int maxPrecision(DecimalType d) {
+        return switch (d.widthBytes()) {
+            case 4 -> 9;
+            case 8 -> 18;
+            case 16 -> 38;
+            default -> 76;
+        };
     }
 }

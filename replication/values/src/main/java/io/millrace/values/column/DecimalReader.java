@@ -6,15 +6,6 @@ import java.math.BigInteger;
 /** Decimal of any width. Digits beyond the scale are cut off; digits beyond the precision before the point are an error. */
 final class DecimalReader extends ValueReader {
     /** 10^0 to 10^18. */
-    static final long[] POWERS = new long[19];
-
-    static {
-        long power = 1;
-        for (int i = 0; i < POWERS.length; i++) {
-            POWERS[i] = power;
-            power *= 10;
-        }
-    }
 
     private final DecimalType type;
     private final byte[] scratch = new byte[32];
@@ -30,7 +21,7 @@ final class DecimalReader extends ValueReader {
     }
 
     @Override
-    int bare(byte[] b, int p, int end) {
+    public int bare(byte[] b, int p, int end) {
         int q = readDigits(b, p, end);
         appendScaled(q);
         return q;
@@ -78,7 +69,7 @@ final class DecimalReader extends ValueReader {
                 if (isBig) {
                     big = big.multiply(BigInteger.TEN.pow(places)).add(BigInteger.valueOf(c - '0'));
                 } else {
-                    small = small * POWERS[places] + (c - '0');
+                    small = small * Integers.powerOfTen(places) + (c - '0');
                 }
                 places = 0;
             } else if (c == 'e' || c == 'E') {
@@ -116,7 +107,7 @@ final class DecimalReader extends ValueReader {
             if (digits == 0 || shift < -18) {
                 value = 0;
             } else {
-                value = shift < 0 ? small / POWERS[-shift] : small * POWERS[shift];
+                value = shift < 0 ? small / Integers.powerOfTen(-shift) : small * Integers.powerOfTen(shift);
             }
             Append.bits(to, negative ? -value : value);
         }
@@ -166,7 +157,7 @@ final class DecimalReader extends ValueReader {
     }
 
     @Override
-    String typeName() {
+    public String typeName() {
         return type.text();
     }
 }

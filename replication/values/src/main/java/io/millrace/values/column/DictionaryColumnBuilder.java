@@ -37,10 +37,9 @@ public final class DictionaryColumnBuilder implements ColumnBuilder {
     private int rowCount;
     private @Nullable PendingKeys pending;
 
-    DictionaryColumnBuilder(DataType inner, int expectedRowCount) {
-        this.nullable = inner instanceof NullableType;
-        DataType plain = inner instanceof NullableType n ? n.inner() : inner;
-        this.values = plain.newBuilder(16);
+    DictionaryColumnBuilder(Shape entries, boolean nullable, int expectedRowCount) {
+        this.nullable = nullable;
+        this.values = entries.newBuilder(16);
         this.strings = values instanceof StringColumnBuilder s ? s : null;
         this.codes = new int[Allowance.arrayLength(Math.max(16, expectedRowCount), 4)];
         reserveNull();

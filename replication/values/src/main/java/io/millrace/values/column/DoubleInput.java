@@ -27,18 +27,18 @@ public final class DoubleInput {
                 out[i] = c.valueAt(i);
             }
         } else if (column instanceof FixedBytesColumn c) {
-            int scale = type instanceof DecimalType d ? d.scale() : 0;
+            int scale = type.scale();
             for (int i = 0; i < n; i++) {
                 out[i] = new java.math.BigDecimal(WideIntegers.at(c, i), scale).doubleValue();
             }
         } else {
             LongInput in = LongInput.of(column, type);
-            if (type instanceof DecimalType d) {
-                double divisor = Math.pow(10, d.scale());
+            if (type.scale() > 0) {
+                double divisor = Math.pow(10, type.scale());
                 for (int i = 0; i < n; i++) {
                     out[i] = in.at(i) / divisor;
                 }
-            } else if (TypeTraits.number(type) == NumberType.UINT64) {
+            } else if (column instanceof LongColumn && !TypeTraits.isSigned(type)) {
                 for (int i = 0; i < n; i++) {
                     out[i] = unsignedToDouble(in.at(i));
                 }

@@ -104,7 +104,7 @@ final class EnumReader extends ValueReader {
     }
 
     @Override
-    int bare(byte[] b, int p, int end) {
+    public int bare(byte[] b, int p, int end) {
         name(b, p, end - p, end);
         return end;
     }
@@ -143,7 +143,7 @@ final class EnumReader extends ValueReader {
     }
 
     @Override
-    String typeName() {
+    public String typeName() {
         return type.text();
     }
 

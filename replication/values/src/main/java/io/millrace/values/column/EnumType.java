@@ -1,10 +1,13 @@
 package io.millrace.values.column;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Named integers of 8 or 16 bits, kept in the order of their values as ClickHouse prints them. */
@@ -78,17 +81,10 @@ public final class EnumType implements DataType {
         StringBuilder out = new StringBuilder("Enum").append(widthBytes * 8).append('(');
         String separator = "";
         for (Entry e : entries) {
-            out.append(separator).append(DataTypes.quote(e.name())).append(" = ").append(e.value());
+            out.append(separator).append(TextEscapes.quote(e.name())).append(" = ").append(e.value());
             separator = ", ";
         }
         return out.append(')').toString();
-    }
-
-    @Override
-    public ColumnBuilder newBuilder(int expectedRowCount) {
-        return widthBytes == 1
-                ? new ByteColumnBuilder(expectedRowCount, (byte) defaultValue())
-                : new ShortColumnBuilder(expectedRowCount, (short) defaultValue());
     }
 
     @Override
@@ -104,5 +100,69 @@ public final class EnumType implements DataType {
     @Override
     public String toString() {
         return text();
+    }
+
+    @Override
+    public Shape shape() {
+        return new Shape.OfInteger(widthBytes, true, defaultValue());
+    }
+
+    @Override
+    public ValueReader newReader(ReadContext context, ColumnBuilder to) {
+        return new EnumReader(context, to, this);
+    }
+
+    @Override
+    public ValueWriter newWriter(FormatSettings settings) {
+        return new EnumWriter(this, settings);
+    }
+
+    @Override
+    public @Nullable Conversion castFrom(DataType from, CastContext context) {
+        if (from instanceof EnumType other) {
+            return column -> EnumCasts.byName(column, other, this);
+        }
+        return NumberRules.isInteger(from) ? column -> EnumCasts.byValue(column, from, this) : null;
+    }
+
+    @Override
+    public @Nullable Conversion castTo(DataType to, CastContext context) {
+        return NumberRules.isNumber(to) ? context.between(NumberRules.integer(true, widthBytes), to) : null;
+    }
+
+    @Override
+    public @Nullable DataType commonType(List<DataType> types, Function<List<DataType>, DataType> common) {
+        return types.stream().allMatch(t -> t instanceof EnumType || StringType.isStringLike(t)) ? StringType.STRING
+                : null;
+    }
+
+    public static List<TypeFamily> families() {
+        return Stream.of("Enum8", "Enum16", "Enum")
+                .map(name -> TypeFamily.named(name, parser -> enumeration(parser, name)))
+                .toList();
+    }
+
+    private static DataType enumeration(DataTypeParser parser, String name) {
+        parser.open(name);
+        List<Entry> entries = new ArrayList<>();
+        int next = 1;
+        do {
+            if (parser.peek(')')) {
+                break;
+            }
+            String label = parser.string();
+            if (parser.skip('=')) {
+                next = parser.integer();
+            }
+            entries.add(new Entry(label, next++));
+        } while (parser.comma());
+        parser.close();
+        int width = switch (name) {
+            case "Enum8" -> 1;
+            case "Enum16" -> 2;
+            default ->
+                entries.stream().allMatch(e -> e.value() >= Byte.MIN_VALUE && e.value() <= Byte.MAX_VALUE) ? 1 : 2;
+        };
+        return new EnumType(width, entries);
     }
 }

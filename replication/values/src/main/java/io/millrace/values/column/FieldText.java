@@ -18,7 +18,7 @@ public final class FieldText {
     public int from;
     public int length;
 
-    FieldText(FormatSettings settings) {
+    public FieldText(FormatSettings settings) {
         String text = settings.text(FormatSetting.FORMAT_CSV_DELIMITER);
         this.delimiter = text.isEmpty() ? (byte) ',' : (byte) text.charAt(0);
         this.singleQuotes = settings.isOn(FormatSetting.FORMAT_CSV_ALLOW_SINGLE_QUOTES);

@@ -1,10 +1,15 @@
 package io.millrace.values.column;
 
 import io.millrace.values.allowance.Allowance;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /** Values of {@code width} bytes each. */
 public final class FixedBytesColumn implements Column {
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
     private final byte[] bytes;
     private final int width;
     private final int offset;
@@ -39,6 +44,11 @@ public final class FixedBytesColumn implements Column {
 
     public int startAt(int row) {
         return (offset + row) * width;
+    }
+
+    /** Eight bytes of a value as a little-endian long. */
+    public long wordAt(int row, int word) {
+        return (long) LONGS.get(bytes, startAt(row) + 8 * word);
     }
 
     public byte[] copyBytesAt(int row) {

@@ -1,5 +1,9 @@
 package io.millrace.values.column;
 
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
 /** Exactly {@code lengthBytes} bytes, zero-padded. */
 public record FixedStringType(int lengthBytes) implements DataType {
     public FixedStringType {
@@ -14,7 +18,39 @@ public record FixedStringType(int lengthBytes) implements DataType {
     }
 
     @Override
-    public ColumnBuilder newBuilder(int expectedRowCount) {
-        return new FixedBytesColumnBuilder(lengthBytes, expectedRowCount);
+    public Shape shape() {
+        return new Shape.OfFixedBytes(lengthBytes);
+    }
+
+    @Override
+    public ValueReader newReader(ReadContext context, ColumnBuilder to) {
+        return new StringReader(context, to, this);
+    }
+
+    @Override
+    public ValueWriter newWriter(FormatSettings settings) {
+        return new BytesWriter(settings);
+    }
+
+    @Override
+    public @Nullable DataType commonType(List<DataType> types, Function<List<DataType>, DataType> common) {
+        return types.stream().allMatch(StringType::isStringLike) ? StringType.STRING : null;
+    }
+
+    @Override
+    public boolean canBeLowCardinality() {
+        return true;
+    }
+
+    public static List<TypeFamily> families() {
+        return List.of(TypeFamily.named("FixedString", FixedStringType::read),
+                TypeFamily.anyCase(parser -> parser.peek('(') ? read(parser) : StringType.STRING, "BINARY"));
+    }
+
+    private static DataType read(DataTypeParser parser) {
+        parser.open("FixedString");
+        int length = parser.integer();
+        parser.close();
+        return new FixedStringType(length);
     }
 }

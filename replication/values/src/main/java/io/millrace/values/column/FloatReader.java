@@ -53,7 +53,7 @@ final class FloatReader extends ValueReader {
     }
 
     @Override
-    int bare(byte[] b, int p, int end) {
+    public int bare(byte[] b, int p, int end) {
         if (p >= end) {
             throw ParseFailure.afterEnd(p);
         }
@@ -177,12 +177,12 @@ final class FloatReader extends ValueReader {
     }
 
     @Override
-    boolean saysType() {
+    public boolean saysType() {
         return true;
     }
 
     @Override
-    String advice() {
+    public String advice() {
         return ". Note: there are to" + typeName() + "OrZero and to" + typeName()
                 + "OrNull functions, which returns zero/NULL instead of throwing exception";
     }
@@ -198,7 +198,7 @@ final class FloatReader extends ValueReader {
     }
 
     @Override
-    String typeName() {
+    public String typeName() {
         return type.text();
     }
 }

@@ -126,11 +126,11 @@ public final class FormatSettings {
         return serverZone;
     }
 
-    InstantSource clock() {
+    public InstantSource clock() {
         return clock;
     }
 
-    DateTimeInput dateTimeInput() {
+    public DateTimeInput dateTimeInput() {
         return switch (text(FormatSetting.DATE_TIME_INPUT_FORMAT)) {
             case "basic" -> DateTimeInput.BASIC;
             case "best_effort_us" -> DateTimeInput.BEST_EFFORT_US;

@@ -5,7 +5,7 @@ import io.millrace.values.error.ErrorCode;
 /**
  * What an integer type holds. Values are read into 64 bits, which wrap; so long numbers are looked at digit by digit. Immutable.
  */
-final class IntegerRange {
+public final class IntegerRange {
     private static final long TEN_TO_19 = Long.parseUnsignedLong("10000000000000000000");
 
     private final NumberType type;
@@ -16,7 +16,7 @@ final class IntegerRange {
     private final long max;
 
     /** {@code typeName}: as errors name it. */
-    IntegerRange(NumberType type, String typeName, FormatSettings settings) {
+    public IntegerRange(NumberType type, String typeName, FormatSettings settings) {
         int bits = type.widthBytes() * 8;
         this.type = type;
         this.typeName = typeName;
@@ -40,7 +40,7 @@ final class IntegerRange {
      *
      * @param wrapped the digits' value without sign, in 64 bits
      */
-    void check(byte[] b, int from, int endExclusive, long wrapped, boolean isNegative) {
+    public void check(byte[] b, int from, int endExclusive, long wrapped, boolean isNegative) {
         if (!wraps && !holds(b, from, endExclusive, wrapped, isNegative)) {
             throw new ParseFailure(ErrorCode.ARGUMENT_OUT_OF_BOUND, "Value "
                     + ParseFailure.shown(b, from, endExclusive, 100) + " is out of range of type " + typeName + ": "

@@ -24,7 +24,7 @@ final class IntegerReader extends ValueReader {
     }
 
     @Override
-    int bare(byte[] b, int p, int end) {
+    public int bare(byte[] b, int p, int end) {
         int q = parse(b, p, end);
         Append.bits(to, value);
         return q;
@@ -156,12 +156,12 @@ final class IntegerReader extends ValueReader {
     }
 
     @Override
-    boolean saysType() {
+    public boolean saysType() {
         return true;
     }
 
     @Override
-    String advice() {
+    public String advice() {
         return ". Note: there are to" + typeName() + "OrZero and to" + typeName()
                 + "OrNull functions, which returns zero/NULL instead of throwing exception";
     }
@@ -173,7 +173,7 @@ final class IntegerReader extends ValueReader {
     }
 
     @Override
-    String typeName() {
+    public String typeName() {
         return type.text();
     }
 }

@@ -3,11 +3,26 @@ package io.millrace.values.column;
 import io.millrace.values.error.ErrorCode;
 
 /** Decimal integers in text. Stateless. */
-final class Integers {
+public final class Integers {
+    private static final long[] POWERS = new long[19];
+
+    static {
+        long power = 1;
+        for (int i = 0; i < POWERS.length; i++) {
+            POWERS[i] = power;
+            power *= 10;
+        }
+    }
+
     private Integers() {}
 
+    /** {@code exponent} is 0 to 18. */
+    public static long powerOfTen(int exponent) {
+        return POWERS[exponent];
+    }
+
     /** The end of a number at {@code p}: signs, then digits. As in ClickHouse there may be no digits, if there is no sign. */
-    static int read(byte[] b, int p, int end, boolean signed) {
+    public static int read(byte[] b, int p, int end, boolean signed) {
         if (p >= end) {
             throw ParseFailure.afterEnd(p);
         }
@@ -38,7 +53,7 @@ final class Integers {
     }
 
     /** The number between two positions that {@link #read} gave, wrapping. */
-    static long sum(byte[] b, int from, int endExclusive) {
+    public static long sum(byte[] b, int from, int endExclusive) {
         long v = 0;
         boolean negative = false;
         for (int i = from; i < endExclusive; i++) {

@@ -30,7 +30,7 @@ public final class JsonScan {
     }
 
     /** The first quote or backslash at or after {@code p}, or {@code end}. */
-    static int quoteOrBackslash(byte[] b, int p, int end) {
+    public static int quoteOrBackslash(byte[] b, int p, int end) {
         int q = p;
         int lastWord = Math.min(end, b.length) - 8;
         while (q <= lastWord) {
@@ -95,7 +95,7 @@ public final class JsonScan {
                 "Cannot parse JSON string: expected closing quote", p);
     }
 
-    static ParseFailure noOpeningQuote(int p) {
+    public static ParseFailure noOpeningQuote(int p) {
         return new ParseFailure(ErrorCode.CANNOT_PARSE_QUOTED_STRING,
                 "Cannot parse JSON string: expected opening quote", p);
     }

@@ -1,23 +1,12 @@
 package io.millrace.values.column;
 
-/** Values kept once in a dictionary. {@code inner} is String, FixedString, Date, DateTime, a number, or Nullable of these. */
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** Values kept once in a dictionary. */
 public record LowCardinalityType(DataType inner) implements DataType {
     public LowCardinalityType {
-        DataType plain = inner instanceof NullableType n ? n.inner() : inner;
-        boolean allowed = switch (plain) {
-            case NumberType t -> true;
-            case SimpleType t -> t != SimpleType.NOTHING && t != SimpleType.BOOL;
-            case FixedStringType t -> true;
-            case DateTimeType t -> true;
-            case DateTime64Type t -> false;
-            case EnumType t -> false;
-            case DecimalType t -> false;
-            case LowCardinalityType t -> false;
-            case NullableType t -> false;
-            case ArrayType t -> false;
-            case TupleType t -> false;
-        };
-        if (!allowed) {
+        if (!inner.canBeLowCardinality()) {
             throw new IllegalArgumentException("LowCardinality is not possible over " + inner.text());
         }
     }
@@ -28,7 +17,43 @@ public record LowCardinalityType(DataType inner) implements DataType {
     }
 
     @Override
-    public ColumnBuilder newBuilder(int expectedRowCount) {
-        return new DictionaryColumnBuilder(inner, expectedRowCount);
+    public Shape shape() {
+        return new Shape.OfDictionary(TypeTraits.plain(inner).shape(), isNullable());
     }
+
+    @Override
+    public ValueReader newReader(ReadContext context, ColumnBuilder to) {
+        return inner.newReader(context, to);
+    }
+
+    @Override
+    public ValueWriter newWriter(FormatSettings settings) {
+        return new NullableWriter(TypeTraits.plain(inner).newWriter(settings), isNullable(), settings);
+    }
+
+    @Override
+    public List<DataType> innerTypes() {
+        return List.of(inner);
+    }
+
+    @Override
+    public DataType mapInnerTypes(UnaryOperator<DataType> replace) {
+        return new LowCardinalityType(replace.apply(inner));
+    }
+
+    @Override
+    public boolean canBeNullable() {
+        return false;
+    }
+
+    @Override
+    public boolean isNullable() {
+        return inner.isNullable();
+    }
+
+    public static List<TypeFamily> families() {
+        return List.of(TypeFamily.named("LowCardinality",
+                parser -> new LowCardinalityType(parser.innerType("LowCardinality"))));
+    }
+
 }

@@ -74,7 +74,7 @@ public final class NullableReader extends ValueReader {
     }
 
     @Override
-    int bare(byte[] b, int p, int end) {
+    public int bare(byte[] b, int p, int end) {
         return value(inner.bare(b, p, end));
     }
 
@@ -148,7 +148,7 @@ public final class NullableReader extends ValueReader {
     }
 
     @Override
-    String typeName() {
+    public String typeName() {
         return "Nullable(" + inner.typeName() + ")";
     }
 }

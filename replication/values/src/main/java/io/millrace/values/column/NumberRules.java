@@ -1,5 +1,8 @@
 package io.millrace.values.column;
 
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /** Result types of arithmetic on numbers, as ClickHouse's NumberTraits has them: wide enough not to overflow, up to 64 bits. */
 public final class NumberRules {
     private NumberRules() {}
@@ -70,5 +73,60 @@ public final class NumberRules {
 
     private static int next(int widthBytes) {
         return Math.min(8, widthBytes * 2);
+    }
+
+    /** Numbers, and Bool as the UInt8 that it is. */
+    public static boolean isNumber(DataType type) {
+        return type instanceof NumberType || type == BoolType.BOOL;
+    }
+
+    /** The number type behind numbers and Bool, or null. */
+    public static @Nullable NumberType number(DataType type) {
+        return type instanceof NumberType n ? n : type == BoolType.BOOL ? NumberType.UINT8 : null;
+    }
+
+    public static boolean isInteger(DataType type) {
+        NumberType n = number(type);
+        return n != null && !n.isFloating();
+    }
+
+    public static boolean isFloating(DataType type) {
+        return type instanceof NumberType n && n.isFloating();
+    }
+
+    /** Null if not all are numbers, or if 64 bits are not enough. */
+    static @Nullable DataType common(List<DataType> types) {
+        if (!types.stream().allMatch(NumberRules::isNumber)) {
+            return null;
+        }
+        int unsignedBits = 0;
+        int signedBits = 0;
+        int floatBits = 0;
+        for (DataType t : types) {
+            NumberType n = t == BoolType.BOOL ? NumberType.UINT8 : (NumberType) t;
+            int bits = n.widthBytes() * 8;
+            if (n.isFloating()) {
+                floatBits = Math.max(floatBits, bits);
+            } else if (n.isSigned()) {
+                signedBits = Math.max(signedBits, bits);
+            } else {
+                unsignedBits = Math.max(unsignedBits, bits);
+            }
+        }
+        if (floatBits > 0) {
+            int integerBits = Math.max(signedBits, unsignedBits);
+            if (integerBits >= 64) {
+                throw NoCommonType.of(types,
+                        "some of them are integers and some are floating point, but there is no floating point type, that can "
+                                + "exactly represent all required integers");
+            }
+            return floatBits == 64 || integerBits > 16 ? NumberType.FLOAT64 : NumberType.FLOAT32;
+        }
+        if (signedBits == 0) {
+            return integer(false, unsignedBits / 8);
+        }
+        // A signed type must hold every unsigned value too.
+        int bits = unsignedBits >= signedBits ? unsignedBits * 2 : signedBits;
+        return bits > 64 ? null : integer(true, bits / 8);
     }
 }

@@ -1,8 +1,9 @@
 package io.millrace.values.column;
 
-import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Integers and floats in their own width. */
 public enum NumberType implements DataType {
@@ -15,9 +16,6 @@ public enum NumberType implements DataType {
             false),
     FLOAT32("Float32", 4, true, true), FLOAT64("Float64", 8, true, true);
 
-    private static final Map<String, NumberType> BY_NAME = Stream.of(values())
-            .collect(Collectors.toUnmodifiableMap(NumberType::text, t -> t));
-
     private final String text;
     private final int widthBytes;
     private final boolean signed;
@@ -28,10 +26,6 @@ public enum NumberType implements DataType {
         this.widthBytes = widthBytes;
         this.signed = signed;
         this.floating = floating;
-    }
-
-    static Map<String, NumberType> byName() {
-        return BY_NAME;
     }
 
     @Override
@@ -52,16 +46,76 @@ public enum NumberType implements DataType {
     }
 
     @Override
-    public ColumnBuilder newBuilder(int expectedRowCount) {
-        if (floating) {
-            return widthBytes == 4 ? new FloatColumnBuilder(expectedRowCount)
-                    : new DoubleColumnBuilder(expectedRowCount);
+    public Shape shape() {
+        return floating ? new Shape.OfFloat(widthBytes) : new Shape.OfInteger(widthBytes, signed);
+    }
+
+    @Override
+    public ValueReader newReader(ReadContext context, ColumnBuilder to) {
+        return floating ? new FloatReader(context, to, this) : new IntegerReader(context, to, this);
+    }
+
+    @Override
+    public ValueWriter newWriter(FormatSettings settings) {
+        return new NumberWriter(this, settings);
+    }
+
+    @Override
+    public @Nullable Conversion castFrom(DataType from, CastContext context) {
+        return NumberRules.isNumber(from) ? NumberCasts.of(from, this) : null;
+    }
+
+    @Override
+    public @Nullable DataType commonType(List<DataType> types, Function<List<DataType>, DataType> common) {
+        return NumberRules.common(types);
+    }
+
+    @Override
+    public boolean canBeLowCardinality() {
+        return true;
+    }
+
+    @Override
+    public boolean isRightAligned() {
+        return true;
+    }
+
+    public static List<TypeFamily> families() {
+        return Stream.concat(Stream.of(values()).map(TypeFamily::of), Stream.of(
+                TypeFamily.anyCase(parser -> integer(parser, INT8, UINT8), "TINYINT", "INT1"),
+                TypeFamily.anyCase(parser -> integer(parser, INT16, UINT16), "SMALLINT", "INT2"),
+                TypeFamily.anyCase(parser -> integer(parser, INT32, UINT32), "INT", "INTEGER", "MEDIUMINT", "INT4"),
+                TypeFamily.anyCase(parser -> integer(parser, INT64, UINT64), "BIGINT"),
+                TypeFamily.anyCase(parser -> integer(parser, UINT64, UINT64), "BIT"),
+                TypeFamily.anyCase(parser -> integer(parser, UINT16, UINT16), "YEAR"),
+                TypeFamily.anyCase(parser -> INT64, "SIGNED"),
+                TypeFamily.anyCase(parser -> UINT64, "UNSIGNED"),
+                TypeFamily.anyCase(parser -> withIgnoredDigits(parser, FLOAT32), "FLOAT", "REAL", "SINGLE"),
+                TypeFamily.anyCase(parser -> {
+                    parser.isNext("PRECISION");
+                    return withIgnoredDigits(parser, FLOAT64);
+                }, "DOUBLE"))).toList();
+    }
+
+    /** Other databases write the width that a number is shown with, {@code INT(11) UNSIGNED}. */
+    private static DataType integer(DataTypeParser parser, DataType signed, DataType unsigned) {
+        boolean isUnsigned = parser.isNext("UNSIGNED");
+        parser.isNext("SIGNED");
+        parser.withIgnoredLength(signed);
+        isUnsigned |= parser.isNext("UNSIGNED");
+        parser.isNext("SIGNED");
+        return isUnsigned ? unsigned : signed;
+    }
+
+    private static DataType withIgnoredDigits(DataTypeParser parser, DataType type) {
+        if (parser.peek('(')) {
+            parser.open(type.text());
+            parser.integer();
+            if (parser.comma()) {
+                parser.integer();
+            }
+            parser.close();
         }
-        return switch (widthBytes) {
-            case 1 -> new ByteColumnBuilder(expectedRowCount);
-            case 2 -> new ShortColumnBuilder(expectedRowCount);
-            case 4 -> new IntColumnBuilder(expectedRowCount);
-            default -> new LongColumnBuilder(expectedRowCount);
-        };
+        return type;
     }
 }

@@ -67,7 +67,7 @@ public final class ParseFailure extends RuntimeException {
     }
 
     /** Where {@link ReadContext#tellsWhy} is off. */
-    static ParseFailure untold(int p) {
+    public static ParseFailure untold(int p) {
         return new ParseFailure(ErrorCode.CANNOT_PARSE_TEXT, "no value", p);
     }
 
@@ -80,7 +80,7 @@ public final class ParseFailure extends RuntimeException {
     }
 
     /** As inside a quoted literal. */
-    static String escaped(String text) {
+    public static String escaped(String text) {
         StringBuilder out = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);

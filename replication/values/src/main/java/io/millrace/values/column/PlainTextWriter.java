@@ -1,7 +1,7 @@
 package io.millrace.values.column;
 
 /** Values whose text has no character to escape, but which other notations put in quotes: dates, times, UUIDs. */
-abstract class PlainTextWriter extends ValueWriter {
+public abstract class PlainTextWriter extends ValueWriter {
     @Override
     public final void quoted(Column c, int row, ByteSink out) {
         out.put('\'');

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /** What the readers of one decoder share: settings, scratch space, clocks. Owned by the decoder's thread. */
 public final class ReadContext {
-    final FormatSettings settings;
+    public final FormatSettings settings;
     public final JsonText json;
     public final FieldText field;
     /** Whether somebody reads why a text is no value; else no message is made of it. */
-    boolean tellsWhy = true;
+    public boolean tellsWhy = true;
     private final Map<ZoneId, ZoneClock> clocks = new HashMap<>();
 
     public ReadContext(FormatSettings settings) {
@@ -22,7 +22,7 @@ public final class ReadContext {
     }
 
     /** {@code zone} null means the server's. */
-    ZoneClock clock(@Nullable ZoneId zone) {
+    public ZoneClock clock(@Nullable ZoneId zone) {
         return clocks.computeIfAbsent(zone == null ? settings.zone() : zone, ZoneClock::new);
     }
 }

@@ -4,112 +4,135 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Compares a row of one column with a row of another of the same type. NULL is greater than any value, NaN than any number. */
+/** Compares a row of one column with a row of another of the same type, in the order that the type's {@link Shape} gives. */
 @FunctionalInterface
 public interface RowComparator {
     int compare(int leftRow, int rightRow);
 
+    /** Costs nothing to make. Either column may be a constant, a dictionary or nullable, whether the other is or not. */
     static RowComparator of(DataType type, Column left, Column right) {
+        return of(type.shape(), left, right);
+    }
+
+    /** For many comparisons within one column: the entries of a dictionary are ranked first. */
+    static RowComparator forSorting(DataType type, Column column) {
+        if (!(column instanceof DictionaryColumn d)) {
+            return of(type, column, column);
+        }
+        int count = d.dictionary().rowCount();
+        Column entries = new DictionaryColumn(d.dictionary(), d.isNullable(), ColumnShapes.sequence(count), 0, count);
+        int[] sorted = RowSort.sort(count, of(type, entries, entries));
+        int[] ranks = new int[count];
+        for (int i = 0; i < count; i++) {
+            ranks[sorted[i]] = i;
+        }
+        return (i, j) -> Integer.compare(ranks[d.codeAt(i)], ranks[d.codeAt(j)]);
+    }
+
+    private static RowComparator of(Shape shape, Column left, Column right) {
         if (left instanceof ConstColumn c) {
-            RowComparator one = of(type, c.single(), right);
-            return (l, r) -> one.compare(0, r);
+            RowComparator one = of(shape, c.single(), right);
+            return (i, j) -> one.compare(0, j);
         }
         if (right instanceof ConstColumn c) {
-            RowComparator one = of(type, left, c.single());
-            return (l, r) -> one.compare(l, 0);
+            RowComparator one = of(shape, left, c.single());
+            return (i, j) -> one.compare(i, 0);
         }
-        if (left instanceof DictionaryColumn || right instanceof DictionaryColumn) {
-            return dictionaries(type, left, right);
+        RowComparator values = values(shape, ColumnShapes.withoutNulls(left), ColumnShapes.withoutNulls(right));
+        if (!isNullable(left) && !isNullable(right)) {
+            return values;
         }
-        if (left instanceof NullableColumn || right instanceof NullableColumn) {
-            RowComparator inner = of(TypeTraits.plain(type), ColumnShapes.withoutNulls(left),
-                    ColumnShapes.withoutNulls(right));
-            return (l, r) -> {
-                boolean leftNull = left.isNull(l);
-                boolean rightNull = right.isNull(r);
-                return leftNull || rightNull ? Boolean.compare(leftNull, rightNull) : inner.compare(l, r);
-            };
-        }
-        DataType plain = TypeTraits.plain(type);
-        return switch (left) {
-            case StringColumn l when right instanceof StringColumn r ->
-                (i, j) -> Arrays.compareUnsigned(l.bytes(), l.startAt(i),
-                        l.endAt(i), r.bytes(), r.startAt(j), r.endAt(j));
-            case FixedBytesColumn l when right instanceof FixedBytesColumn r -> fixed(plain, l, r);
-            case ArrayColumn l when right instanceof ArrayColumn r && plain instanceof ArrayType a -> arrays(a, l, r);
-            case TupleColumn l when right instanceof TupleColumn r && plain instanceof TupleType t -> tuples(t, l, r);
-            case FloatColumn l when right instanceof FloatColumn r -> (i, j) -> floats(l.valueAt(i), r.valueAt(j));
-            case DoubleColumn l when right instanceof DoubleColumn r -> (i, j) -> floats(l.valueAt(i), r.valueAt(j));
-            default -> {
-                LongInput l = LongInput.of(left, plain);
-                LongInput r = left == right ? l : LongInput.of(right, plain);
-                boolean unsigned = TypeTraits.widthBytes(plain) == 8 && !TypeTraits.isSigned(plain);
-                yield unsigned ? (i, j) -> Long.compareUnsigned(l.at(i), r.at(j))
-                        : (i, j) -> Long.compare(l.at(i), r.at(j));
-            }
+        return (i, j) -> {
+            boolean isLeftNull = left.isNull(i);
+            boolean isRightNull = right.isNull(j);
+            return isLeftNull || isRightNull ? Boolean.compare(isLeftNull, isRightNull) : values.compare(i, j);
         };
     }
 
-    private static int floats(double a, double b) {
-        return a < b ? -1 : a > b ? 1 : a == b ? 0 : Boolean.compare(Double.isNaN(a), Double.isNaN(b));
+    private static boolean isNullable(Column column) {
+        return column instanceof NullableColumn || column instanceof DictionaryColumn d && d.isNullable();
     }
 
-    private static RowComparator dictionaries(DataType type, Column left, Column right) {
-        if (left == right && left instanceof DictionaryColumn d) {
-            int[] ranks = ranks(type, d);
-            int[] codes = d.codes();
-            int offset = d.offset();
-            return (i, j) -> Integer.compare(ranks[codes[offset + i]], ranks[codes[offset + j]]);
+    private static RowComparator values(Shape shape, Column left, Column right) {
+        if (left instanceof DictionaryColumn l && right instanceof DictionaryColumn r) {
+            RowComparator entries = values(shape, l.dictionary(), r.dictionary());
+            return (i, j) -> entries.compare(l.codeAt(i), r.codeAt(j));
         }
-        return of(TypeTraits.withoutLowCardinality(type), ColumnShapes.withoutDictionary(left),
-                ColumnShapes.withoutDictionary(right));
+        if (left instanceof DictionaryColumn d) {
+            RowComparator entries = values(shape, d.dictionary(), right);
+            return (i, j) -> entries.compare(d.codeAt(i), j);
+        }
+        if (right instanceof DictionaryColumn d) {
+            RowComparator entries = values(shape, left, d.dictionary());
+            return (i, j) -> entries.compare(i, d.codeAt(j));
+        }
+        return switch (shape) {
+            case Shape.OfInteger s -> integers(left, right, s.isSigned());
+            case Shape.OfWideInteger s -> wideIntegers((FixedBytesColumn) left, (FixedBytesColumn) right, s.isSigned());
+            case Shape.OfFloat s -> floats(left, right);
+            case Shape.OfFixedBytes s -> fixedBytes((FixedBytesColumn) left, (FixedBytesColumn) right);
+            case Shape.OfLongPair s -> longPairs((FixedBytesColumn) left, (FixedBytesColumn) right);
+            case Shape.OfBytes s -> bytes((StringColumn) left, (StringColumn) right);
+            case Shape.OfDictionary s -> values(s.entries(), left, right);
+            case Shape.OfNullable s -> values(s.values(), left, right);
+            case Shape.OfArray s -> arrays(s, (ArrayColumn) left, (ArrayColumn) right);
+            case Shape.OfTuple s -> tuples(s, (TupleColumn) left, (TupleColumn) right);
+        };
     }
 
-    /** The place of each dictionary entry in the order of values; NULL's is the last. */
-    static int[] ranks(DataType type, DictionaryColumn column) {
-        Column entries = column.dictionary();
-        int n = entries.rowCount();
-        RowComparator order = of(TypeTraits.plain(type), entries, entries);
-        int first = column.isNullable() ? 1 : 0;
-        int[] sorted = RowSort.sort(n, (i, j) -> {
-            if (i < first || j < first) {
-                return Boolean.compare(i < first, j < first);
+    private static RowComparator integers(Column left, Column right, boolean isSigned) {
+        long flip = isSigned ? 0 : Long.MIN_VALUE;
+        if (left instanceof LongColumn l && right instanceof LongColumn r) {
+            return (i, j) -> Long.compare(l.valueAt(i) ^ flip, r.valueAt(j) ^ flip);
+        }
+        if (left instanceof IntColumn l && right instanceof IntColumn r) {
+            return (i, j) -> Long.compare(l.valueAt(i) ^ flip, r.valueAt(j) ^ flip);
+        }
+        return (i, j) -> Long.compare(Cells.integer(left, i, isSigned) ^ flip,
+                Cells.integer(right, j, isSigned) ^ flip);
+    }
+
+    private static RowComparator wideIntegers(FixedBytesColumn l, FixedBytesColumn r, boolean isSigned) {
+        int top = l.width() / 8 - 1;
+        long flip = isSigned ? 0 : Long.MIN_VALUE;
+        return (i, j) -> {
+            int order = Long.compare(l.wordAt(i, top) ^ flip, r.wordAt(j, top) ^ flip);
+            for (int word = top - 1; order == 0 && word >= 0; word--) {
+                order = Long.compareUnsigned(l.wordAt(i, word), r.wordAt(j, word));
             }
-            return order.compare(i, j);
-        });
-        int[] ranks = new int[n];
-        for (int i = 0; i < n; i++) {
-            ranks[sorted[i]] = i;
-        }
-        return ranks;
+            return order;
+        };
     }
 
-    private static RowComparator fixed(DataType type, FixedBytesColumn l, FixedBytesColumn r) {
-        if (type instanceof DecimalType) {
-            return (i, j) -> WideIntegers.at(l, i).compareTo(WideIntegers.at(r, j));
+    /** Adding 0.0 makes -0.0 and 0.0 the same; compare() puts NaN last. */
+    private static RowComparator floats(Column left, Column right) {
+        if (left instanceof FloatColumn l && right instanceof FloatColumn r) {
+            return (i, j) -> Float.compare(l.valueAt(i) + 0.0f, r.valueAt(j) + 0.0f);
         }
-        if (type == SimpleType.UUID) {
-            return (i, j) -> {
-                for (int k = 0; k < 16; k++) {
-                    int at = k < 8 ? 7 - k : 23 - k;
-                    int c = Byte.compareUnsigned(l.bytes()[l.startAt(i) + at], r.bytes()[r.startAt(j) + at]);
-                    if (c != 0) {
-                        return c;
-                    }
-                }
-                return 0;
-            };
-        }
-        if (!(type instanceof FixedStringType)) {
-            throw new IllegalArgumentException("no order for " + type.text());
-        }
-        return (i, j) -> Arrays.compareUnsigned(l.bytes(), l.startAt(i), l.startAt(i) + l.width(), r.bytes(),
-                r.startAt(j), r
-                        .startAt(j) + r.width());
+        DoubleColumn l = (DoubleColumn) left;
+        DoubleColumn r = (DoubleColumn) right;
+        return (i, j) -> Double.compare(l.valueAt(i) + 0.0, r.valueAt(j) + 0.0);
     }
 
-    private static RowComparator arrays(ArrayType type, ArrayColumn l, ArrayColumn r) {
-        RowComparator elements = of(type.element(), l.elements(), r.elements());
+    private static RowComparator fixedBytes(FixedBytesColumn l, FixedBytesColumn r) {
+        return (i, j) -> Arrays.compareUnsigned(l.bytes(), l.startAt(i), l.startAt(i + 1), r.bytes(), r.startAt(j),
+                r.startAt(j + 1));
+    }
+
+    private static RowComparator longPairs(FixedBytesColumn l, FixedBytesColumn r) {
+        return (i, j) -> {
+            int order = Long.compareUnsigned(l.wordAt(i, 0), r.wordAt(j, 0));
+            return order != 0 ? order : Long.compareUnsigned(l.wordAt(i, 1), r.wordAt(j, 1));
+        };
+    }
+
+    private static RowComparator bytes(StringColumn l, StringColumn r) {
+        return (i, j) -> Arrays.compareUnsigned(l.bytes(), l.startAt(i), l.endAt(i), r.bytes(), r.startAt(j),
+                r.endAt(j));
+    }
+
+    private static RowComparator arrays(Shape.OfArray shape, ArrayColumn l, ArrayColumn r) {
+        RowComparator elements = of(shape.element(), l.elements(), r.elements());
         return (i, j) -> {
             int count = Math.min(l.lengthAt(i), r.lengthAt(j));
             for (int e = 0; e < count; e++) {
@@ -122,10 +145,10 @@ public interface RowComparator {
         };
     }
 
-    private static RowComparator tuples(TupleType type, TupleColumn l, TupleColumn r) {
+    private static RowComparator tuples(Shape.OfTuple shape, TupleColumn l, TupleColumn r) {
         List<RowComparator> elements = new ArrayList<>();
-        for (int e = 0; e < type.elements().size(); e++) {
-            elements.add(of(type.elements().get(e), l.elements().get(e), r.elements().get(e)));
+        for (int e = 0; e < shape.elements().size(); e++) {
+            elements.add(of(shape.elements().get(e), l.elements().get(e), r.elements().get(e)));
         }
         return (i, j) -> {
             for (RowComparator element : elements) {

@@ -97,7 +97,7 @@ final class StringReader extends ValueReader {
     }
 
     @Override
-    int bare(byte[] b, int p, int end) {
+    public int bare(byte[] b, int p, int end) {
         append(b, p, end - p, end);
         return end;
     }
@@ -147,7 +147,7 @@ final class StringReader extends ValueReader {
     }
 
     @Override
-    String typeName() {
+    public String typeName() {
         return type.text();
     }
 }

@@ -10,7 +10,7 @@ public final class TextCasts {
     private TextCasts() {}
 
     static Conversion toText(DataType from, ZoneId zone) {
-        if (from == SimpleType.STRING) {
+        if (from == StringType.STRING) {
             return column -> column;
         }
         if (from instanceof FixedStringType) {
@@ -107,7 +107,7 @@ public final class TextCasts {
 
     /** Date32 counts from 1900: there that is its zero. */
     public static void appendZero(DataType to, ColumnBuilder out) {
-        if (to == SimpleType.DATE32) {
+        if (to == DateType.DATE32) {
             ((IntColumnBuilder) out).append(FIRST_DAY);
         } else {
             out.appendDefault();

@@ -39,7 +39,7 @@ public final class TextEscapes {
         };
     }
 
-    static void quoted(byte[] b, int from, int length, ByteSink out) {
+    public static void quoted(byte[] b, int from, int length, ByteSink out) {
         out.put('\'');
         escaped(b, from, length, out);
         out.put('\'');
@@ -135,5 +135,25 @@ public final class TextEscapes {
                 }
             }
         }
+    }
+
+    /** A string as a single-quoted ClickHouse literal. */
+    public static String quote(String value) {
+        StringBuilder out = new StringBuilder(value.length() + 2).append('\'');
+        for (int i = 0; i < value.length(); i++) {
+            char c = value.charAt(i);
+            switch (c) {
+                case '\'' -> out.append("\\'");
+                case '\\' -> out.append("\\\\");
+                case '\n' -> out.append("\\n");
+                case '\t' -> out.append("\\t");
+                case '\r' -> out.append("\\r");
+                case '\b' -> out.append("\\b");
+                case '\f' -> out.append("\\f");
+                case '\0' -> out.append("\\0");
+                default -> out.append(c);
+            }
+        }
+        return out.append('\'').toString();
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.values.column;
 
 import io.millrace.values.calendar.ZoneClock;
 import java.time.ZoneId;
+import java.util.List;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,19 +14,19 @@ final class TimeCasts {
     private TimeCasts() {}
 
     static @Nullable Conversion of(DataType from, DataType to, ZoneId serverZone) {
-        if (TypeTraits.isTime(to)) {
-            if (TypeTraits.isTime(from)) {
+        if (TimeType.isTime(to)) {
+            if (TimeType.isTime(from)) {
                 return between(from, to, serverZone);
             }
-            if (TypeTraits.isInteger(from)) {
+            if (NumberRules.isInteger(from)) {
                 return longs(from, to, fromNumber(from, to, serverZone));
             }
-            if (TypeTraits.isFloating(from) || from instanceof DecimalType) {
+            if (NumberRules.isFloating(from) || from instanceof DecimalType) {
                 return fromFloat(from, to, serverZone);
             }
             return null;
         }
-        if (TypeTraits.isTime(from) && to instanceof NumberType number) {
+        if (TimeType.isTime(from) && to instanceof NumberType number) {
             return toNumber(from, number);
         }
         return null;
@@ -54,12 +55,12 @@ final class TimeCasts {
 
     private static Conversion between(DataType from, DataType to, ZoneId serverZone) {
         long fromTicks = from instanceof DateTime64Type t ? Ticks.perSecond(t.precision()) : 1;
-        boolean fromDate = from == SimpleType.DATE || from == SimpleType.DATE32;
+        boolean fromDate = from == DateType.DATE || from == DateType.DATE32;
         ZoneId fromZone = zoneOf(from, serverZone);
         ZoneId toZone = zoneOf(to, serverZone);
-        if (to == SimpleType.DATE || to == SimpleType.DATE32) {
-            long least = to == SimpleType.DATE ? 0 : -25567;
-            long most = to == SimpleType.DATE ? 0xFFFF : 120529;
+        if (to == DateType.DATE || to == DateType.DATE32) {
+            long least = to == DateType.DATE ? 0 : -25567;
+            long most = to == DateType.DATE ? 0xFFFF : 120529;
             return longs(from, to, () -> {
                 ZoneClock clock = new ZoneClock(fromZone);
                 return fromDate ? v -> Math.clamp(v, least, most)
@@ -87,7 +88,7 @@ final class TimeCasts {
 
     private static Supplier<LongUnaryOperator> fromNumber(DataType from, DataType to, ZoneId serverZone) {
         boolean unsigned = !TypeTraits.isSigned(from);
-        if (to == SimpleType.DATE) {
+        if (to == DateType.DATE) {
             // Small numbers are days, larger ones are seconds.
             return () -> {
                 ZoneClock clock = new ZoneClock(serverZone);
@@ -95,7 +96,7 @@ final class TimeCasts {
                         : v <= 0xFFFF ? v : Math.clamp(clock.localDay(Math.min(v, MAX_SECONDS)), 0L, 0xFFFFL);
             };
         }
-        if (to == SimpleType.DATE32) {
+        if (to == DateType.DATE32) {
             return () -> {
                 ZoneClock clock = new ZoneClock(serverZone);
                 return v -> v <= 120529 ? Math.max(v, -25567) : Math.min(clock.localDay(v), 120529);
@@ -152,5 +153,31 @@ final class TimeCasts {
             }
             return ColumnShapes.ofLongs(to, out, out.length);
         };
+    }
+
+    /** Of dates and times. */
+    static DataType common(List<DataType> types) {
+        int precision = -1;
+        boolean dateTime = false;
+        boolean date32 = false;
+        DataType zoned = new DateTimeType(null);
+        for (DataType t : types) {
+            if (t instanceof DateTime64Type d) {
+                precision = Math.max(precision, d.precision());
+                zoned = new DateTimeType(d.zone());
+            } else if (t instanceof DateTimeType d) {
+                dateTime = true;
+                zoned = d;
+            } else if (t == DateType.DATE32) {
+                date32 = true;
+            }
+        }
+        if (precision >= 0) {
+            return new DateTime64Type(precision, ((DateTimeType) zoned).zone());
+        }
+        if (dateTime) {
+            return date32 ? new DateTime64Type(0, ((DateTimeType) zoned).zone()) : zoned;
+        }
+        return date32 ? DateType.DATE32 : DateType.DATE;
     }
 }

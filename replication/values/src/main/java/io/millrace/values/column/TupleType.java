@@ -2,11 +2,16 @@ package io.millrace.values.column;
 
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One value of each of {@code elements}. So far a type of queries only: {@link DataTypes#parse} does not know it, so no table
+ * One value of each of {@code elements}. So far a type of queries only: the parser of types does not know it, so no table
  * has it.
  */
 public record TupleType(List<DataType> elements) implements DataType {
@@ -25,7 +30,56 @@ public record TupleType(List<DataType> elements) implements DataType {
     }
 
     @Override
-    public ColumnBuilder newBuilder(int expectedRowCount) {
-        return new TupleColumnBuilder(elements.stream().map(e -> e.newBuilder(expectedRowCount)).toList());
+    public Shape shape() {
+        return new Shape.OfTuple(elements.stream().map(DataType::shape).toList());
+    }
+
+    @Override
+    public ValueReader newReader(ReadContext context, ColumnBuilder to) {
+        throw notStored();
+    }
+
+    @Override
+    public ValueWriter newWriter(FormatSettings settings) {
+        return new TupleWriter(elements.stream().map(e -> e.newWriter(settings)).toList(), settings);
+    }
+
+    @Override
+    public @Nullable Conversion castFrom(DataType from, CastContext context) {
+        if (!(from instanceof TupleType other) || other.elements.size() != elements.size()) {
+            return null;
+        }
+        List<Conversion> conversions = IntStream.range(0, elements.size())
+                .mapToObj(i -> context.between(other.elements.get(i), elements.get(i)))
+                .toList();
+        return column -> tuple((TupleColumn) column, conversions);
+    }
+
+    @Override
+    public @Nullable DataType commonType(List<DataType> types, Function<List<DataType>, DataType> common) {
+        if (!types.stream().allMatch(t -> t instanceof TupleType other && other.elements.size() == elements.size())) {
+            return null;
+        }
+        return new TupleType(IntStream.range(0, elements.size())
+                .mapToObj(i -> common.apply(types.stream().map(t -> t.innerTypes().get(i)).toList()))
+                .toList());
+    }
+
+    @Override
+    public List<DataType> innerTypes() {
+        return elements;
+    }
+
+    @Override
+    public DataType mapInnerTypes(UnaryOperator<DataType> replace) {
+        return new TupleType(elements.stream().map(replace).toList());
+    }
+
+    private static Column tuple(TupleColumn column, List<Conversion> conversions) {
+        List<Column> elements = new ArrayList<>();
+        for (int i = 0; i < conversions.size(); i++) {
+            elements.add(Columns.full(conversions.get(i).apply(column.elements().get(i))));
+        }
+        return new TupleColumn(elements, column.rowCount());
     }
 }

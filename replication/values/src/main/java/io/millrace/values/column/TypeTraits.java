@@ -1,24 +1,10 @@
 package io.millrace.values.column;
 
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
-/** Questions about types that signatures ask. */
+/** Questions that hold for every type. */
 public final class TypeTraits {
     private TypeTraits() {}
-
-    /** The type of a bare NULL. */
-    public static final DataType NULL = new NullableType(SimpleType.NOTHING);
-
-    public static DataType withoutLowCardinality(DataType type) {
-        return switch (type) {
-            case LowCardinalityType lc -> lc.inner();
-            case ArrayType a -> {
-                DataType element = withoutLowCardinality(a.element());
-                yield element.equals(a.element()) ? a : new ArrayType(element);
-            }
-            default -> type;
-        };
-    }
 
     /** LowCardinality and Nullable taken off the outside. */
     public static DataType plain(DataType type) {
@@ -43,108 +29,33 @@ public final class TypeTraits {
             case NullableType n -> n;
             case LowCardinalityType lc -> lc.inner() instanceof NullableType ? lc
                     : new LowCardinalityType(new NullableType(lc.inner()));
-            case ArrayType a -> a;
-            default -> new NullableType(type);
+            default -> type.canBeNullable() ? new NullableType(type) : type;
         };
     }
 
-    /** Whether {@code type} may stand inside LowCardinality. */
-    public static boolean canBeLowCardinality(DataType type) {
-        DataType plain = type instanceof NullableType n ? n.inner() : type;
-        return switch (plain) {
-            case NumberType t -> true;
-            case SimpleType t -> t != SimpleType.NOTHING && t != SimpleType.BOOL;
-            case FixedStringType t -> true;
-            case DateTimeType t -> true;
-            default -> false;
-        };
+    /** Without LowCardinality at any depth. */
+    public static DataType withoutLowCardinality(DataType type) {
+        return type instanceof LowCardinalityType lc ? lc.inner()
+                : type.mapInnerTypes(TypeTraits::withoutLowCardinality);
     }
 
-    /** Whether a tuple is in it at any depth. */
-    public static boolean hasTuple(DataType type) {
-        return switch (plain(type)) {
-            case TupleType t -> true;
-            case ArrayType a -> hasTuple(a.element());
-            default -> false;
-        };
+    /** Whether the type, or one inside it at any depth, passes {@code test}. */
+    public static boolean contains(DataType type, Predicate<DataType> test) {
+        return test.test(type) || type.innerTypes().stream().anyMatch(inner -> contains(inner, test));
     }
 
-    public static boolean isNothing(DataType type) {
-        return plain(type) == SimpleType.NOTHING;
-    }
-
-    public static boolean isStringLike(DataType type) {
-        return type == SimpleType.STRING || type instanceof FixedStringType;
-    }
-
-    /** Date, Date32, DateTime, DateTime64. */
-    public static boolean isTime(DataType type) {
-        return type == SimpleType.DATE || type == SimpleType.DATE32 || type instanceof DateTimeType
-                || type instanceof DateTime64Type;
-    }
-
-    /** Numbers, and Bool as the UInt8 that it is. */
-    public static boolean isNumber(DataType type) {
-        return type instanceof NumberType || type == SimpleType.BOOL;
-    }
-
-    /** The number type behind numbers and Bool, or null. */
-    public static @Nullable NumberType number(DataType type) {
-        return type instanceof NumberType n ? n : type == SimpleType.BOOL ? NumberType.UINT8 : null;
-    }
-
-    public static boolean isInteger(DataType type) {
-        NumberType n = number(type);
-        return n != null && !n.isFloating();
-    }
-
-    public static boolean isFloating(DataType type) {
-        return type instanceof NumberType n && n.isFloating();
-    }
-
-    /** Types kept as integers of at most 8 bytes: what {@code LongInput} can read. */
+    /** Types kept as integers of at most 8 bytes: what {@link LongInput} can read. */
     public static boolean isLongBacked(DataType type) {
-        return switch (type) {
-            case NumberType n -> !n.isFloating();
-            case SimpleType s -> s == SimpleType.BOOL || s == SimpleType.DATE || s == SimpleType.DATE32
-                    || s == SimpleType.NOTHING;
-            case DateTimeType t -> true;
-            case DateTime64Type t -> true;
-            case EnumType t -> true;
-            case DecimalType d -> d.widthBytes() <= 8;
-            default -> false;
-        };
+        return type.shape() instanceof Shape.OfInteger;
     }
 
-    /** Whether the backing integer is signed. */
+    /** Whether the backing number is signed. */
     public static boolean isSigned(DataType type) {
-        return switch (type) {
-            case NumberType n -> n.isSigned();
-            case SimpleType s -> s == SimpleType.DATE32;
-            case DateTime64Type t -> true;
-            case EnumType t -> true;
-            case DecimalType d -> true;
-            default -> false;
-        };
+        return type.shape().isSigned();
     }
 
-    /** Bytes of the backing integer or float; 0 where the width varies. */
+    /** Bytes of one value; 0 where the width varies. */
     public static int widthBytes(DataType type) {
-        return switch (type) {
-            case NumberType n -> n.widthBytes();
-            case SimpleType s -> switch (s) {
-                case BOOL, NOTHING -> 1;
-                case DATE -> 2;
-                case DATE32 -> 4;
-                case UUID -> 16;
-                case STRING -> 0;
-            };
-            case DateTimeType t -> 4;
-            case DateTime64Type t -> 8;
-            case EnumType e -> e.widthBytes();
-            case DecimalType d -> d.widthBytes();
-            case FixedStringType f -> f.lengthBytes();
-            default -> 0;
-        };
+        return type.shape().widthBytes();
     }
 }

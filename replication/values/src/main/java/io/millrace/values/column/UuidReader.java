@@ -11,7 +11,7 @@ final class UuidReader extends ValueReader {
     }
 
     @Override
-    int bare(byte[] b, int p, int end) {
+    public int bare(byte[] b, int p, int end) {
         if (p + 32 > end) {
             throw incomplete(b, p, end);
         }
@@ -59,7 +59,7 @@ final class UuidReader extends ValueReader {
     }
 
     @Override
-    boolean saysType() {
+    public boolean saysType() {
         return true;
     }
 
@@ -73,7 +73,7 @@ final class UuidReader extends ValueReader {
     }
 
     @Override
-    String typeName() {
+    public String typeName() {
         return "UUID";
     }
 }

@@ -8,15 +8,15 @@ import java.nio.charset.StandardCharsets;
  * returns the position after it, or throws {@link ParseFailure}. Owned by the thread of its decoder.
  */
 public abstract class ValueReader {
-    final ReadContext context;
-    ColumnBuilder to;
+    public final ReadContext context;
+    public ColumnBuilder to;
     /**
      * Set by reading MySQL's zero date, which says that there is no date: the value is the type's zero then, or NULL where that may
      * be. Who looks at it clears it.
      */
-    boolean isAbsent;
+    public boolean isAbsent;
 
-    ValueReader(ReadContext context, ColumnBuilder to) {
+    public ValueReader(ReadContext context, ColumnBuilder to) {
         this.context = context;
         this.to = to;
     }
@@ -32,7 +32,7 @@ public abstract class ValueReader {
     }
 
     /** The value's plain text, without quotes; stops at the first byte that is not its own. */
-    abstract int bare(byte[] b, int p, int end);
+    public abstract int bare(byte[] b, int p, int end);
 
     public abstract int json(byte[] b, int p, int end);
 
@@ -76,12 +76,12 @@ public abstract class ValueReader {
     }
 
     /** Whether a failing CAST names the type. */
-    boolean saysType() {
+    public boolean saysType() {
         return false;
     }
 
     /** What a failing CAST advises. */
-    String advice() {
+    public String advice() {
         return "";
     }
 
@@ -89,9 +89,9 @@ public abstract class ValueReader {
     public abstract int binary(byte[] b, int p, int end);
 
     /** The type's name for errors. */
-    abstract String typeName();
+    public abstract String typeName();
 
-    final ParseFailure notWhole(byte[] b, int from, int p, int end) {
+    public final ParseFailure notWhole(byte[] b, int from, int p, int end) {
         String text = new String(b, from, end - from, StandardCharsets.UTF_8);
         String parsed = new String(b, from, p - from, StandardCharsets.UTF_8);
         return new ParseFailure(ErrorCode.CANNOT_PARSE_TEXT,

@@ -24,7 +24,7 @@ public final class ValueText {
     /** @param isExact an integer past its range is no value: toUInt8OrNull('300') */
     public ValueText(DataType type, FormatSettings settings, boolean isExact) {
         this.type = type;
-        this.writer = Writers.of(type, settings, false);
+        this.writer = type.newWriter(settings);
         this.settings = settings.with(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW, isExact ? "error" : "wrap");
     }
 
@@ -111,7 +111,7 @@ public final class ValueText {
     private ValueReader bind(ColumnBuilder to, boolean tellsWhy) {
         ValueReader known = reader;
         if (known == null) {
-            known = Readers.of(new ReadContext(settings), type, to);
+            known = type.newReader(new ReadContext(settings), to);
             reader = known;
         } else if (to != bound) {
             known.bind(to);

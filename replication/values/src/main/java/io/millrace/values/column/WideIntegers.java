@@ -18,7 +18,7 @@ public final class WideIntegers {
                 }
                 yield new BigInteger(big);
             }
-            default -> BigInteger.valueOf(LongInput.of(column.slice(row, row + 1), true).at(0));
+            default -> BigInteger.valueOf(Cells.integer(column, row, true));
         };
     }
 

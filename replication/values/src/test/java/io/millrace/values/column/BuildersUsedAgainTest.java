@@ -40,9 +40,9 @@ class BuildersUsedAgainTest {
             Column actual = again.build();
             assertThat(actual.rowCount()).isEqualTo(expected.rowCount());
             assertThat(again.sizeBytes()).isEqualTo(fresh.sizeBytes());
-            ValueComparator order = ValueComparator.of(type);
+            RowComparator order = RowComparator.of(type, actual, expected);
             for (int i = 0; i < expected.rowCount(); i++) {
-                assertThat(order.compare(actual, i, expected, i)).as("row %d of round %d", i, round).isZero();
+                assertThat(order.compare(i, i)).as("row %d of round %d", i, round).isZero();
             }
         }
     }

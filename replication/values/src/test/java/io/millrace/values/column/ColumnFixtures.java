@@ -73,7 +73,7 @@ public final class ColumnFixtures {
     private static void append(ColumnBuilder to, DataType type, Draw draw, Random random, long[] state) {
         switch (to) {
             case ByteColumnBuilder b -> b.append(type instanceof EnumType e ? (byte) pick(e, bits(draw, random, state))
-                    : type == SimpleType.BOOL ? (byte) (bits(draw, random, state) & 1)
+                    : type == BoolType.BOOL ? (byte) (bits(draw, random, state) & 1)
                             : (byte) bits(draw, random, state));
             case ShortColumnBuilder b ->
                 b.append(type instanceof EnumType e ? (short) pick(e, bits(draw, random, state))
@@ -159,7 +159,7 @@ public final class ColumnFixtures {
             to.appendNull();
             return;
         }
-        if (plain == SimpleType.STRING) {
+        if (plain == StringType.STRING) {
             byte[] bytes = bytes(draw, random, state);
             to.append(bytes, 0, bytes.length);
         } else if (plain instanceof FixedStringType f) {

@@ -122,23 +122,23 @@ class ColumnsOfEveryTypeTest {
     @MethodSource("types")
     void compareIsATotalOrder(DataType type) {
         Column column = column(type, 60, Draw.WILD, new Random(6));
-        ValueComparator comparator = ValueComparator.of(type);
+        RowComparator comparator = RowComparator.of(type, column, column);
         for (int a = 0; a < 60; a++) {
-            assertThat(comparator.compare(column, a, column, a)).isZero();
+            assertThat(comparator.compare(a, a)).isZero();
             for (int b = 0; b < 60; b++) {
-                int ab = Integer.signum(comparator.compare(column, a, column, b));
-                assertThat(ab).isEqualTo(-Integer.signum(comparator.compare(column, b, column, a)));
+                int ab = Integer.signum(comparator.compare(a, b));
+                assertThat(ab).isEqualTo(-Integer.signum(comparator.compare(b, a)));
                 if (column.isNull(a) && !column.isNull(b)) {
                     assertThat(ab).isPositive();
                 }
                 for (int c = 0; c < 60 && ab <= 0; c++) {
-                    if (comparator.compare(column, b, column, c) <= 0) {
-                        assertThat(comparator.compare(column, a, column, c)).isNotPositive();
+                    if (comparator.compare(b, c) <= 0) {
+                        assertThat(comparator.compare(a, c)).isNotPositive();
                     }
                 }
             }
         }
-        assertThat(comparator.compare(new ConstColumn(column.slice(3, 4), 9), 7, column, 3)).isZero();
+        assertThat(RowComparator.of(type, new ConstColumn(column.slice(3, 4), 9), column).compare(7, 3)).isZero();
     }
 
     @ParameterizedTest
@@ -214,7 +214,7 @@ class ColumnsOfEveryTypeTest {
         double[] doubles = {Double.NaN, 1, Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY};
         assertThat(order("Float64", new DoubleColumn(doubles, 0, 4))).containsExactly(2, 1, 3, 0);
         Column zeros = new DoubleColumn(new double[] {0.0, -0.0}, 0, 2);
-        assertThat(ValueComparator.of(NumberType.FLOAT64).compare(zeros, 0, zeros, 1)).isZero();
+        assertThat(RowComparator.of(NumberType.FLOAT64, zeros, zeros).compare(0, 1)).isZero();
     }
 
     private static Column longs(long... values) {
@@ -224,17 +224,17 @@ class ColumnsOfEveryTypeTest {
     private static Integer[] order(String type, Column column) {
         Integer[] rows = new Integer[column.rowCount()];
         Arrays.setAll(rows, i -> i);
-        ValueComparator comparator = ValueComparator.of(DataTypes.parse(type));
-        Arrays.sort(rows, (a, b) -> comparator.compare(column, a, column, b));
+        RowComparator comparator = RowComparator.of(DataTypes.parse(type), column, column);
+        Arrays.sort(rows, (a, b) -> comparator.compare(a, b));
         return rows;
     }
 
     @Test
     void blocksAreJoinedColumnByColumn() {
-        Schema schema = new Schema(List.of(new Field("a", NumberType.INT64), new Field("b", SimpleType.STRING)));
+        Schema schema = new Schema(List.of(new Field("a", NumberType.INT64), new Field("b", StringType.STRING)));
         Random random = new Random(8);
         Block block = new Block(schema,
-                List.of(column(NumberType.INT64, 50, Draw.WILD, random), column(SimpleType.STRING, 50,
+                List.of(column(NumberType.INT64, 50, Draw.WILD, random), column(StringType.STRING, 50,
                         Draw.WILD, random)),
                 50);
         Block joined = Columns.concat(List.of(block.slice(0, 20), block.slice(20, 50)));
