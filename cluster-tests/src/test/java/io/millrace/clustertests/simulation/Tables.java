@@ -2,11 +2,11 @@ package io.millrace.clustertests.simulation;
 
 import io.millrace.coordination.table.TablePath;
 import io.millrace.storage.part.TableLayout;
-import io.millrace.values.column.Field;
-import io.millrace.values.column.LowCardinalityType;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.Schema;
-import io.millrace.values.column.StringType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
 import java.util.List;
 import java.util.UUID;
 

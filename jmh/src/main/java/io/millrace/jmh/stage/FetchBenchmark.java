@@ -13,7 +13,7 @@ import io.millrace.storage.transfer.PeerAddress;
 import io.millrace.storage.transfer.RefusedException;
 import io.millrace.storage.transfer.TransferClient;
 import io.millrace.storage.transfer.TransferServer;
-import io.millrace.values.column.Block;
+import io.millrace.values.type.Block;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;

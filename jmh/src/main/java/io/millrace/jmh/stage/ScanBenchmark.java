@@ -5,7 +5,7 @@ import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.ReadRequest;
 import io.millrace.storage.table.TableScan;
-import io.millrace.values.column.Block;
+import io.millrace.values.type.Block;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.openjdk.jmh.annotations.Benchmark;

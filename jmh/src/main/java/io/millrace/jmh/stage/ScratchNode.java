@@ -26,7 +26,7 @@ import io.millrace.storage.store.PartStore;
 import io.millrace.storage.store.StoreOptions;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.transfer.TransferClient;
-import io.millrace.values.column.FormatSettings;
+import io.millrace.values.text.FormatSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;

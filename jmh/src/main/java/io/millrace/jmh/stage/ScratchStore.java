@@ -9,7 +9,7 @@ import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.PreparedBlock;
 import io.millrace.storage.table.RowPartitions;
 import io.millrace.storage.table.TableStorage;
-import io.millrace.values.column.Block;
+import io.millrace.values.type.Block;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -10,7 +10,7 @@ import io.millrace.storage.part.PartScratch;
 import io.millrace.storage.part.PartWriter;
 import io.millrace.storage.part.RowOrder;
 import io.millrace.storage.table.PreparedBlock;
-import io.millrace.values.column.Block;
+import io.millrace.values.type.Block;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

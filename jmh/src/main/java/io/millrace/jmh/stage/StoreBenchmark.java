@@ -19,7 +19,7 @@ import io.millrace.storage.store.Preparation;
 import io.millrace.storage.store.StoreBatch;
 import io.millrace.storage.store.StoreOptions;
 import io.millrace.storage.store.StoredPart;
-import io.millrace.values.column.Block;
+import io.millrace.values.type.Block;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;

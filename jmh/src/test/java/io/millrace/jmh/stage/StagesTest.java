@@ -7,7 +7,7 @@ import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.ReadRequest;
 import io.millrace.storage.table.TableScan;
-import io.millrace.values.column.Block;
+import io.millrace.values.type.Block;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -1,9 +1,9 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.Block;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.Schema;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.Block;
-import io.millrace.values.column.ByteSink;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.type.Block;
 
 /**
  * Writes blocks of one schema in one format: {@link #begin}, any number of {@link #write}, {@link #end}. Afterwards it can begin

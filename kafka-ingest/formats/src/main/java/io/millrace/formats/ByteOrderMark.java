@@ -1,7 +1,7 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.ParseFailure;
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.ParseFailure;
 
 /** The mark that programs write before text to say how it is encoded. Stateless. */
 final class ByteOrderMark {

@@ -1,10 +1,10 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.FormatSetting;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.ParseFailure;
-import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.type.Schema;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;

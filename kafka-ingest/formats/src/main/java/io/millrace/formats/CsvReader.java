@@ -1,14 +1,14 @@
 package io.millrace.formats;
 
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.FieldText;
-import io.millrace.values.column.FormatSetting;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.JsonScan;
-import io.millrace.values.column.NullableReader;
-import io.millrace.values.column.ParseFailure;
-import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.FieldText;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.JsonScan;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.type.NullableReader;
+import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -1,15 +1,14 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.Block;
-import io.millrace.values.column.ByteSink;
-import io.millrace.values.column.Field;
-import io.millrace.values.column.FormatSetting;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.Schema;
-import io.millrace.values.column.TextEscapes;
-import io.millrace.values.column.TupleWriter;
-import io.millrace.values.column.ValueWriter;
-import io.millrace.values.column.Writers;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.TextEscapes;
+import io.millrace.values.text.ValueWriter;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.tuple.TupleWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.ByteSink;
-import io.millrace.values.column.JsonScan;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.JsonScan;
 
 /** Underlines the digit before each group of three, as terminals show long numbers. */
 final class DigitGroups {

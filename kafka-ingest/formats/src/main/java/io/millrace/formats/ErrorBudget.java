@@ -1,8 +1,8 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.FormatSetting;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.ParseFailure;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.ParseFailure;
 
 /** Counts the bad rows that {@code input_format_allow_errors_num} and {@code _ratio} forgive. Owned by a decoder's thread. */
 final class ErrorBudget {

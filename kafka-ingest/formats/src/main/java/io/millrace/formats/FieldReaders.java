@@ -1,11 +1,11 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.FormatSetting;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.ParseFailure;
-import io.millrace.values.column.ReadContext;
-import io.millrace.values.column.Schema;
-import io.millrace.values.column.ValueReader;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.text.ReadContext;
+import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.Schema;
 import org.jspecify.annotations.Nullable;
 
 /** A schema's value readers with the rules for NULL and for fields left out, which all row formats share. */

@@ -1,9 +1,9 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Schema;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,9 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.ByteSink;
-import io.millrace.values.column.FormatSetting;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.TextEscapes;
-import io.millrace.values.column.Writers;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.TextEscapes;
 import java.nio.charset.StandardCharsets;
 
 /** Values for JSON formats: as they are, or their text as a string. Owned by its encoder's thread. */

@@ -1,10 +1,10 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.FormatSetting;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.JsonScan;
-import io.millrace.values.column.JsonText;
-import io.millrace.values.column.Schema;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.JsonScan;
+import io.millrace.values.text.JsonText;
+import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -1,11 +1,10 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.Block;
-import io.millrace.values.column.ByteSink;
-import io.millrace.values.column.FormatSetting;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.Schema;
-import io.millrace.values.column.Writers;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
 
 /** One JSON value a line: objects, or arrays for the Compact family; values as they are, or all as strings. */

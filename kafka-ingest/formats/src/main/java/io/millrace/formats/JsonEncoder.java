@@ -1,12 +1,11 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.Block;
-import io.millrace.values.column.ByteSink;
-import io.millrace.values.column.FloatText;
-import io.millrace.values.column.FormatSetting;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.Schema;
-import io.millrace.values.column.Writers;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FloatText;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
 
 /** One JSON document with meta data, rows and statistics: JSON, JSONCompact and their Strings variants. */
 final class JsonEncoder implements BlockEncoder {

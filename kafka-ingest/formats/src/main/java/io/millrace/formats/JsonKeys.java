@@ -1,6 +1,6 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.JsonScan;
+import io.millrace.values.text.JsonScan;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.ParseFailure;
-import io.millrace.values.column.Schema;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.type.Schema;
 import org.jspecify.annotations.Nullable;
 
 /** Drives a {@link RowReader} over whole messages. */

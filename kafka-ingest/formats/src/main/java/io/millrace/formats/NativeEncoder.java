@@ -1,22 +1,22 @@
 package io.millrace.formats;
 
 import io.millrace.values.column.ArrayColumn;
-import io.millrace.values.column.ArrayType;
-import io.millrace.values.column.Block;
-import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
-import io.millrace.values.column.DataType;
 import io.millrace.values.column.DictionaryColumn;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.NothingType;
 import io.millrace.values.column.NullableColumn;
-import io.millrace.values.column.NullableType;
-import io.millrace.values.column.Schema;
 import io.millrace.values.column.TupleColumn;
-import io.millrace.values.column.TupleType;
-import io.millrace.values.column.TypeTraits;
-import io.millrace.values.column.ValueWriter;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.ValueWriter;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.tuple.TupleType;
 
 /**
  * Native: blocks column by column.

@@ -1,24 +1,24 @@
 package io.millrace.formats;
 
 import io.millrace.values.column.ArrayColumnBuilder;
-import io.millrace.values.column.ArrayType;
-import io.millrace.values.column.BinaryScan;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DataTypes;
 import io.millrace.values.column.DictionaryColumnBuilder;
-import io.millrace.values.column.Field;
-import io.millrace.values.column.FormatSetting;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.LowCardinalityType;
 import io.millrace.values.column.NullableColumnBuilder;
-import io.millrace.values.column.NullableType;
-import io.millrace.values.column.ParseFailure;
-import io.millrace.values.column.Schema;
-import io.millrace.values.column.TypeTraits;
-import io.millrace.values.column.ValueReader;
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.text.BinaryScan;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
 import java.nio.charset.StandardCharsets;
 
 /**

@@ -1,7 +1,7 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.Block;
-import io.millrace.values.column.ByteSink;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.type.Block;
 
 /** Null: nothing at all. */
 final class NullEncoder implements BlockEncoder {

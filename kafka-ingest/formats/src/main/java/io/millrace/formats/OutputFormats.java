@@ -1,12 +1,12 @@
 package io.millrace.formats;
 
 import io.millrace.formats.DelimitedEncoder.Notation;
-import io.millrace.values.column.Field;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.Schema;
-import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.string.StringType;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Locale;

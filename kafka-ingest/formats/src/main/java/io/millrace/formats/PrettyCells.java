@@ -1,17 +1,17 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DecimalType;
-import io.millrace.values.column.FormatSetting;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.LowCardinalityType;
-import io.millrace.values.column.NullableType;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.Schema;
-import io.millrace.values.column.Utf8;
-import io.millrace.values.column.ValueWriter;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.Utf8;
+import io.millrace.values.text.ValueWriter;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.NumberType;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 

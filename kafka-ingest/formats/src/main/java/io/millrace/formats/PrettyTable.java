@@ -1,10 +1,10 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.ByteSink;
-import io.millrace.values.column.FormatSetting;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.Schema;
-import io.millrace.values.column.Utf8;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.Utf8;
+import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.BinaryScan;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.ParseFailure;
-import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.BinaryScan;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.ParseFailure;
+import io.millrace.values.text.ParseFailure;
 
 /**
  * How a format arranges values into rows. Positions are indexes into the buffer; {@code end} is exclusive. Owned by the thread of

@@ -1,10 +1,9 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.Block;
-import io.millrace.values.column.ByteSink;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.Schema;
-import io.millrace.values.column.Writers;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
 
 /** Values: rows as SQL tuples, ready to follow INSERT INTO t VALUES. */
 final class ValuesEncoder implements BlockEncoder {

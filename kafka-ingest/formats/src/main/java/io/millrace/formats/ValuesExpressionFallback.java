@@ -1,8 +1,8 @@
 package io.millrace.formats;
 
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.Field;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.Field;
 
 /** Evaluates what stands in VALUES and is no literal of the column's type. */
 public interface ValuesExpressionFallback {

@@ -1,15 +1,15 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.JsonScan;
-import io.millrace.values.column.LowCardinalityType;
-import io.millrace.values.column.NullableType;
-import io.millrace.values.column.ParseFailure;
-import io.millrace.values.column.Schema;
-import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.JsonScan;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.string.StringType;
 
 /** Formats that take text as it is into one String column: JSONAsString, LineAsString, RawBLOB. */
 final class WholeTextReader extends RowReader {

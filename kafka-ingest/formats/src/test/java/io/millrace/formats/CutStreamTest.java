@@ -2,14 +2,14 @@ package io.millrace.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.values.column.Block;
-import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.Field;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

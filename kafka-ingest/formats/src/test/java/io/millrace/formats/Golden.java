@@ -1,12 +1,12 @@
 package io.millrace.formats;
 
-import io.millrace.values.column.Block;
-import io.millrace.values.column.ByteSink;
-import io.millrace.values.column.DataTypes;
-import io.millrace.values.column.Field;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.Schema;
 import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

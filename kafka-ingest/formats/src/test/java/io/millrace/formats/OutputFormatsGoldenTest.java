@@ -3,10 +3,10 @@ package io.millrace.formats;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.values.column.Block;
-import io.millrace.values.column.ByteSink;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.type.Block;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;

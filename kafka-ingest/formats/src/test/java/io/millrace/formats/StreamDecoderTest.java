@@ -3,11 +3,11 @@ package io.millrace.formats;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.values.column.Block;
-import io.millrace.values.column.ByteSink;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.Schema;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

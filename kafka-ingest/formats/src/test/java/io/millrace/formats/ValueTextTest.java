@@ -2,13 +2,13 @@ package io.millrace.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ConstColumn;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DataTypes;
-import io.millrace.values.column.ValueText;
 import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.ValueText;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,7 @@ import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.settings.ErrorMode;
-import io.millrace.values.column.Schema;
+import io.millrace.values.type.Schema;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;

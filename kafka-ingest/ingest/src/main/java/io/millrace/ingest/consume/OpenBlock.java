@@ -2,11 +2,11 @@ package io.millrace.ingest.consume;
 
 import io.millrace.formats.BlockBuilder;
 import io.millrace.ingest.fetch.Message;
-import io.millrace.values.column.Block;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.Field;
-import io.millrace.values.column.Schema;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

@@ -1,7 +1,6 @@
 package io.millrace.ingest.consume;
 
 import io.millrace.values.column.ArrayColumn;
-import io.millrace.values.column.Block;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
@@ -15,7 +14,8 @@ import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
-import io.millrace.values.column.TupleType;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.List;
 import java.util.stream.IntStream;
 

@@ -1,7 +1,7 @@
 package io.millrace.ingest.consume;
 
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.values.column.Block;
+import io.millrace.values.type.Block;
 import java.util.List;
 
 /**

@@ -1,13 +1,13 @@
 package io.millrace.ingest.consume;
 
-import io.millrace.values.column.ArrayType;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DateTime64Type;
-import io.millrace.values.column.DateTimeType;
-import io.millrace.values.column.LowCardinalityType;
-import io.millrace.values.column.NullableType;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.StringType;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateTimeType;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;

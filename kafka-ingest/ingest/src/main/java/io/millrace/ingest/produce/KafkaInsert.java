@@ -1,8 +1,8 @@
 package io.millrace.ingest.produce;
 
-import io.millrace.values.column.Block;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.ExecutionException;

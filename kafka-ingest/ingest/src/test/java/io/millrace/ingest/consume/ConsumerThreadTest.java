@@ -11,7 +11,7 @@ import io.millrace.ingest.fetch.MessageRun;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.KafkaTableSettings.SessionDefaults;
 import io.millrace.ingest.settings.SettingValue;
-import io.millrace.values.column.FormatSettings;
+import io.millrace.values.text.FormatSettings;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneOffset;

@@ -12,7 +12,7 @@ import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.formats.InputFormats;
 import io.millrace.ingest.settings.ErrorMode;
-import io.millrace.values.column.FormatSettings;
+import io.millrace.values.text.FormatSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

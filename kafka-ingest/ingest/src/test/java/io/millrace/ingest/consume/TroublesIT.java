@@ -8,7 +8,7 @@ import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.SettingValue;
-import io.millrace.values.column.FormatSettings;
+import io.millrace.values.text.FormatSettings;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.formats.BlockBuilder;
 import io.millrace.formats.OutputFormats;
-import io.millrace.values.column.Field;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.Schema;
 import io.millrace.values.column.StringColumnBuilder;
-import io.millrace.values.column.StringType;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.string.StringType;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;

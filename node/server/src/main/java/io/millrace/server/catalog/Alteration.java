@@ -3,9 +3,9 @@ package io.millrace.server.catalog;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Query;
-import io.millrace.values.column.DataType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.millrace.server.catalog;
 
 import io.millrace.sql.syntax.DdlStatement;
-import io.millrace.values.column.DataType;
+import io.millrace.values.type.DataType;
 
 /**
  * A column of a table: what was written of it, its resolved type, and the id its chunks carry in parts, never reused.

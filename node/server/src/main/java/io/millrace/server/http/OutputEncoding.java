@@ -1,7 +1,7 @@
 package io.millrace.server.http;
 
 import io.millrace.server.query.QueryProgress;
-import io.millrace.values.column.Block;
+import io.millrace.values.type.Block;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;

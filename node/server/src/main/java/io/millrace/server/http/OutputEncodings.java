@@ -1,7 +1,7 @@
 package io.millrace.server.http;
 
 import io.millrace.server.query.EffectiveSettings;
-import io.millrace.values.column.Schema;
+import io.millrace.values.type.Schema;
 
 /** All output formats, by name. Thread-safe. */
 public interface OutputEncodings {

@@ -2,7 +2,7 @@ package io.millrace.server.http;
 
 import io.millrace.server.query.EffectiveSettings;
 import io.millrace.sql.settings.SettingType;
-import io.millrace.values.column.Block;
+import io.millrace.values.type.Block;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -59,7 +59,7 @@ import io.millrace.storage.store.PartStore;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.transfer.TransferClient;
 import io.millrace.values.allowance.Allowance;
-import io.millrace.values.column.FormatSettings;
+import io.millrace.values.text.FormatSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,7 +1,7 @@
 package io.millrace.server.query;
 
-import io.millrace.values.column.Block;
-import io.millrace.values.column.Schema;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

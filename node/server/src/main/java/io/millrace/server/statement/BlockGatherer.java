@@ -1,11 +1,11 @@
 package io.millrace.server.statement;
 
 import io.millrace.values.allowance.Allowance;
-import io.millrace.values.column.Block;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.Columns;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.Schema;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,17 +1,17 @@
 package io.millrace.server.statement;
 
-import io.millrace.values.column.ArrayType;
-import io.millrace.values.column.ByteSink;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.Field;
-import io.millrace.values.column.FormatSettings;
-import io.millrace.values.column.LowCardinalityType;
-import io.millrace.values.column.NullableType;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.ValueText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.ValueText;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.number.NumberType;
 import java.time.ZoneOffset;
 
 /** Finds integers that a conversion cut off, as it does in expressions, where data must not be changed in silence. Stateless. */

@@ -6,11 +6,11 @@ import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlParser;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.values.column.Block;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.Field;
-import io.millrace.values.column.Schema;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package io.millrace.server.system;
 
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DateTime64Type;
-import io.millrace.values.column.DateTimeType;
-import io.millrace.values.column.DecimalType;
-import io.millrace.values.column.LowCardinalityType;
-import io.millrace.values.column.NullableType;
-import io.millrace.values.column.NumberType;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateTimeType;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code system.columns} tells of a type's digits; null where that means nothing. */

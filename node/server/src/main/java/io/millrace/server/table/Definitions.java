@@ -6,7 +6,7 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.TableDefinition;
-import io.millrace.values.column.Field;
+import io.millrace.values.type.Field;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -2,8 +2,8 @@ package io.millrace.server.table;
 
 import io.millrace.formats.OmittedMask;
 import io.millrace.sql.execution.CompiledView;
-import io.millrace.values.column.Block;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

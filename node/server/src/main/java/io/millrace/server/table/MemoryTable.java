@@ -6,10 +6,10 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
-import io.millrace.values.column.Block;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.Field;
-import io.millrace.values.column.Schema;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
 import java.util.List;
 import java.util.Optional;
 

@@ -2,13 +2,13 @@ package io.millrace.server.table;
 
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.values.column.ArrayColumn;
-import io.millrace.values.column.ArrayType;
-import io.millrace.values.column.Block;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.Columns;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.array.ArrayType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

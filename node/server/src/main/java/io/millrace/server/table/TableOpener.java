@@ -8,7 +8,7 @@ import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.storage.replica.ReplicaSpec;
-import io.millrace.values.column.Schema;
+import io.millrace.values.type.Schema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -9,7 +9,7 @@ import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.Replicas;
-import io.millrace.values.column.FormatSettings;
+import io.millrace.values.text.FormatSettings;
 import java.time.ZoneId;
 import java.util.function.Supplier;
 

@@ -2,11 +2,11 @@ package io.millrace.server.http;
 
 import io.millrace.server.query.EffectiveSettings;
 import io.millrace.server.query.QueryProgress;
-import io.millrace.values.column.Block;
-import io.millrace.values.column.Schema;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

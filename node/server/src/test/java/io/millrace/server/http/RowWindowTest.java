@@ -3,8 +3,8 @@ package io.millrace.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.server.query.EffectiveSettings;
-import io.millrace.values.column.Block;
-import io.millrace.values.column.Schema;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

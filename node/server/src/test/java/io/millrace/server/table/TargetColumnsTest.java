@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.formats.OmittedMask;
 import io.millrace.server.catalog.Catalogs;
-import io.millrace.values.column.Block;
-import io.millrace.values.column.Field;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

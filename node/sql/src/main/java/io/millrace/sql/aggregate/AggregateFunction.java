@@ -1,6 +1,6 @@
 package io.millrace.sql.aggregate;
 
-import io.millrace.values.column.DataType;
+import io.millrace.values.type.DataType;
 import java.util.function.Supplier;
 
 /**

@@ -1,14 +1,14 @@
 package io.millrace.sql.aggregate;
 
 import io.millrace.sql.function.Argument;
-import io.millrace.values.column.ArrayType;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.NothingType;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.millrace.sql.aggregate;
 
 import io.millrace.sql.function.Argument;
-import io.millrace.values.column.DataType;
+import io.millrace.values.type.DataType;
 import java.util.List;
 
 /** From parameters and argument types to a bound function. Stateless. */

@@ -1,11 +1,11 @@
 package io.millrace.sql.aggregate;
 
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DecimalType;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.TimeType;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.TimeType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;

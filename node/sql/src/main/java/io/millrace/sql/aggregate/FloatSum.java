@@ -1,6 +1,6 @@
 package io.millrace.sql.aggregate;
 
-import io.millrace.values.column.DoubleInput;
+import io.millrace.values.type.DoubleInput;
 
 /**
  * The sum of a block's floating-point numbers as ClickHouse adds them when there is one group: in sixteen interleaved sums, which

@@ -2,8 +2,8 @@ package io.millrace.sql.aggregate;
 
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.RowComparator;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.RowComparator;
 import java.util.Arrays;
 
 /**

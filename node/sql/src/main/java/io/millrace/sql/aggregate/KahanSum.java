@@ -1,10 +1,10 @@
 package io.millrace.sql.aggregate;
 
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DoubleInput;
-import io.millrace.values.column.NumberType;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.DoubleInput;
+import io.millrace.values.type.number.NumberType;
 import java.util.Arrays;
 
 /** Kahan's summation: what an addition rounds away is taken into the next one. */

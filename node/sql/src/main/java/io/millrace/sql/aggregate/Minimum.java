@@ -1,11 +1,11 @@
 package io.millrace.sql.aggregate;
 
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.EnumType;
-import io.millrace.values.column.LongInput;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.enumeration.EnumType;
 import java.util.Arrays;
 import java.util.BitSet;
 

@@ -1,17 +1,17 @@
 package io.millrace.sql.aggregate;
 
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.cast.Casts;
 import io.millrace.values.column.ArrayColumn;
-import io.millrace.values.column.Casts;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.Columns;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DateTime64Type;
-import io.millrace.values.column.DecimalType;
-import io.millrace.values.column.DoubleInput;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.NumberType;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.DoubleInput;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.DateTime64Type;
 import java.time.ZoneOffset;
 import java.util.Arrays;
 

@@ -1,15 +1,15 @@
 package io.millrace.sql.aggregate;
 
 import io.millrace.sql.function.Argument;
-import io.millrace.values.column.ArrayType;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DecimalType;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.TimeType;
-import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.TimeType;
 import java.util.List;
 
 /** The quantile functions: each for one level, for several as an array, and for the median. */

@@ -1,12 +1,12 @@
 package io.millrace.sql.aggregate;
 
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DecimalType;
-import io.millrace.values.column.DoubleInput;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.NumberType;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.DoubleInput;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.DoubleBinaryOperator;

@@ -5,9 +5,9 @@ import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.function.Kernel;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
 import java.util.Arrays;
 
 /** An aggregate function over the elements of each row's arrays: a row is a group. */

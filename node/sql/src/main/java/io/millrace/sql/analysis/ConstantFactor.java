@@ -2,10 +2,10 @@ package io.millrace.sql.analysis;
 
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.FunctionDefinition;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DecimalType;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.NumberRules;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -3,14 +3,14 @@ package io.millrace.sql.analysis;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.syntax.Expression;
-import io.millrace.values.column.BoolType;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.StringType;
-import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.number.BoolType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
 
 /** Constants as Java values: what table functions take. */
 final class ConstantValues {

@@ -2,14 +2,14 @@ package io.millrace.sql.analysis;
 
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.syntax.Literal;
-import io.millrace.values.column.BoolType;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.Columns;
-import io.millrace.values.column.NothingType;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.NumberType;
 import io.millrace.values.column.StringColumnBuilder;
-import io.millrace.values.column.StringType;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.number.BoolType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
 
 /** Constants of the text as typed values: integers get the smallest type that holds them. */
 final class Literals {

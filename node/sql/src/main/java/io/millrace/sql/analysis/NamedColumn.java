@@ -1,7 +1,7 @@
 package io.millrace.sql.analysis;
 
 import io.millrace.sql.expression.Bound;
-import io.millrace.values.column.DataType;
+import io.millrace.values.type.DataType;
 import java.util.function.Supplier;
 
 /**

@@ -1,11 +1,11 @@
 package io.millrace.sql.analysis;
 
 import io.millrace.sql.expression.Bound;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.TupleType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.List;
 

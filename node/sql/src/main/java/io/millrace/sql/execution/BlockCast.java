@@ -1,15 +1,15 @@
 package io.millrace.sql.execution;
 
-import io.millrace.values.column.Block;
-import io.millrace.values.column.Casts;
+import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.Columns;
-import io.millrace.values.column.Conversion;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.Field;
-import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.Conversion;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;

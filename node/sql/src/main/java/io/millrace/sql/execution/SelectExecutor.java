@@ -6,7 +6,7 @@ import io.millrace.sql.plan.Run;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
-import io.millrace.values.column.Schema;
+import io.millrace.values.type.Schema;
 
 /** Runs queries. Stateless. */
 public final class SelectExecutor {

@@ -2,7 +2,7 @@ package io.millrace.sql.expression;
 
 import io.millrace.sql.value.KeyIndex;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DataType;
+import io.millrace.values.type.DataType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

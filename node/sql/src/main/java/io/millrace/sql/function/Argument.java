@@ -1,12 +1,12 @@
 package io.millrace.sql.function;
 
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DoubleInput;
-import io.millrace.values.column.LongInput;
 import io.millrace.values.column.StringInput;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.DoubleInput;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.TypeTraits;
 import org.jspecify.annotations.Nullable;
 
 /**

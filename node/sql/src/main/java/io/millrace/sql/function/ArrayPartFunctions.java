@@ -1,22 +1,22 @@
 package io.millrace.sql.function;
 
+import io.millrace.values.cast.Casts;
+import io.millrace.values.cast.Supertype;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayColumnBuilder;
-import io.millrace.values.column.ArrayType;
-import io.millrace.values.column.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.Columns;
-import io.millrace.values.column.Conversion;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.LongInput;
-import io.millrace.values.column.NothingType;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.Supertype;
-import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.Conversion;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.number.NumberRules;
 import java.util.List;
 
 /** Parts of arrays, and arrays made longer or moved: arraySlice, arrayResize, arrayRotateLeft and the like. */

@@ -1,10 +1,10 @@
 package io.millrace.sql.function;
 
 import io.millrace.values.column.ArrayColumn;
-import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.DataType;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.array.ArrayType;
 import java.util.Arrays;
 
 /** What a lambda marks in an array: arrayFill keeps the marked elements and repeats them, arraySplit begins a part at each. */

@@ -1,19 +1,19 @@
 package io.millrace.sql.function;
 
 import io.millrace.values.column.ArrayColumn;
-import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DecimalType;
-import io.millrace.values.column.DoubleInput;
-import io.millrace.values.column.LongInput;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.NumberType;
 import io.millrace.values.column.WideIntegers;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.DoubleInput;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 

@@ -1,19 +1,19 @@
 package io.millrace.sql.function;
 
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DateTimeType;
-import io.millrace.values.column.DateType;
-import io.millrace.values.column.DecimalType;
-import io.millrace.values.column.DoubleInput;
-import io.millrace.values.column.LongInput;
-import io.millrace.values.column.NullableType;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.DoubleInput;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.time.DateType;
 import java.util.List;
 
 /** Division of integers with its remainders, and what comes of common divisors. ClickHouse computes them as C++ does. */

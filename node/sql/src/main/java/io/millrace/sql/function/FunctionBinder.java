@@ -1,20 +1,20 @@
 package io.millrace.sql.function;
 
-import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.Columns;
 import io.millrace.values.column.ConstColumn;
-import io.millrace.values.column.DataType;
 import io.millrace.values.column.DictionaryColumn;
-import io.millrace.values.column.DictionaryEncoder;
-import io.millrace.values.column.LowCardinalityType;
-import io.millrace.values.column.NothingType;
 import io.millrace.values.column.NullableColumn;
-import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.DictionaryEncoder;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.nothing.NothingType;
 import java.util.List;
 
 /** Resolves a function and puts around its kernel what most functions have in common: constants, dictionaries, NULLs. */

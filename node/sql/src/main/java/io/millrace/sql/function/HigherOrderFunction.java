@@ -2,7 +2,7 @@ package io.millrace.sql.function;
 
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DataType;
+import io.millrace.values.type.DataType;
 
 /**
  * A function over arrays with a lambda as its first argument. The lambda is evaluated once over all elements of all rows; the

@@ -2,13 +2,13 @@ package io.millrace.sql.function;
 
 import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.LongInput;
-import io.millrace.values.column.NumberType;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
-import io.millrace.values.column.StringType;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
 import java.util.List;
 
 /** Kernels from what is done to one row. */

@@ -1,21 +1,21 @@
 package io.millrace.sql.function;
 
 import io.millrace.values.column.ArrayColumn;
-import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.DataType;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FloatColumn;
-import io.millrace.values.column.NothingType;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.RowComparator;
-import io.millrace.values.column.RowSort;
-import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.RowComparator;
+import io.millrace.values.type.RowSort;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
 
 /** Functions over arrays with a lambda: arrayMap, arrayFilter, arrayMin, arraySort and the like. */
 final class LambdaFunctions implements FunctionFamily {

@@ -1,18 +1,18 @@
 package io.millrace.sql.function;
 
-import io.millrace.values.column.BoolType;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DoubleInput;
-import io.millrace.values.column.NothingType;
-import io.millrace.values.column.NullableType;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.DoubleInput;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.number.BoolType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
 import java.util.List;
 
 /** and, or, xor, not: three-valued, numbers count as true unless zero. */

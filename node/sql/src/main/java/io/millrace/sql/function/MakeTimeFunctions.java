@@ -1,18 +1,18 @@
 package io.millrace.sql.function;
 
 import io.millrace.values.calendar.CivilDate;
+import io.millrace.values.calendar.Ticks;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DateTime64Type;
-import io.millrace.values.column.DateTimeType;
-import io.millrace.values.column.DateType;
-import io.millrace.values.column.DecimalType;
-import io.millrace.values.column.DoubleInput;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.Ticks;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.DoubleInput;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.time.DateType;
 import java.time.ZoneId;
 import java.util.List;
 

@@ -1,16 +1,16 @@
 package io.millrace.sql.function;
 
+import io.millrace.values.calendar.Ticks;
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.ConstColumn;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DecimalType;
-import io.millrace.values.column.DoubleInput;
-import io.millrace.values.column.LongInput;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.Ticks;
 import io.millrace.values.column.WideIntegers;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.DoubleInput;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;

@@ -1,17 +1,17 @@
 package io.millrace.sql.function;
 
 import io.millrace.sql.time.TimePattern;
+import io.millrace.values.calendar.Ticks;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DateTime64Type;
-import io.millrace.values.column.DateTimeType;
-import io.millrace.values.column.NullableType;
 import io.millrace.values.column.StringInput;
-import io.millrace.values.column.Ticks;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateTimeType;
 import java.time.ZoneId;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package io.millrace.sql.function;
 
 import io.millrace.values.column.ArrayColumnBuilder;
-import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
-import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.millrace.sql.function;
 
 import io.millrace.sql.text.TextBuffer;
-import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.LongInput;
-import io.millrace.values.column.NumberType;
 import io.millrace.values.column.StringInput;
-import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,12 +1,12 @@
 package io.millrace.sql.function;
 
-import io.millrace.values.column.ArrayType;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.StringType;
-import io.millrace.values.column.TypeTraits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.string.StringType;
 import java.util.List;
 
 /** Checks of arguments, in ClickHouse's words. */

@@ -1,19 +1,19 @@
 package io.millrace.sql.function;
 
+import io.millrace.values.cast.Casts;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayColumnBuilder;
-import io.millrace.values.column.ArrayType;
-import io.millrace.values.column.Casts;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.Columns;
-import io.millrace.values.column.LongInput;
-import io.millrace.values.column.NullableType;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
-import io.millrace.values.column.StringType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Consumer;

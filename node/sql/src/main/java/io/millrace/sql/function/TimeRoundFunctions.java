@@ -1,16 +1,16 @@
 package io.millrace.sql.function;
 
 import io.millrace.values.calendar.CivilDate;
+import io.millrace.values.calendar.Ticks;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DateTime64Type;
-import io.millrace.values.column.DateTimeType;
-import io.millrace.values.column.DateType;
-import io.millrace.values.column.LongInput;
-import io.millrace.values.column.Ticks;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.time.DateType;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.function.LongUnaryOperator;

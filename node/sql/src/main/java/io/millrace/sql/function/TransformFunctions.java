@@ -1,19 +1,19 @@
 package io.millrace.sql.function;
 
 import io.millrace.sql.value.KeyIndex;
+import io.millrace.values.cast.Casts;
+import io.millrace.values.cast.Supertype;
 import io.millrace.values.column.ArrayColumn;
-import io.millrace.values.column.ArrayType;
-import io.millrace.values.column.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.Columns;
-import io.millrace.values.column.Conversion;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.Supertype;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.Conversion;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.number.NumberType;
 import java.util.List;
 
 /** transform, and functions that look at the block they are in. */

@@ -1,17 +1,17 @@
 package io.millrace.sql.function;
 
 import io.millrace.values.column.ArrayColumn;
-import io.millrace.values.column.ArrayType;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.Columns;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.StringType;
 import io.millrace.values.column.TupleColumn;
-import io.millrace.values.column.TupleType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

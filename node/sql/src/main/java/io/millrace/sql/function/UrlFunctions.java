@@ -1,10 +1,10 @@
 package io.millrace.sql.function;
 
 import io.millrace.sql.text.TextBuffer;
-import io.millrace.values.column.ArrayType;
-import io.millrace.values.column.NumberType;
 import io.millrace.values.column.StringInput;
-import io.millrace.values.column.StringType;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 

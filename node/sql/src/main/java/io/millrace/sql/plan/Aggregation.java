@@ -8,8 +8,8 @@ import io.millrace.sql.table.SizeLimit;
 import io.millrace.sql.value.KeyIndex;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.Columns;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,14 +2,14 @@ package io.millrace.sql.plan;
 
 import io.millrace.sql.expression.Batch;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.Columns;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FloatColumn;
-import io.millrace.values.column.NumberRules;
-import io.millrace.values.column.RowComparator;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.RowComparator;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.number.NumberRules;
 import java.util.List;
 
 /** The order of a batch's rows by several keys. */

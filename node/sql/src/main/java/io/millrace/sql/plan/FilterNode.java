@@ -6,8 +6,8 @@ import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.function.LogicFunctions;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
 import io.millrace.values.column.ConstColumn;
+import io.millrace.values.type.ColumnShapes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Layout;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.Columns;
+import io.millrace.values.type.Columns;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -7,7 +7,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.SizeLimit;
 import io.millrace.sql.table.TableSource;
-import io.millrace.values.column.Block;
+import io.millrace.values.type.Block;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

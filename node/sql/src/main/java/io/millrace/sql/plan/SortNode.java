@@ -4,7 +4,7 @@ import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.table.SizeLimit;
 import io.millrace.values.allowance.Allowance;
-import io.millrace.values.column.RowSort;
+import io.millrace.values.type.RowSort;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.millrace.sql.table;
 
-import io.millrace.values.column.Block;
-import io.millrace.values.column.Schema;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,16 +1,16 @@
 package io.millrace.sql.table;
 
-import io.millrace.values.column.Block;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.ColumnShapes;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.Field;
 import io.millrace.values.column.LongColumn;
-import io.millrace.values.column.NumberType;
-import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.number.NumberType;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.millrace.sql.table;
 
 import io.millrace.sql.syntax.Expression;
-import io.millrace.values.column.DataType;
+import io.millrace.values.type.DataType;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package io.millrace.sql.table;
 
 import io.millrace.sql.syntax.Expression;
-import io.millrace.values.column.Field;
+import io.millrace.values.type.Field;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

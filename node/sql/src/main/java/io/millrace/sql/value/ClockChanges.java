@@ -1,14 +1,14 @@
 package io.millrace.sql.value;
 
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DataType;
-import io.millrace.values.column.DateTime64Type;
-import io.millrace.values.column.DateTimeType;
-import io.millrace.values.column.DateType;
 import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.NullableColumn;
-import io.millrace.values.column.NullableType;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.time.DateType;
 import java.util.Optional;
 
 /**

@@ -2,7 +2,7 @@ package io.millrace.sql.value;
 
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DataType;
+import io.millrace.values.type.DataType;
 import java.util.Arrays;
 import java.util.List;
 

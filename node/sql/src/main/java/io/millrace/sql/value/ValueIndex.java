@@ -4,16 +4,16 @@ import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ConstColumn;
-import io.millrace.values.column.DataType;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.FloatColumn;
-import io.millrace.values.column.LongInput;
 import io.millrace.values.column.NullableColumn;
-import io.millrace.values.column.NumberRules;
 import io.millrace.values.column.StringColumn;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.number.NumberRules;
 import java.util.Arrays;
 
 /**

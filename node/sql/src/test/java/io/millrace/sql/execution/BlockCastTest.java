@@ -3,12 +3,12 @@ package io.millrace.sql.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.values.column.Block;
-import io.millrace.values.column.DataTypes;
-import io.millrace.values.column.Field;
-import io.millrace.values.column.Schema;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,14 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sql.syntax.SqlParser;
 import io.millrace.sql.table.QueryContext;
-import io.millrace.values.column.Block;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
-import io.millrace.values.column.DataTypes;
-import io.millrace.values.column.Field;
 import io.millrace.values.column.IntColumn;
-import io.millrace.values.column.Schema;
 import io.millrace.values.column.ShortColumn;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;

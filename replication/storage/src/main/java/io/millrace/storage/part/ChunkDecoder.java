@@ -6,7 +6,6 @@ import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DataType;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FixedBytesColumn;
@@ -17,7 +16,8 @@ import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.Shape;
 import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
-import io.millrace.values.column.TupleType;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.Arrays;
 
 /** The reverse of {@link ChunkEncoder}. Owned by one thread. */

@@ -14,7 +14,7 @@ import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
-import io.millrace.values.column.TupleType;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.Arrays;
 
 /** A column, or the rows of one granule of it, to bytes. The layout is in the package's documentation. Owned by one thread. */

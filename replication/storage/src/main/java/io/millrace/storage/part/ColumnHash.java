@@ -15,7 +15,7 @@ import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
-import io.millrace.values.column.TupleType;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.millrace.storage.part;
 
 import io.millrace.coordination.log.ContentChecksum;
-import io.millrace.values.column.Block;
-import io.millrace.values.column.DataType;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.DataType;
 import java.nio.charset.StandardCharsets;
 
 /**

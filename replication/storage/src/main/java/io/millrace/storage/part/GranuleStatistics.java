@@ -3,15 +3,15 @@ package io.millrace.storage.part;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ConstColumn;
-import io.millrace.values.column.DataType;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.DoubleColumnBuilder;
 import io.millrace.values.column.FloatColumnBuilder;
 import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.NullableColumnBuilder;
-import io.millrace.values.column.NullableType;
-import io.millrace.values.column.RowComparator;
 import io.millrace.values.column.Shape;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.RowComparator;
 import java.util.Arrays;
 
 /**

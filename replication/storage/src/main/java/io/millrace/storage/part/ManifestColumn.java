@@ -2,7 +2,7 @@ package io.millrace.storage.part;
 
 import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DataType;
+import io.millrace.values.type.DataType;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -2,13 +2,13 @@ package io.millrace.storage.part;
 
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DataType;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.Shape;
 import io.millrace.values.column.ShortColumn;
+import io.millrace.values.type.DataType;
 
 /**
  * Longs whose signed order is the order of the values, for types of up to eight bytes. Floats: -0.0 is 0.0, every NaN is the

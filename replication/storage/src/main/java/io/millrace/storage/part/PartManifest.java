@@ -4,7 +4,7 @@ import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DataType;
+import io.millrace.values.type.DataType;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package io.millrace.storage.part;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.Columns;
+import io.millrace.values.type.Columns;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;

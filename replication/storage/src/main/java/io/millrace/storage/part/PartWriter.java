@@ -1,9 +1,9 @@
 package io.millrace.storage.part;
 
-import io.millrace.values.column.Block;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
-import io.millrace.values.column.Columns;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

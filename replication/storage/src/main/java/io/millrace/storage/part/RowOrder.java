@@ -1,6 +1,6 @@
 package io.millrace.storage.part;
 
-import io.millrace.values.column.RowComparator;
+import io.millrace.values.type.RowComparator;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

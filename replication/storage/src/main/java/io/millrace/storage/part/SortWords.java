@@ -1,14 +1,14 @@
 package io.millrace.storage.part;
 
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DataType;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.NullableColumn;
-import io.millrace.values.column.RowComparator;
 import io.millrace.values.column.Shape;
 import io.millrace.values.column.StringColumn;
-import io.millrace.values.column.TypeTraits;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.RowComparator;
+import io.millrace.values.type.TypeTraits;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

@@ -1,6 +1,6 @@
 package io.millrace.storage.part;
 
-import io.millrace.values.column.DataType;
+import io.millrace.values.type.DataType;
 import org.jspecify.annotations.Nullable;
 
 /**

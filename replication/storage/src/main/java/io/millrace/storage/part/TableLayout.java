@@ -1,7 +1,7 @@
 package io.millrace.storage.part;
 
-import io.millrace.values.column.Field;
-import io.millrace.values.column.Schema;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

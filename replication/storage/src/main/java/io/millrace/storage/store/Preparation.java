@@ -8,7 +8,7 @@ import io.millrace.storage.part.PartScratch;
 import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.part.PartWriter;
 import io.millrace.storage.part.SortKey;
-import io.millrace.values.column.Block;
+import io.millrace.values.type.Block;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package io.millrace.storage.table;
 
 import io.millrace.storage.part.TableColumn;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.Columns;
+import io.millrace.values.type.Columns;
 
 /** The values of a column that a part does not have because it is older than the column. */
 @FunctionalInterface

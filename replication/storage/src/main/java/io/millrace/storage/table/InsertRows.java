@@ -2,7 +2,7 @@ package io.millrace.storage.table;
 
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.storage.part.SortKey;
-import io.millrace.values.column.Block;
+import io.millrace.values.type.Block;
 import java.util.List;
 
 /**

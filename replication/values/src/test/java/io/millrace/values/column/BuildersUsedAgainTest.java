@@ -2,6 +2,9 @@ package io.millrace.values.column;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.RowComparator;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,16 @@
 package io.millrace.values.column;
 
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.enumeration.EnumType;
+import io.millrace.values.type.number.BoolType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.FixedStringType;
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;

@@ -6,6 +6,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.values.column.ColumnFixtures.Draw;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.RowComparator;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

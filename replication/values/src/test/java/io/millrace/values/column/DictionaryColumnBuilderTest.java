@@ -2,6 +2,7 @@ package io.millrace.values.column;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.values.registry.DataTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;

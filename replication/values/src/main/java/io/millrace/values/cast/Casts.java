@@ -1,0 +1,219 @@
+package io.millrace.values.cast;
+
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ConstColumn;
+import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.column.FixedBytesColumn;
+import io.millrace.values.column.NullableColumn;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.CastContext;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.Conversion;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.DictionaryEncoder;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.enumeration.EnumType;
+import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.string.FixedStringType;
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.tuple.TupleType;
+import java.time.ZoneId;
+
+/** Finds the conversion between two types: what is around the values (constants, dictionaries, NULLs) is taken off here. */
+public final class Casts {
+    private record Context(ZoneId serverZone) implements CastContext {
+        @Override
+        public Conversion between(DataType from, DataType to) {
+            return of(from, to, serverZone);
+        }
+    }
+
+    private Casts() {}
+
+    /**
+     * CAST's conversion. Equal types give the column itself, untouched.
+     *
+     * @throws UserException CANNOT_CONVERT_TYPE (70) when there is none; the conversion itself throws what ClickHouse throws of
+     *         values
+     */
+    public static Conversion of(DataType from, DataType to, ZoneId serverZone) {
+        if (from.equals(to)) {
+            return column -> column;
+        }
+        Conversion conversion = wrapped(from, to, serverZone);
+        return column -> column instanceof ConstColumn c
+                ? new ConstColumn(Columns.full(conversion.apply(c.single())), c.rowCount())
+                : conversion.apply(column);
+    }
+
+    /** The same to a common type of several values: a FixedString keeps its zero bytes there, which CAST takes off. */
+    public static Conversion widening(DataType from, DataType to, ZoneId serverZone) {
+        if (TypeTraits.plain(from) instanceof FixedStringType && TypeTraits.plain(to) == StringType.STRING
+                && !(from instanceof LowCardinalityType) && !(to instanceof LowCardinalityType)) {
+            return column -> {
+                Column full = Columns.full(column);
+                Column values = TextCasts.withPadding((FixedBytesColumn) ColumnShapes.withoutNulls(full));
+                return to.isNullable() ? ColumnShapes.withMask(values, ColumnShapes.nullMask(full)) : values;
+            };
+        }
+        return of(from, to, serverZone);
+    }
+
+    private static Conversion wrapped(DataType from, DataType to, ZoneId zone) {
+        if (to instanceof LowCardinalityType lc) {
+            if (from instanceof LowCardinalityType fromLc) {
+                // The dictionary is converted, not the rows.
+                Conversion inner = of(fromLc.inner(), lc.inner(), zone);
+                return column -> dictionary((DictionaryColumn) column, lc, inner);
+            }
+            Conversion inner = of(from, lc.inner(), zone);
+            return column -> new DictionaryEncoder(lc).encode(Columns.full(inner.apply(column)));
+        }
+        if (from instanceof LowCardinalityType fromLc) {
+            Conversion inner = of(fromLc.inner(), to, zone);
+            return column -> undictionary((DictionaryColumn) column, inner);
+        }
+        if (to instanceof NullableType n) {
+            return toNullable(from, n, zone);
+        }
+        if (from instanceof NullableType n) {
+            Conversion inner = of(n.inner(), to, zone);
+            return column -> {
+                if (ColumnShapes.nullMask(column) != null) {
+                    throw new UserException(ErrorCode.CANNOT_INSERT_NULL_IN_ORDINARY_COLUMN,
+                            "Cannot convert NULL value to non-Nullable type");
+                }
+                return inner.apply(ColumnShapes.withoutNulls(column));
+            };
+        }
+        return plain(from, to, zone);
+    }
+
+    private static Conversion plain(DataType from, DataType to, ZoneId zone) {
+        Context context = new Context(zone);
+        Conversion own = to.castFrom(from, context);
+        own = own == null ? from.castTo(to, context) : own;
+        if (own != null) {
+            return own;
+        }
+        if (to == StringType.STRING) {
+            return TextCasts.toText(from, zone);
+        }
+        if (StringType.isStringLike(from)) {
+            return TextCasts.fromText(to, zone);
+        }
+        if (from instanceof TupleType) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                    "Illegal type " + from.text() + " of a value to be converted to " + to.text());
+        }
+        throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE, "Conversion from " + from.text() + " to " + to.text()
+                + " is not supported");
+    }
+
+    private static Conversion toNullable(DataType from, NullableType to, ZoneId zone) {
+        if (NothingType.isNothing(from)) {
+            return column -> {
+                ColumnBuilder out = to.newBuilder(column.rowCount());
+                for (int i = 0; i < column.rowCount(); i++) {
+                    out.appendDefault();
+                }
+                return out.build();
+            };
+        }
+        if (from instanceof NullableType fromNullable) {
+            // CAST(Nullable(String) AS Nullable(T)): what cannot be read becomes NULL, and NULLs are not looked at.
+            Conversion inner = StringType.isStringLike(fromNullable.inner()) && to.inner() instanceof EnumType
+                    ? null
+                    : StringType.isStringLike(fromNullable.inner())
+                            ? TextCasts.fromTextOrNull(to, zone, false, true)
+                            : of(fromNullable.inner(), to, zone);
+            if (inner == null) {
+                return column -> enumsOrNull(column, of(fromNullable.inner(), to.inner(), zone), to);
+            }
+            return column -> {
+                byte[] mask = ColumnShapes.nullMask(column);
+                Column values = Columns.full(inner.apply(ColumnShapes.withoutNulls(column)));
+                return mask == null ? values : merge((NullableColumn) values, mask);
+            };
+        }
+        if (StringType.isStringLike(from) && to.inner() != StringType.STRING && !(to.inner() instanceof EnumType)) {
+            return TextCasts.fromTextOrNull(to, zone, false, true);
+        }
+        Conversion inner = of(from, to.inner(), zone);
+        return column -> ColumnShapes.withMask(inner.apply(column), null);
+    }
+
+    /** An unknown element of an enum is no NULL but an error, so the texts at NULLs are not converted at all. */
+    private static Column enumsOrNull(Column column, Conversion conversion, NullableType to) {
+        int[] rows = new int[column.rowCount()];
+        int n = 0;
+        for (int i = 0; i < rows.length; i++) {
+            if (!column.isNull(i)) {
+                rows[n++] = i;
+            }
+        }
+        Column values = Columns.full(conversion.apply(ColumnShapes.withoutNulls(column).gather(rows, n)));
+        Column masked = ColumnShapes.withMask(values, null);
+        ColumnBuilder out = to.newBuilder(column.rowCount());
+        int next = 0;
+        for (int i = 0; i < column.rowCount(); i++) {
+            if (column.isNull(i)) {
+                out.appendDefault();
+            } else {
+                out.appendFrom(masked, next++);
+            }
+        }
+        return out.build();
+    }
+
+    /** Both NULLs. */
+    private static Column merge(NullableColumn values, byte[] mask) {
+        for (int i = 0; i < mask.length; i++) {
+            if (values.isNull(i)) {
+                mask[i] = 1;
+            }
+        }
+        return new NullableColumn(mask, 0, values.values());
+    }
+
+    /** The dictionary as a column of the inner type: entry 0 of a nullable one is NULL. */
+    static Column entries(DictionaryColumn column) {
+        Column entries = column.dictionary();
+        if (!column.isNullable()) {
+            return entries;
+        }
+        byte[] mask = new byte[entries.rowCount()];
+        if (mask.length > 0) {
+            mask[0] = 1;
+        }
+        return new NullableColumn(mask, 0, entries);
+    }
+
+    private static Column dictionary(DictionaryColumn column, LowCardinalityType to, Conversion inner) {
+        Column entries = entries(column);
+        if (column.isNullable() && !to.isNullable()) {
+            // Entry 0 stands for NULL even when no row has it.
+            if (ColumnShapes.nullMask(column) != null) {
+                throw new UserException(ErrorCode.CANNOT_INSERT_NULL_IN_ORDINARY_COLUMN,
+                        "Cannot convert NULL value to non-Nullable type");
+            }
+            entries = new NullableColumn(new byte[entries.rowCount()], 0, column.dictionary());
+        }
+        return new DictionaryEncoder(to).remap(column, Columns.full(inner.apply(entries)));
+    }
+
+    private static Column undictionary(DictionaryColumn column, Conversion inner) {
+        if (column.dictionary().rowCount() > column.rowCount() || column.isNullable()) {
+            return inner.apply(column.copyFlat());
+        }
+        Column mapped = Columns.full(inner.apply(column.dictionary()));
+        int[] codes = new int[column.rowCount()];
+        System.arraycopy(column.codes(), column.offset(), codes, 0, codes.length);
+        return mapped.gather(codes, codes.length);
+    }
+}

@@ -1,0 +1,28 @@
+package io.millrace.values.text;
+
+import io.millrace.values.calendar.ZoneClock;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** What the readers of one decoder share: settings, scratch space, clocks. Owned by the decoder's thread. */
+public final class ReadContext {
+    public final FormatSettings settings;
+    public final JsonText json;
+    public final FieldText field;
+    /** Whether somebody reads why a text is no value; else no message is made of it. */
+    public boolean tellsWhy = true;
+    private final Map<ZoneId, ZoneClock> clocks = new HashMap<>();
+
+    public ReadContext(FormatSettings settings) {
+        this.settings = settings;
+        this.json = new JsonText(settings);
+        this.field = new FieldText(settings);
+    }
+
+    /** {@code zone} null means the server's. */
+    public ZoneClock clock(@Nullable ZoneId zone) {
+        return clocks.computeIfAbsent(zone == null ? settings.zone() : zone, ZoneClock::new);
+    }
+}

@@ -1,0 +1,5 @@
+/** What readers and writers of all types share: their base classes, scanning, escapes and the format settings. */
+@NullMarked
+package io.millrace.values.text;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,186 @@
+package io.millrace.values.type;
+
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the text of a type; each {@link TypeFamily} reads its own parameters through it. Used by one thread, once. */
+public final class DataTypeParser {
+    private static final int MAX_DEPTH = 300;
+
+    private final Function<String, TypeFamily> families;
+    private int depth;
+    private final String text;
+    private int at;
+
+    /** {@code families} throws for a name that it does not know. */
+    public DataTypeParser(String text, Function<String, TypeFamily> families) {
+        this.families = families;
+        this.text = text;
+    }
+
+    /** The whole text as a type. */
+    public DataType parse() {
+        DataType type;
+        try {
+            type = type();
+        } catch (IllegalArgumentException e) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, e.getMessage() + ", in type " + text, e);
+        }
+        skipSpace();
+        if (at != text.length()) {
+            throw syntax("unexpected text after the type");
+        }
+        return type;
+    }
+
+    /** The type that stands here. */
+    public DataType type() {
+        if (++depth > MAX_DEPTH) {
+            throw new UserException(ErrorCode.TOO_DEEP_RECURSION,
+                    "A type is nested more than " + MAX_DEPTH + " levels deep");
+        }
+        DataType type = families.apply(word()).parameters().apply(this);
+        depth--;
+        return type;
+    }
+
+    /** One type in parentheses. */
+    public DataType innerType(String family) {
+        open(family);
+        DataType inner = type();
+        close();
+        return inner;
+    }
+
+    /** Whether a word stands here, which is read then. */
+    public boolean isNext(String word) {
+        skipSpace();
+        int end = at + word.length();
+        boolean isThere = text.regionMatches(true, at, word, 0, word.length())
+                && (end == text.length() || !Character.isLetterOrDigit(text.charAt(end)));
+        if (isThere) {
+            at = end;
+        }
+        return isThere;
+    }
+
+    public DataType withIgnoredLength(DataType type) {
+        if (peek('(')) {
+            open(type.text());
+            integer();
+            close();
+        }
+        return type;
+    }
+
+    private String word() {
+        skipSpace();
+        int start = at;
+        while (at < text.length() && (Character.isLetterOrDigit(text.charAt(at)) || text.charAt(at) == '_')) {
+            at++;
+        }
+        if (start == at) {
+            throw syntax("a type name is missing");
+        }
+        return text.substring(start, at);
+    }
+
+    public int integer() {
+        skipSpace();
+        int start = at;
+        if (at < text.length() && (text.charAt(at) == '-' || text.charAt(at) == '+')) {
+            at++;
+        }
+        while (at < text.length() && Character.isDigit(text.charAt(at))) {
+            at++;
+        }
+        try {
+            return Integer.parseInt(text.substring(start, at));
+        } catch (NumberFormatException e) {
+            throw syntax("a number is missing or out of range");
+        }
+    }
+
+    public String string() {
+        skipSpace();
+        if (at >= text.length() || text.charAt(at) != '\'') {
+            throw syntax("a quoted string is missing");
+        }
+        StringBuilder out = new StringBuilder();
+        for (at++; at < text.length(); at++) {
+            char c = text.charAt(at);
+            if (c == '\'') {
+                if (at + 1 < text.length() && text.charAt(at + 1) == '\'') {
+                    at++;
+                } else {
+                    at++;
+                    return out.toString();
+                }
+            } else if (c == '\\' && at + 1 < text.length()) {
+                c = unescaped(text.charAt(++at));
+            }
+            out.append(c);
+        }
+        throw syntax("a quoted string does not end");
+    }
+
+    private static char unescaped(char c) {
+        return switch (c) {
+            case 'n' -> '\n';
+            case 't' -> '\t';
+            case 'r' -> '\r';
+            case 'b' -> '\b';
+            case 'f' -> '\f';
+            case '0' -> '\0';
+            default -> c;
+        };
+    }
+
+    public void open(String name) {
+        if (!peek('(')) {
+            throw new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
+                    name + " data type family needs arguments: "
+                            + text);
+        }
+        at++;
+    }
+
+    public void close() {
+        if (!peek(')')) {
+            throw syntax("')' is missing");
+        }
+        at++;
+    }
+
+    public boolean comma() {
+        return skip(',');
+    }
+
+    /** Whether {@code c} stands here, which is read then. */
+    public boolean skip(char c) {
+        if (peek(c)) {
+            at++;
+            return true;
+        }
+        return false;
+    }
+
+    public boolean peek(char c) {
+        skipSpace();
+        return at < text.length() && text.charAt(at) == c;
+    }
+
+    private void skipSpace() {
+        while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
+            at++;
+        }
+    }
+
+    private UserException syntax(@Nullable String what) {
+        return new UserException(ErrorCode.SYNTAX_ERROR,
+                "Cannot parse data type '" + text + "' at position " + (at + 1) + ": "
+                        + what);
+    }
+}

@@ -1,0 +1,84 @@
+package io.millrace.values.type.array;
+
+import io.millrace.values.column.ArrayColumn;
+import io.millrace.values.column.ArrayColumnBuilder;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.Shape;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.ReadContext;
+import io.millrace.values.text.ValueReader;
+import io.millrace.values.text.ValueWriter;
+import io.millrace.values.type.CastContext;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.Conversion;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeFamily;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** Any number of values of {@code element}. */
+public record ArrayType(DataType element) implements DataType {
+    @Override
+    public String text() {
+        return "Array(" + element.text() + ")";
+    }
+
+    @Override
+    public Shape shape() {
+        return new Shape.OfArray(element.shape());
+    }
+
+    @Override
+    public ValueReader newReader(ReadContext context, ColumnBuilder to) {
+        return new ArrayReader(context, (ArrayColumnBuilder) to, this);
+    }
+
+    @Override
+    public ValueWriter newWriter(FormatSettings settings) {
+        Shape inner = element.shape();
+        return new ArrayWriter(element.newWriter(settings),
+                inner instanceof Shape.OfArray || inner instanceof Shape.OfTuple);
+    }
+
+    @Override
+    public @Nullable Conversion castFrom(DataType from, CastContext context) {
+        if (!(from instanceof ArrayType other)) {
+            return null;
+        }
+        Conversion inner = context.between(other.element, element);
+        return column -> {
+            ArrayColumn array = ColumnShapes.compact(column);
+            return ColumnShapes.withElements(array, Columns.full(inner.apply(array.elements())));
+        };
+    }
+
+    @Override
+    public @Nullable DataType commonType(List<DataType> types, Function<List<DataType>, DataType> common) {
+        return types.stream().allMatch(t -> t instanceof ArrayType)
+                ? new ArrayType(common.apply(types.stream().map(t -> ((ArrayType) t).element).toList()))
+                : null;
+    }
+
+    @Override
+    public List<DataType> innerTypes() {
+        return List.of(element);
+    }
+
+    @Override
+    public DataType mapInnerTypes(UnaryOperator<DataType> replace) {
+        return new ArrayType(replace.apply(element));
+    }
+
+    @Override
+    public boolean canBeNullable() {
+        return false;
+    }
+
+    public static List<TypeFamily> families() {
+        return List.of(TypeFamily.named("Array", parser -> new ArrayType(parser.innerType("Array"))));
+    }
+
+}

@@ -1,0 +1,165 @@
+package io.millrace.values.type.decimal;
+
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.WideIntegers;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Conversion;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.DoubleInput;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.NoCommonType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.number.BoolType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Between decimals and numbers. Digits beyond the scale are cut; what does not fit throws DECIMAL_OVERFLOW (407). */
+final class DecimalCasts {
+    private DecimalCasts() {}
+
+    static @Nullable Conversion of(DataType from, DataType to) {
+        if (to instanceof DecimalType d) {
+            if (from instanceof DecimalType f) {
+                return column -> rescale(column, f.scale(), d);
+            }
+            if (NumberRules.isFloating(from)) {
+                return column -> fromFloat(column, from, d);
+            }
+            return NumberRules.isInteger(from) ? column -> fromInteger(column, from, d) : null;
+        }
+        if (from instanceof DecimalType f) {
+            if (to instanceof NumberType n) {
+                return n.isFloating() ? column -> toFloat(column, f, n) : column -> toInteger(column, f, n);
+            }
+            if (to == BoolType.BOOL) {
+                return DecimalCasts::toBool;
+            }
+        }
+        return null;
+    }
+
+    private static Column toBool(Column column) {
+        byte[] out = new byte[column.rowCount()];
+        for (int i = 0; i < out.length; i++) {
+            out[i] = (byte) (WideIntegers.at(column, i).signum() == 0 ? 0 : 1);
+        }
+        return ColumnShapes.ofBytes(out, out.length);
+    }
+
+    private static Column rescale(Column column, int scale, DecimalType to) {
+        ColumnBuilder out = to.newBuilder(column.rowCount());
+        BigInteger up = BigInteger.TEN.pow(Math.max(0, to.scale() - scale));
+        BigInteger down = BigInteger.TEN.pow(Math.max(0, scale - to.scale()));
+        for (int i = 0; i < column.rowCount(); i++) {
+            append(out, WideIntegers.at(column, i).multiply(up).divide(down), to);
+        }
+        return out.build();
+    }
+
+    private static Column fromInteger(Column column, DataType from, DecimalType to) {
+        LongInput in = LongInput.of(column, from);
+        ColumnBuilder out = to.newBuilder(column.rowCount());
+        BigInteger factor = BigInteger.TEN.pow(to.scale());
+        boolean unsigned = !TypeTraits.isSigned(from);
+        for (int i = 0; i < column.rowCount(); i++) {
+            long v = in.at(i);
+            BigInteger wide = unsigned && v < 0 ? new BigInteger(Long.toUnsignedString(v)) : BigInteger.valueOf(v);
+            append(out, wide.multiply(factor), to);
+        }
+        return out.build();
+    }
+
+    private static Column fromFloat(Column column, DataType from, DecimalType to) {
+        DoubleInput in = DoubleInput.of(column, from);
+        ColumnBuilder out = to.newBuilder(column.rowCount());
+        double factor = Math.pow(10, to.scale());
+        boolean single = from == NumberType.FLOAT32;
+        for (int i = 0; i < column.rowCount(); i++) {
+            // In the float's own precision: 0.1 as a Float32 is 0.1 with six digits, not 0.100000001 cut.
+            double v = single ? (float) in.at(i) * (float) factor : in.at(i) * factor;
+            if (Double.isNaN(v) || Double.isInfinite(v)) {
+                throw new UserException(ErrorCode.DECIMAL_OVERFLOW,
+                        "Decimal convert overflow. Cannot convert infinity or NaN to decimal");
+            }
+            append(out, new BigDecimal(v).setScale(0, RoundingMode.DOWN).toBigInteger(), to);
+        }
+        return out.build();
+    }
+
+    private static void append(ColumnBuilder out, BigInteger unscaled, DecimalType to) {
+        if (!WideIntegers.append(out, unscaled)) {
+            throw new UserException(ErrorCode.DECIMAL_OVERFLOW,
+                    "Decimal convert overflow: " + new BigDecimal(unscaled, to.scale())
+                            .toPlainString() + " does not fit " + to.text());
+        }
+    }
+
+    private static Column toFloat(Column column, DecimalType from, NumberType to) {
+        DoubleInput in = DoubleInput.of(column, from);
+        double[] out = new double[column.rowCount()];
+        for (int i = 0; i < out.length; i++) {
+            out[i] = in.at(i);
+        }
+        return ColumnShapes.ofDoubles(to, out, out.length);
+    }
+
+    private static Column toInteger(Column column, DecimalType from, NumberType to) {
+        BigInteger factor = BigInteger.TEN.pow(from.scale());
+        long[] out = new long[column.rowCount()];
+        for (int i = 0; i < out.length; i++) {
+            BigInteger whole = WideIntegers.at(column, i).divide(factor);
+            int bits = to.widthBytes() * 8;
+            boolean fits = to.isSigned() ? whole.bitLength() <= bits - 1
+                    : whole.signum() >= 0 && whole.bitLength() <= bits;
+            if (!fits) {
+                throw new UserException(ErrorCode.DECIMAL_OVERFLOW,
+                        "Convert overflow: " + whole + " does not fit " + to.text());
+            }
+            out[i] = whole.longValue();
+        }
+        return ColumnShapes.ofLongs(to, out, out.length);
+    }
+
+    /** Of decimals and numbers. */
+    static DataType common(List<DataType> types) {
+        int scale = 0;
+        int digits = 0;
+        for (DataType t : types) {
+            if (t instanceof DecimalType d) {
+                scale = Math.max(scale, d.scale());
+                digits = Math.max(digits, maxPrecision(d) - d.scale());
+            } else if (NumberRules.isFloating(t)) {
+                return NumberType.FLOAT64;
+            } else {
+                digits = Math.max(digits, switch (TypeTraits.widthBytes(t)) {
+                    case 1 -> 3;
+                    case 2 -> 5;
+                    case 4 -> 10;
+                    default -> TypeTraits.isSigned(t) ? 19 : 20;
+                });
+            }
+        }
+        int precision = digits + scale;
+        if (precision > 76) {
+            throw NoCommonType.of(types, "some of them have no lossless conversion to Decimal");
+        }
+        return new DecimalType(precision <= 9 ? 9 : precision <= 18 ? 18 : precision <= 38 ? 38 : 76, scale);
+    }
+
+    private static int maxPrecision(DecimalType d) {
+        return switch (d.widthBytes()) {
+            case 4 -> 9;
+            case 8 -> 18;
+            case 16 -> 38;
+            default -> 76;
+        };
+    }
+}

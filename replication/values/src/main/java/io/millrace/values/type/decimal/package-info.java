@@ -1,0 +1,5 @@
+/** Decimal. */
+@NullMarked
+package io.millrace.values.type.decimal;
+
+import org.jspecify.annotations.NullMarked;

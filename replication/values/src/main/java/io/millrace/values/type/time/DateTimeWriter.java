@@ -1,0 +1,90 @@
+package io.millrace.values.type.time;
+
+import io.millrace.values.calendar.ZoneClock;
+import io.millrace.values.column.Cells;
+import io.millrace.values.column.Column;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.Integers;
+import io.millrace.values.text.PlainTextWriter;
+import java.time.ZoneId;
+
+/** DateTime and DateTime64 in their zone, or as {@code date_time_output_format} says. */
+final class DateTimeWriter extends PlainTextWriter {
+    private static final int DAY_SECONDS = 86_400;
+    /** 0000-01-01 00:00:00 and 9999-12-31 23:59:59: what four digits can show; times beyond are shown as these. */
+    private static final long FIRST_SECOND = -62_167_219_200L;
+    private static final long LAST_SECOND = 253_402_300_799L;
+
+    private enum Style {
+        SIMPLE, ISO, UNIX
+    }
+
+    private final ZoneClock clock;
+    /** Digits after the point; -1 for DateTime. */
+    private final int precision;
+    private final Style style;
+
+    DateTimeWriter(ZoneId zone, int precision, FormatSettings settings) {
+        this.clock = new ZoneClock(zone);
+        this.precision = precision;
+        this.style = switch (settings.text(FormatSetting.DATE_TIME_OUTPUT_FORMAT)) {
+            case "iso" -> Style.ISO;
+            case "unix_timestamp" -> Style.UNIX;
+            default -> Style.SIMPLE;
+        };
+    }
+
+    @Override
+    public void text(Column c, int row, ByteSink out) {
+        long value = Cells.integer(c, row, precision >= 0);
+        long unit = precision > 0 ? Integers.powerOfTen(precision) : 1;
+        long seconds = Math.floorDiv(value, unit);
+        long fraction = Math.floorMod(value, unit);
+        switch (style) {
+            case SIMPLE -> {
+                face(clock.toLocal(Math.clamp(seconds, FIRST_SECOND, LAST_SECOND)), ' ', out);
+                fraction(fraction, out);
+            }
+            case ISO -> {
+                face(seconds, 'T', out);
+                fraction(fraction, out);
+                out.put('Z');
+            }
+            case UNIX -> {
+                if (value < 0) {
+                    out.put('-');
+                    seconds = -value / unit;
+                    fraction = -value % unit;
+                }
+                out.putLong(seconds);
+                fraction(fraction, out);
+            }
+        }
+    }
+
+    private static void face(long seconds, char separator, ByteSink out) {
+        long localSeconds = Math.clamp(seconds, FIRST_SECOND, LAST_SECOND);
+        DateWriter.write((int) Math.floorDiv(localSeconds, DAY_SECONDS), out);
+        int second = Math.floorMod(localSeconds, DAY_SECONDS);
+        out.put(separator);
+        out.putPadded(second / 3600, 2);
+        out.put(':');
+        out.putPadded(second / 60 % 60, 2);
+        out.put(':');
+        out.putPadded(second % 60, 2);
+    }
+
+    private void fraction(long fraction, ByteSink out) {
+        if (precision > 0) {
+            out.put('.');
+            out.putPadded(fraction, precision);
+        }
+    }
+
+    @Override
+    public void binary(Column c, int row, ByteSink out) {
+        out.putLittleEndian(Cells.integer(c, row, true), precision < 0 ? 4 : 8);
+    }
+}

@@ -1,0 +1,35 @@
+package io.millrace.values.type.time;
+
+import io.millrace.values.type.CastContext;
+import io.millrace.values.type.Conversion;
+import io.millrace.values.type.DataType;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** A date or a time. All have the same rules for casts. */
+public sealed interface TimeType extends DataType permits DateType, DateTimeType, DateTime64Type {
+    static boolean isTime(DataType type) {
+        return type instanceof TimeType;
+    }
+
+    @Override
+    default @Nullable Conversion castFrom(DataType from, CastContext context) {
+        return TimeCasts.of(from, this, context.serverZone());
+    }
+
+    @Override
+    default @Nullable Conversion castTo(DataType to, CastContext context) {
+        return TimeCasts.of(this, to, context.serverZone());
+    }
+
+    @Override
+    default @Nullable DataType commonType(List<DataType> types, Function<List<DataType>, DataType> common) {
+        return types.stream().allMatch(TimeType::isTime) ? TimeCasts.common(types) : null;
+    }
+
+    @Override
+    default boolean isRightAligned() {
+        return true;
+    }
+}

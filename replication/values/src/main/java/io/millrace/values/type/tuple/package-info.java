@@ -1,0 +1,5 @@
+/** Tuple. */
+@NullMarked
+package io.millrace.values.type.tuple;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** UUID. */
+@NullMarked
+package io.millrace.values.type.uuid;
+
+import org.jspecify.annotations.NullMarked;
