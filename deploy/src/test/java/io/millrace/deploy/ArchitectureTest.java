@@ -37,6 +37,7 @@ final class ArchitectureTest {
     @BeforeAll
     static void importProductionClasses() {
         production = new ClassFileImporter().withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .withImportOption(location -> !location.contains("/io/millrace/jmh/"))
                 .importPackages("io.millrace");
     }
 

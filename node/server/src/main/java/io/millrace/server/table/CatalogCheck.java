@@ -7,8 +7,8 @@ import io.millrace.server.catalog.ViewSources;
 import io.millrace.server.system.SystemTables;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.function.BuiltInFunctions;
 import io.millrace.sql.function.FunctionDefinition;
-import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
@@ -91,7 +91,7 @@ final class CatalogCheck {
     private static void requireDeterministic(Expression expression, String key) {
         List<Expression> inner = switch (expression) {
             case Expression.FunctionCall call -> {
-                FunctionDefinition function = FunctionRegistry.builtIn().find(call.name());
+                FunctionDefinition function = BuiltInFunctions.registry().find(call.name());
                 if (function != null && (function.has(Trait.VOLATILE) || function.has(Trait.PER_QUERY))) {
                     throw new UserException(ErrorCode.BAD_ARGUMENTS,
                             "Expression must be deterministic but it contains non-deterministic part `"

@@ -4,8 +4,8 @@ import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.expression.Parts;
+import io.millrace.sql.function.BuiltInFunctions;
 import io.millrace.sql.function.FunctionDefinition;
-import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.plan.LimitByNode;
 import io.millrace.sql.plan.Operator;
 import io.millrace.sql.plan.PlanNode;
@@ -105,7 +105,7 @@ public final class Analyzer {
     }
 
     FunctionDefinition function(String name) {
-        FunctionDefinition found = FunctionRegistry.builtIn().find(name);
+        FunctionDefinition found = BuiltInFunctions.registry().find(name);
         if (found == null) {
             throw new IllegalStateException("function " + name + " is not registered");
         }

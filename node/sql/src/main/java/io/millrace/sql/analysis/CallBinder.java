@@ -4,9 +4,9 @@ import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.AggregateRegistry;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.BuiltInFunctions;
 import io.millrace.sql.function.FunctionBinder;
 import io.millrace.sql.function.FunctionDefinition;
-import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.HigherOrderFunction;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Trait;
@@ -77,14 +77,14 @@ final class CallBinder {
         if (rewritten != null) {
             return binder.bind(rewritten);
         }
-        FunctionDefinition definition = FunctionRegistry.builtIn().find(call.name());
+        FunctionDefinition definition = BuiltInFunctions.registry().find(call.name());
         if (definition == null || !call.parameters().isEmpty()) {
             String aggregate = AggregateRegistry.builtIn().canonicalName(call.name());
             if (aggregate != null) {
                 return aggregate(call, aggregate);
             }
         }
-        HigherOrderFunction higherOrder = FunctionRegistry.builtIn().findHigherOrder(call.name());
+        HigherOrderFunction higherOrder = BuiltInFunctions.registry().findHigherOrder(call.name());
         if (higherOrder != null && !call.arguments().isEmpty() && (definition == null || call.arguments()
                 .getFirst()
                 .withoutAlias() instanceof Expression.Lambda)) {
@@ -136,7 +136,7 @@ final class CallBinder {
         if (name.equals("map")) {
             return ExpressionBinder.notSupported("a map as a value");
         }
-        List<String> names = new ArrayList<>(FunctionRegistry.builtIn().names());
+        List<String> names = new ArrayList<>(BuiltInFunctions.registry().names());
         names.addAll(AggregateRegistry.builtIn().names());
         return new UserException(ErrorCode.UNKNOWN_FUNCTION,
                 "Function with name `" + name + "` does not exist. In scope " + scope

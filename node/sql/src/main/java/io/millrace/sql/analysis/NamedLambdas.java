@@ -1,7 +1,7 @@
 package io.millrace.sql.analysis;
 
 import io.millrace.sql.expression.Bound;
-import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.BuiltInFunctions;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.sql.syntax.Expression.Lambda;
@@ -60,7 +60,7 @@ final class NamedLambdas {
 
     /** The call with a lambda in the place of its name. */
     FunctionCall written(FunctionCall call) {
-        if (call.arguments().isEmpty() || FunctionRegistry.builtIn().findHigherOrder(call.name()) == null
+        if (call.arguments().isEmpty() || BuiltInFunctions.registry().findHigherOrder(call.name()) == null
                 || !(call.arguments().getFirst() instanceof Expression.Identifier i) || i.parts().size() > 1
                 || scope.parameter(i.joined()) != null) {
             return call;

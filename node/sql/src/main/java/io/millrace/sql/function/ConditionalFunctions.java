@@ -217,7 +217,7 @@ final class ConditionalFunctions implements FunctionFamily {
         if (NothingType.isNothing(a.getFirst().type())) {
             return new Resolved(NothingType.NULL, (columns, n) -> Columns.defaults(NothingType.NULL, n));
         }
-        FunctionDefinition equals = FunctionRegistry.builtIn().find("equals");
+        FunctionDefinition equals = context.functions().find("equals");
         if (equals == null) {
             throw new IllegalStateException("equals is not registered");
         }

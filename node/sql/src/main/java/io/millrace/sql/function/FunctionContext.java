@@ -12,6 +12,9 @@ public interface FunctionContext {
     /** The zone of DateTime values without one of their own. */
     ZoneId serverZone();
 
+    /** For functions that are made of others. */
+    FunctionRegistry functions();
+
     String currentDatabase();
 
     String currentUser();

@@ -13,21 +13,15 @@ import org.jspecify.annotations.Nullable;
 
 /** All scalar functions by name. Immutable after construction, thread-safe. */
 public final class FunctionRegistry {
-    private static final FunctionRegistry BUILT_IN = new FunctionRegistry();
-
     private final Map<String, FunctionDefinition> byName = new TreeMap<>();
     private final Map<String, FunctionDefinition> byLowerName = new HashMap<>();
     private final Map<String, HigherOrderFunction> higherOrder = new TreeMap<>();
 
-    private FunctionRegistry() {
+    public FunctionRegistry(List<FunctionFamily> families) {
         Registration registration = new Registration(this);
-        for (FunctionFamily family : FunctionFamily.ALL) {
+        for (FunctionFamily family : families) {
             family.register(registration);
         }
-    }
-
-    public static FunctionRegistry builtIn() {
-        return BUILT_IN;
     }
 
     void add(FunctionDefinition definition, String name) {

@@ -257,7 +257,7 @@ final class JsonFunctions implements FunctionFamily {
         Signatures.count("JSONKey", a, 2, Integer.MAX_VALUE);
         Signatures.integer("JSONKey", a, a.size() - 1);
         Resolved names = keys("JSONKey", a.subList(0, a.size() - 1));
-        FunctionDefinition element = java.util.Objects.requireNonNull(FunctionRegistry.builtIn().find("arrayElement"));
+        FunctionDefinition element = java.util.Objects.requireNonNull(c.functions().find("arrayElement"));
         Resolved pick = FunctionBinder.bind(element,
                 List.of(new Argument(names.type(), null), new Argument(a.getLast().type(),
                         null)),

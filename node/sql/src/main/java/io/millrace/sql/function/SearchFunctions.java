@@ -35,7 +35,7 @@ final class SearchFunctions implements FunctionFamily {
             List<Argument> turned = new ArrayList<>(a);
             Collections.swap(turned, 0, 1);
             Resolved position = FunctionBinder.bind(
-                    Objects.requireNonNull(FunctionRegistry.builtIn().find("position")), turned, c);
+                    Objects.requireNonNull(c.functions().find("position")), turned, c);
             return new Resolved(position.type(), (columns, n) -> {
                 Column[] order = columns.clone();
                 order[0] = columns[1];

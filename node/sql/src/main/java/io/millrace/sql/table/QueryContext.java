@@ -1,6 +1,8 @@
 package io.millrace.sql.table;
 
+import io.millrace.sql.function.BuiltInFunctions;
 import io.millrace.sql.function.FunctionContext;
+import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.settings.SettingType;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
@@ -55,6 +57,11 @@ public final class QueryContext implements FunctionContext {
     @Override
     public ZoneId serverZone() {
         return made.serverZone;
+    }
+
+    @Override
+    public FunctionRegistry functions() {
+        return BuiltInFunctions.registry();
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.millrace.sql.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sql.aggregate.AggregateRegistry;
-import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.BuiltInFunctions;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -35,7 +35,7 @@ class AnyArgumentsTest {
 
     @Test
     void functionsAnswerOrRefuse() {
-        for (String name : FunctionRegistry.builtIn().names()) {
+        for (String name : BuiltInFunctions.registry().names()) {
             if (!WAITING.contains(name)) {
                 callWithAnything(name, 3);
             }
