@@ -1,7 +1,7 @@
 package io.millrace.jmh.compare;
 
 import com.sun.management.OperatingSystemMXBean;
-import io.millrace.formats.BlockBuilder;
+import io.millrace.formats.input.BlockBuilder;
 import io.millrace.jmh.stage.Stages;
 import io.millrace.jmh.workload.Messages;
 import io.millrace.jmh.workload.Workload;

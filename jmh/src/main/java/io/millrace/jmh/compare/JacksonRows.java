@@ -3,7 +3,7 @@ package io.millrace.jmh.compare;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.millrace.formats.BlockBuilder;
+import io.millrace.formats.input.BlockBuilder;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.ByteColumnBuilder;
 import io.millrace.values.column.ColumnBuilder;

@@ -1,6 +1,6 @@
 package io.millrace.jmh.stage;
 
-import io.millrace.formats.BlockBuilder;
+import io.millrace.formats.input.BlockBuilder;
 import io.millrace.jmh.workload.Workload;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartScratch;

@@ -1,9 +1,9 @@
 package io.millrace.jmh.stage;
 
 import io.millrace.coordination.log.PartId;
-import io.millrace.formats.BlockBuilder;
-import io.millrace.formats.InputFormats;
-import io.millrace.formats.RowDecoder;
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.InputFormats;
+import io.millrace.formats.input.RowDecoder;
 import io.millrace.jmh.workload.Messages;
 import io.millrace.jmh.workload.Workload;
 import io.millrace.storage.part.PartSpec;

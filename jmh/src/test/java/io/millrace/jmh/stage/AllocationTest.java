@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.millrace.coordination.log.PartId;
-import io.millrace.formats.BlockBuilder;
-import io.millrace.formats.InputFormats;
-import io.millrace.formats.RowDecoder;
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.InputFormats;
+import io.millrace.formats.input.RowDecoder;
 import io.millrace.jmh.workload.Messages;
 import io.millrace.jmh.workload.Workload;
 import io.millrace.storage.part.PartScratch;

@@ -14,7 +14,7 @@
  *
  * <p><b>Guarantees.</b> Decoding a JSONEachRow message allocates nothing once builders and scratch space have grown, escapes included; floats
  * of more than 15 digits and Decimals of more than 18 are the exceptions. When a
- * decode fails the caller truncates the {@link io.millrace.formats.BlockBuilder} to where the message began, and nothing
+ * decode fails the caller truncates the {@link io.millrace.formats.input.BlockBuilder} to where the message began, and nothing
  * of the message is left. Errors carry ClickHouse's codes and text. Nothing is changed in silence: where ClickHouse would do so, such as
  * with a number past its type, the value is refused, or read as it was meant.
  */

@@ -2,6 +2,14 @@ package io.millrace.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.InputFormats;
+import io.millrace.formats.input.RowDecoder;
+import io.millrace.formats.input.StreamDecoder;
+import io.millrace.formats.input.ValuesExpressionFallback;
+import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.output.OutputFormats;
+import io.millrace.formats.output.OutputStatistics;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -4,6 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.InputFormats;
+import io.millrace.formats.input.OmittedMask;
+import io.millrace.formats.input.RowDecoder;
+import io.millrace.formats.input.ValuesExpressionFallback;
+import io.millrace.formats.output.NativeEncoder;
+import io.millrace.formats.output.RowBinaryEncoder;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.error.ErrorCode;

@@ -1,5 +1,11 @@
 package io.millrace.formats;
 
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.InputFormats;
+import io.millrace.formats.input.RowDecoder;
+import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.output.OutputFormats;
+import io.millrace.formats.output.OutputStatistics;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.ByteSink;

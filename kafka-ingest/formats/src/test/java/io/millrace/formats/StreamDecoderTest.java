@@ -3,6 +3,13 @@ package io.millrace.formats;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.InputFormats;
+import io.millrace.formats.input.RowDecoder;
+import io.millrace.formats.input.StreamDecoder;
+import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.output.OutputFormats;
+import io.millrace.formats.output.OutputStatistics;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;

@@ -2,6 +2,7 @@ package io.millrace.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.formats.output.OutputFormats;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;

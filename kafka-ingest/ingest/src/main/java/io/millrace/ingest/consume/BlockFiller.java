@@ -1,6 +1,6 @@
 package io.millrace.ingest.consume;
 
-import io.millrace.formats.BlockBuilder;
+import io.millrace.formats.input.BlockBuilder;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.ingest.fetch.MessageRun;
 import io.millrace.ingest.settings.ErrorMode;

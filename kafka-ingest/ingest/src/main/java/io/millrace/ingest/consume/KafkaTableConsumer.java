@@ -6,7 +6,7 @@ import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.formats.InputFormats;
+import io.millrace.formats.input.InputFormats;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.values.text.FormatSetting;

@@ -2,7 +2,7 @@ package io.millrace.ingest.consume;
 
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.Ledgers;
-import io.millrace.formats.BlockBuilder;
+import io.millrace.formats.input.BlockBuilder;
 import io.millrace.ingest.fetch.ListedRun;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.ingest.fetch.MessageRun;

@@ -1,7 +1,7 @@
 package io.millrace.ingest.consume;
 
-import io.millrace.formats.BlockBuilder;
-import io.millrace.formats.RowDecoder;
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.RowDecoder;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

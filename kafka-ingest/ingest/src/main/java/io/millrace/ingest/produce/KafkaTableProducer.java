@@ -1,6 +1,6 @@
 package io.millrace.ingest.produce;
 
-import io.millrace.formats.OutputFormats;
+import io.millrace.formats.output.OutputFormats;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.TopicPattern;

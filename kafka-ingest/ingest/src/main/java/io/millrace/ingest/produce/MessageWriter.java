@@ -1,7 +1,7 @@
 package io.millrace.ingest.produce;
 
-import io.millrace.formats.BlockEncoder;
-import io.millrace.formats.OutputStatistics;
+import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.output.OutputStatistics;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.IntColumn;

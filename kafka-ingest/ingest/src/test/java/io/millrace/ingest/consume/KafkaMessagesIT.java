@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.ledger.Counters;
-import io.millrace.formats.BlockBuilder;
+import io.millrace.formats.input.BlockBuilder;
 import io.millrace.ingest.produce.KafkaInsert;
 import io.millrace.ingest.produce.KafkaTableProducer;
 import io.millrace.ingest.settings.KafkaClientConfig;

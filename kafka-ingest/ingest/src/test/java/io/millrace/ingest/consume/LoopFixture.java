@@ -10,7 +10,7 @@ import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.znode.Versioned;
-import io.millrace.formats.InputFormats;
+import io.millrace.formats.input.InputFormats;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.values.text.FormatSettings;
 import java.time.Duration;

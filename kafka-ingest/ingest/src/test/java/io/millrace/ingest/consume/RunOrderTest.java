@@ -2,11 +2,11 @@ package io.millrace.ingest.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.formats.BlockBuilder;
-import io.millrace.formats.BlockEncoder;
-import io.millrace.formats.InputFormats;
-import io.millrace.formats.OutputFormats;
-import io.millrace.formats.OutputStatistics;
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.InputFormats;
+import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.output.OutputFormats;
+import io.millrace.formats.output.OutputStatistics;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;

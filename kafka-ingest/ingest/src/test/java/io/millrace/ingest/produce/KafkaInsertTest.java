@@ -2,8 +2,8 @@ package io.millrace.ingest.produce;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.formats.BlockBuilder;
-import io.millrace.formats.OutputFormats;
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.output.OutputFormats;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Field;

@@ -1,9 +1,9 @@
 package io.millrace.server.catalog;
 
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
 import io.millrace.sql.syntax.DdlStatement.DefaultKind;
 import io.millrace.sql.syntax.Expression;
-import io.millrace.sql.syntax.SqlParser;
 import io.millrace.sql.syntax.TypeName;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

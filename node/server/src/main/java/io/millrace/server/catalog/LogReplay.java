@@ -2,8 +2,8 @@ package io.millrace.server.catalog;
 
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.server.catalog.CatalogStep.Effect;
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
-import io.millrace.sql.syntax.SqlParser;
 import io.millrace.values.error.UserException;
 import java.util.HashSet;
 import java.util.Map;

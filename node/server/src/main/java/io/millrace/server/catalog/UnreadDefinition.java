@@ -2,8 +2,8 @@ package io.millrace.server.catalog;
 
 import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.QualifiedName;
-import io.millrace.sql.syntax.SqlParser;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.values.error.UserException;

@@ -1,8 +1,8 @@
 package io.millrace.server.cli;
 
 import io.millrace.server.access.PasswordSource;
+import io.millrace.sql.parser.SqlScript;
 import io.millrace.sql.settings.ServerVersion;
-import io.millrace.sql.syntax.SqlScript;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

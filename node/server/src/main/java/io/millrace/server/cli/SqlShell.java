@@ -1,6 +1,6 @@
 package io.millrace.server.cli;
 
-import io.millrace.sql.syntax.SqlScript;
+import io.millrace.sql.parser.SqlScript;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;

@@ -1,8 +1,8 @@
 package io.millrace.server.http;
 
-import io.millrace.formats.BlockEncoder;
-import io.millrace.formats.OutputFormats;
-import io.millrace.formats.OutputStatistics;
+import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.output.OutputFormats;
+import io.millrace.formats.output.OutputStatistics;
 import io.millrace.server.query.EffectiveSettings;
 import io.millrace.server.query.QueryProgress;
 import io.millrace.values.text.ByteSink;

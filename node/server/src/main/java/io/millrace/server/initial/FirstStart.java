@@ -13,7 +13,7 @@ import io.millrace.server.query.QueryRequest;
 import io.millrace.server.query.QueryResult;
 import io.millrace.server.query.QueryService;
 import io.millrace.server.query.Session;
-import io.millrace.sql.syntax.SqlParser;
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -1,7 +1,7 @@
 package io.millrace.server.initial;
 
 import io.millrace.server.config.ConfigException;
-import io.millrace.sql.syntax.SqlScript;
+import io.millrace.sql.parser.SqlScript;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

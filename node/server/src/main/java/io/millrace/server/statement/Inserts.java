@@ -1,10 +1,10 @@
 package io.millrace.server.statement;
 
-import io.millrace.formats.BlockBuilder;
-import io.millrace.formats.InputFormats;
-import io.millrace.formats.OmittedMask;
-import io.millrace.formats.RowDecoder;
-import io.millrace.formats.StreamDecoder;
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.InputFormats;
+import io.millrace.formats.input.OmittedMask;
+import io.millrace.formats.input.RowDecoder;
+import io.millrace.formats.input.StreamDecoder;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.query.EffectiveSettings;

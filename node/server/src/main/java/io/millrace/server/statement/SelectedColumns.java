@@ -1,6 +1,6 @@
 package io.millrace.server.statement;
 
-import io.millrace.formats.OmittedMask;
+import io.millrace.formats.input.OmittedMask;
 import io.millrace.sql.execution.BlockCast;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;

@@ -1,8 +1,8 @@
 package io.millrace.server.statement;
 
-import io.millrace.sql.syntax.InlineData;
+import io.millrace.sql.parser.InlineData;
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.ParsedStatement;
-import io.millrace.sql.syntax.SqlParser;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

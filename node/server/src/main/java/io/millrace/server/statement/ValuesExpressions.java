@@ -1,10 +1,10 @@
 package io.millrace.server.statement;
 
-import io.millrace.formats.ValuesExpressionFallback;
+import io.millrace.formats.input.ValuesExpressionFallback;
 import io.millrace.sql.execution.BlockCast;
 import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
-import io.millrace.sql.syntax.SqlParser;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;

@@ -1,6 +1,6 @@
 package io.millrace.server.system;
 
-import io.millrace.sql.syntax.SqlParser;
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;

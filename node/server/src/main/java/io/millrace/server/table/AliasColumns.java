@@ -2,9 +2,9 @@ package io.millrace.server.table;
 
 import io.millrace.server.catalog.CatalogColumn;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement.DefaultKind;
 import io.millrace.sql.syntax.Expression;
-import io.millrace.sql.syntax.SqlParser;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.millrace.server.table;
 
-import io.millrace.formats.OmittedMask;
+import io.millrace.formats.input.OmittedMask;
 import io.millrace.sql.execution.CompiledView;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;

@@ -7,7 +7,7 @@ import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.formats.OmittedMask;
+import io.millrace.formats.input.OmittedMask;
 import io.millrace.storage.part.ContentHash;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.values.error.ErrorCode;

@@ -1,6 +1,6 @@
 package io.millrace.server.table;
 
-import io.millrace.formats.OmittedMask;
+import io.millrace.formats.input.OmittedMask;
 import io.millrace.sql.execution.BlockCast;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.table.ColumnDefinition;

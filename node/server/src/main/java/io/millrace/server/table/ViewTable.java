@@ -2,10 +2,10 @@ package io.millrace.server.table;
 
 import io.millrace.server.catalog.CatalogColumn;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Query;
-import io.millrace.sql.syntax.SqlParser;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;

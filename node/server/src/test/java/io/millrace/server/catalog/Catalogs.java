@@ -1,10 +1,10 @@
 package io.millrace.server.catalog;
 
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
-import io.millrace.sql.syntax.SqlParser;
 import io.millrace.sql.syntax.TypeName;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -3,7 +3,7 @@ package io.millrace.server.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.formats.OmittedMask;
+import io.millrace.formats.input.OmittedMask;
 import io.millrace.server.catalog.Catalogs;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -1,6 +1,6 @@
 package io.millrace.sql.aggregate;
 
-import io.millrace.sql.function.LogicFunctions;
+import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.value.KeyIndex;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.ArrayColumn;

@@ -1,6 +1,6 @@
 package io.millrace.sql.aggregate;
 
-import io.millrace.sql.function.IntHash;
+import io.millrace.values.hash.IntHash;
 
 /** Which value a level means among sorted ones. */
 enum QuantileRule {

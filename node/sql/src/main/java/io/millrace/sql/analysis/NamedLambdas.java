@@ -1,7 +1,7 @@
 package io.millrace.sql.analysis;
 
 import io.millrace.sql.expression.Bound;
-import io.millrace.sql.function.BuiltInFunctions;
+import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.sql.syntax.Expression.Lambda;

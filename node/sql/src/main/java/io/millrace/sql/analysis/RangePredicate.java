@@ -4,7 +4,7 @@ import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
-import io.millrace.sql.function.LogicFunctions;
+import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.value.ClockChanges;
 import io.millrace.values.cast.Casts;

@@ -1,7 +1,7 @@
 package io.millrace.sql.expression;
 
-import io.millrace.sql.function.LogicFunctions;
 import io.millrace.sql.function.Trait;
+import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.ArrayColumn;

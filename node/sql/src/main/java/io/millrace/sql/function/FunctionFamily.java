@@ -1,6 +1,6 @@
 package io.millrace.sql.function;
 
 /** Functions that belong together. */
-interface FunctionFamily {
+public interface FunctionFamily {
     void register(FunctionRegistry.Registration registration);
 }

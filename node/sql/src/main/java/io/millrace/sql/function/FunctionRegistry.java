@@ -57,19 +57,19 @@ public final class FunctionRegistry {
     }
 
     /** How a family of functions adds itself. */
-    static final class Registration {
+    public static final class Registration {
         private final FunctionRegistry registry;
 
         Registration(FunctionRegistry registry) {
             this.registry = registry;
         }
 
-        void add(String name, ScalarFunction function, Trait... traits) {
+        public void add(String name, ScalarFunction function, Trait... traits) {
             add(name, List.of(), function, traits);
         }
 
         /** Aliases share the canonical name in column names. */
-        void add(String name, List<String> aliases, ScalarFunction function, Trait... traits) {
+        public void add(String name, List<String> aliases, ScalarFunction function, Trait... traits) {
             Set<Trait> set = EnumSet.noneOf(Trait.class);
             Collections.addAll(set, traits);
             FunctionDefinition definition = new FunctionDefinition(name, set, function);
@@ -79,7 +79,7 @@ public final class FunctionRegistry {
             }
         }
 
-        void addHigherOrder(String name, HigherOrderFunction function) {
+        public void addHigherOrder(String name, HigherOrderFunction function) {
             registry.addHigherOrder(name, function);
         }
     }

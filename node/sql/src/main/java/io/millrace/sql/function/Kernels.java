@@ -12,35 +12,35 @@ import io.millrace.values.type.string.StringType;
 import java.util.List;
 
 /** Kernels from what is done to one row. */
-final class Kernels {
+public final class Kernels {
     private Kernels() {}
 
     /** One string in, one out. */
-    interface StringToString {
+    public interface StringToString {
         void apply(byte[] bytes, int from, int end, TextBuffer out);
     }
 
     /** One string in, an integer out. */
-    interface StringToLong {
+    public interface StringToLong {
         long apply(byte[] bytes, int from, int end);
     }
 
     /** Two strings in, an integer out. */
-    interface StringsToLong {
+    public interface StringsToLong {
         long apply(StringInput left, StringInput right, int row);
     }
 
     /** Any row in, a string out. */
-    interface RowToString {
+    public interface RowToString {
         void apply(int row, TextBuffer out);
     }
 
     /** Any row in, an integer out. */
-    interface RowToLong {
+    public interface RowToLong {
         long apply(int row);
     }
 
-    static Resolved mapString(String name, List<Argument> a, StringToString map) {
+    public static Resolved mapString(String name, List<Argument> a, StringToString map) {
         Signatures.count(name, a, 1);
         Signatures.string(name, a, 0);
         return new Resolved(StringType.STRING, (columns, n) -> {
@@ -49,7 +49,7 @@ final class Kernels {
         });
     }
 
-    static Resolved measureString(String name, List<Argument> a, DataType type, StringToLong map) {
+    public static Resolved measureString(String name, List<Argument> a, DataType type, StringToLong map) {
         Signatures.count(name, a, 1);
         Signatures.string(name, a, 0);
         return new Resolved(type, (columns, n) -> {
@@ -58,7 +58,7 @@ final class Kernels {
         });
     }
 
-    static Resolved compareStrings(String name, List<Argument> a, DataType type, StringsToLong map) {
+    public static Resolved compareStrings(String name, List<Argument> a, DataType type, StringsToLong map) {
         Signatures.count(name, a, 2);
         Signatures.string(name, a, 0);
         Signatures.string(name, a, 1);
@@ -70,15 +70,15 @@ final class Kernels {
     }
 
     /** The same for every row: known when the function is resolved. */
-    static Resolved constantString(String value) {
+    public static Resolved constantString(String value) {
         return new Resolved(StringType.STRING, (columns, n) -> ColumnShapes.constantString(value, n));
     }
 
-    static Resolved constantLong(DataType type, long value) {
+    public static Resolved constantLong(DataType type, long value) {
         return new Resolved(type, (columns, n) -> ColumnShapes.constantLong(type, value, n));
     }
 
-    static Column strings(int rowCount, RowToString row) {
+    public static Column strings(int rowCount, RowToString row) {
         StringColumnBuilder out = new StringColumnBuilder(rowCount);
         TextBuffer text = new TextBuffer();
         for (int i = 0; i < rowCount; i++) {
@@ -89,7 +89,7 @@ final class Kernels {
         return out.build();
     }
 
-    static Column longs(DataType type, int rowCount, RowToLong row) {
+    public static Column longs(DataType type, int rowCount, RowToLong row) {
         long[] out = new long[rowCount];
         for (int i = 0; i < rowCount; i++) {
             out[i] = row.apply(i);
@@ -98,9 +98,9 @@ final class Kernels {
     }
 
     /** Integers of an argument that was checked to be one. */
-    static LongInput integers(Column[] columns, List<Argument> a, int index) {
+    public static LongInput integers(Column[] columns, List<Argument> a, int index) {
         return LongInput.of(columns[index], a.get(index).type());
     }
 
-    static final DataType UINT8 = NumberType.UINT8;
+    public static final DataType UINT8 = NumberType.UINT8;
 }

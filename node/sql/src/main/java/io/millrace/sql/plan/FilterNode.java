@@ -4,7 +4,7 @@ import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
-import io.millrace.sql.function.LogicFunctions;
+import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.type.ColumnShapes;

@@ -3,7 +3,7 @@ package io.millrace.sql.plan;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
-import io.millrace.sql.function.LogicFunctions;
+import io.millrace.sql.function.logic.LogicFunctions;
 
 /**
  * Tries a further condition on pairs of rows whose keys agree. A row of the stream whose pairs all fail it counts as one without a

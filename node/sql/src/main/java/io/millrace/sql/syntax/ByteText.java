@@ -9,17 +9,17 @@ import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
 /** Bytes as text and back without loss: UTF-8, with every byte that is none as U+DC00 plus the byte. */
-final class ByteText {
+public final class ByteText {
 
     private static final int ESCAPE = 0xDC00;
 
     private ByteText() {}
 
-    static String decode(byte[] bytes) {
+    public static String decode(byte[] bytes) {
         return decode(bytes, 0, bytes.length);
     }
 
-    static String decode(byte[] bytes, int from, int endExclusive) {
+    public static String decode(byte[] bytes, int from, int endExclusive) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder()
                 .onMalformedInput(CodingErrorAction.REPORT)
                 .onUnmappableCharacter(CodingErrorAction.REPORT);
@@ -38,7 +38,7 @@ final class ByteText {
         return out.flip().toString();
     }
 
-    static byte[] encode(String text) {
+    public static byte[] encode(String text) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(text.length() + 16);
         for (int i = 0; i < text.length();) {
             int codePoint = text.codePointAt(i);

@@ -27,7 +27,7 @@ public sealed interface Literal extends Expression {
             return new IntegerLiteral(BigInteger.valueOf(value));
         }
 
-        static boolean fits(BigInteger value) {
+        public static boolean fits(BigInteger value) {
             return value.compareTo(MIN) >= 0 && value.compareTo(MAX) <= 0;
         }
     }

@@ -23,7 +23,7 @@ public final class SecretText {
     }
 
     /** With every byte in its place, for who counts them. */
-    static byte[] cover(byte[] statement) {
+    public static byte[] cover(byte[] statement) {
         // One char for each byte, whatever the text means.
         Matcher secrets = SECRET.matcher(new String(statement, StandardCharsets.ISO_8859_1));
         byte[] covered = statement.clone();

@@ -1,8 +1,8 @@
 package io.millrace.sql.table;
 
-import io.millrace.sql.function.BuiltInFunctions;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.settings.SettingType;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;

@@ -3,7 +3,7 @@ package io.millrace.sql.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sql.aggregate.AggregateRegistry;
-import io.millrace.sql.function.BuiltInFunctions;
+import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -1,7 +1,7 @@
 package io.millrace.sql.execution;
 
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Query;
-import io.millrace.sql.syntax.SqlParser;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.text.ByteSink;

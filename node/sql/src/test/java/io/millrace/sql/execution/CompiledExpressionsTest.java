@@ -3,8 +3,8 @@ package io.millrace.sql.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
-import io.millrace.sql.syntax.SqlParser;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -2,7 +2,7 @@ package io.millrace.sql.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.sql.syntax.SqlParser;
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;

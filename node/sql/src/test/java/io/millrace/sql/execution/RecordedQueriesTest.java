@@ -2,8 +2,8 @@ package io.millrace.sql.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Query;
-import io.millrace.sql.syntax.SqlParser;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.UserException;

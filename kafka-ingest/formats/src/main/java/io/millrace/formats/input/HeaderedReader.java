@@ -1,0 +1,284 @@
+package io.millrace.formats.input;
+
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.enumeration.EnumType;
+import io.millrace.values.type.string.FixedStringType;
+import io.millrace.values.type.string.StringType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Formats with the fields of a row in a fixed order, which a header of names, and one of types, may tell. */
+abstract class HeaderedReader extends RowReader {
+    final FieldReaders fields;
+    private final FormatSettings settings;
+    private final boolean names;
+    private final boolean types;
+    private final ColumnNames columnNames;
+    /** Column by position in the row, -1 for one that is skipped. */
+    private int[] order = new int[0];
+    private boolean[] present = new boolean[0];
+    private boolean allPresent;
+    /** The column whose value was read last, which an error is about; -1 when it is about none. */
+    private int reading;
+
+    HeaderedReader(Schema schema, FormatSettings settings, boolean names, boolean types) {
+        this.fields = new FieldReaders(schema, settings);
+        this.settings = settings;
+        this.names = names;
+        this.types = types;
+        this.columnNames = new ColumnNames(schema, settings);
+    }
+
+    /** Reads a line of texts. */
+    abstract int headerLine(byte[] b, int p, int end, List<String> into);
+
+    /** Skips what stands before a row, such as blank lines where a row has several fields; {@link #NO_ROW} when there is none, with {@link #at} set. */
+    abstract int rowStart(byte[] b, int p, int end, long rowNumber);
+
+    abstract int between(byte[] b, int p, int end);
+
+    abstract int rowEnd(byte[] b, int p, int end, long rowNumber);
+
+    abstract int field(int column, boolean last, byte[] b, int p, int end);
+
+    abstract int skipField(byte[] b, int p, int end);
+
+    /** How many fields a row has. */
+    final int fieldCount() {
+        return order.length;
+    }
+
+    /** Whether the row ends here though fields are missing, and that is allowed. */
+    boolean endsEarly(byte[] b, int p, int end) {
+        return false;
+    }
+
+    /** Skips what may stand before a header: a byte order mark, lines to be left out. */
+    int start(byte[] b, int p, int end) {
+        return ByteOrderMark.skip(b, p, end);
+    }
+
+    /** Whether a first line that holds only column names is taken for a header. */
+    boolean detectsHeader() {
+        return false;
+    }
+
+    @Override
+    void bind(BlockBuilder target) {
+        fields.bind(target);
+    }
+
+    @Override
+    int prefix(byte[] b, int p, int end) {
+        int q = start(b, p, end);
+        inSchemaOrder();
+        if (names && q < end) {
+            List<String> found = new ArrayList<>();
+            q = headerLine(b, q, end, found);
+            if (settings.isOn(FormatSetting.INPUT_FORMAT_WITH_NAMES_USE_HEADER)) {
+                inOrderOf(found, q);
+            }
+            if (types) {
+                q = typesLine(b, q, end, found);
+            }
+        } else if (!names && detectsHeader()) {
+            q = detectHeader(b, q, end);
+        }
+        return q;
+    }
+
+    private void inSchemaOrder() {
+        order = new int[fields.size()];
+        present = new boolean[fields.size()];
+        Arrays.setAll(order, i -> i);
+        Arrays.fill(present, true);
+        allPresent = true;
+    }
+
+    private void inOrderOf(List<String> found, int p) {
+        order = new int[found.size()];
+        Arrays.fill(present, false);
+        // What is spelt like the column goes before another letter case of it.
+        boolean[] exact = new boolean[present.length];
+        for (String name : found) {
+            if (columnNames.isExact(name)) {
+                exact[columnNames.find(name)] = true;
+            }
+        }
+        for (int i = 0; i < order.length; i++) {
+            order[i] = columnNames.find(found.get(i));
+            if (order[i] == ColumnNames.AMBIGUOUS) {
+                throw ColumnNames.ambiguous(found.get(i), p).inHeader();
+            }
+            if (order[i] >= 0 && exact[order[i]] && !columnNames.isExact(found.get(i))) {
+                order[i] = ColumnNames.UNKNOWN;
+            }
+            if (order[i] < 0) {
+                if (!settings.isOn(FormatSetting.INPUT_FORMAT_SKIP_UNKNOWN_FIELDS)) {
+                    throw inHeader("Unknown field found in format header: '" + found.get(i) + "' at position " + i
+                            + "\nSet the 'input_format_skip_unknown_fields' parameter explicitly to ignore and proceed",
+                            p);
+                }
+                continue;
+            }
+            if (present[order[i]]) {
+                throw inHeader("Duplicate field found while parsing format header: " + found.get(i), p);
+            }
+            present[order[i]] = true;
+        }
+        allPresent = true;
+        boolean anyPresent = false;
+        for (boolean one : present) {
+            allPresent &= one;
+            anyPresent |= one;
+        }
+        if (!anyPresent) {
+            // Every row would be nothing but defaults: the header is none, or has another delimiter.
+            throw inHeader("No name in the header is a column of the table: '" + String.join("', '", found) + "'"
+                    + otherDelimiter(found), p);
+        }
+    }
+
+    private static String otherDelimiter(List<String> found) {
+        String name = found.getFirst();
+        for (String delimiter : found.size() > 1 ? List.<String> of() : List.of("\t", ";", "|", ",")) {
+            if (name.contains(delimiter)) {
+                return "; are its fields separated by " + (delimiter.equals("\t") ? "tabs" : "'" + delimiter + "'")
+                        + "? CSV has the setting format_csv_delimiter, TSV has tabs";
+            }
+        }
+        return "";
+    }
+
+    private int typesLine(byte[] b, int p, int end, List<String> found) {
+        List<String> texts = new ArrayList<>();
+        int q = headerLine(b, p, end, texts);
+        if (texts.size() != found.size()) {
+            throw inHeader("The number of data types differs from the number of column names in input data", q);
+        }
+        for (int i = 0; i < texts.size() && settings.isOn(FormatSetting.INPUT_FORMAT_WITH_TYPES_USE_HEADER); i++) {
+            int column = order.length == texts.size() ? order[i] : -1;
+            if (column >= 0) {
+                Field field = fields.schema.field(column);
+                if (!texts.get(i).equals(field.type().text())) {
+                    throw inHeader(
+                            "Type of '" + field.name() + "' must be " + field.type().text() + ", not " + texts.get(i),
+                            q);
+                }
+            }
+        }
+        return q;
+    }
+
+    private int detectHeader(byte[] b, int p, int end) {
+        if (p >= end) {
+            return p;
+        }
+        List<String> found = new ArrayList<>();
+        int q;
+        try {
+            q = headerLine(b, p, end, found);
+        } catch (ParseFailure e) {
+            throw e.inHeader();
+        }
+        if (!isHeader(found)) {
+            return p;
+        }
+        inOrderOf(found, q);
+        List<String> second = new ArrayList<>();
+        int r = q < end ? headerLine(b, q, end, second) : q;
+        boolean isTypes = second.size() == found.size();
+        for (int i = 0; isTypes && i < second.size(); i++) {
+            isTypes = order[i] >= 0 && second.get(i).equals(fields.schema.field(order[i]).type().text());
+        }
+        return isTypes ? r : q;
+    }
+
+    /** Whether a line names columns only. In another letter case it may be data, if all these columns can hold a name. */
+    private boolean isHeader(List<String> line) {
+        boolean isExact = true;
+        boolean canBeData = true;
+        for (String name : line) {
+            int column = columnNames.find(name);
+            if (column < 0) {
+                return false;
+            }
+            isExact &= columnNames.isExact(name);
+            canBeData &= holdsText(column);
+        }
+        return !line.isEmpty() && (isExact || !canBeData);
+    }
+
+    /** Whether the column can hold any text, so that none can be told to be a mistake. */
+    final boolean holdsText(int column) {
+        return holdsText(fields.schema.field(column).type());
+    }
+
+    private static boolean holdsText(DataType type) {
+        return switch (type) {
+            case LowCardinalityType t -> holdsText(t.inner());
+            case NullableType t -> holdsText(t.inner());
+            case FixedStringType t -> true;
+            case EnumType t -> true;
+            case StringType t -> true;
+            default -> false;
+        };
+    }
+
+    private static ParseFailure inHeader(String message, int p) {
+        return new ParseFailure(ErrorCode.INCORRECT_DATA, message, p).inHeader();
+    }
+
+    @Override
+    int row(byte[] b, int p, int end, long rowNumber) {
+        int from = rowStart(b, p, end, rowNumber);
+        if (from == NO_ROW) {
+            return NO_ROW;
+        }
+        reading = ColumnNames.UNKNOWN;
+        int q;
+        try {
+            q = fields(b, from, end, rowNumber);
+        } catch (ParseFailure e) {
+            throw reading < 0 || !e.isOfRow() ? e : fields.ofColumn(e, reading);
+        }
+        if (!allPresent) {
+            for (int i = 0; i < present.length; i++) {
+                if (!present[i]) {
+                    fields.appendOmitted(i);
+                }
+            }
+        }
+        return q;
+    }
+
+    private int fields(byte[] b, int p, int end, long rowNumber) {
+        int q = p;
+        for (int i = 0; i < order.length; i++) {
+            if (endsEarly(b, q, end)) {
+                for (int rest = i; rest < order.length; rest++) {
+                    if (order[rest] >= 0) {
+                        fields.appendOmitted(order[rest]);
+                    }
+                }
+                break;
+            }
+            if (i > 0) {
+                q = between(b, q, end);
+            }
+            int column = order[i];
+            reading = column;
+            q = column < 0 ? skipField(b, q, end) : field(column, i == order.length - 1, b, q, end);
+        }
+        return rowEnd(b, q, end, rowNumber);
+    }
+}

@@ -1,0 +1,251 @@
+package io.millrace.formats.input;
+
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.JsonScan;
+import io.millrace.values.text.JsonText;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.text.ReadContext;
+import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.Schema;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * JSONEachRow: objects one after another, with white space, commas or nothing between, or all in one array. The first of two equal
+ * keys counts, and one spelt like the column before one in another letter case. Expects the keys in the order of the object before, and the same white space, which makes the usual message one
+ * pass without a lookup.
+ */
+final class JsonEachRowReader extends RowReader {
+    private final FieldReaders fields;
+    private final ReadContext context;
+    private final ValueReader[] readers;
+    private final boolean[] nullAsDefault;
+    private final boolean skipUnknown;
+    private final boolean nested;
+    private final int maxDepth;
+    private final boolean emptyAsDefault;
+    private final JsonKeys keys;
+    private final JsonKeys.Key head = JsonKeys.head();
+    /** The number of the row that last had the field. */
+    private final long[] seenInRow;
+    /** The same, by a key that is not spelt like the column. */
+    private final long[] otherCaseInRow;
+    private long rowSerial;
+    private int seenCount;
+    private boolean inBrackets;
+    private boolean ended;
+
+    JsonEachRowReader(Schema schema, FormatSettings settings) {
+        this.fields = new FieldReaders(schema, settings);
+        this.context = fields.context;
+        this.readers = new ValueReader[schema.size()];
+        this.nullAsDefault = new boolean[schema.size()];
+        this.seenInRow = new long[schema.size()];
+        this.otherCaseInRow = new long[schema.size()];
+        this.skipUnknown = settings.isOn(FormatSetting.INPUT_FORMAT_SKIP_UNKNOWN_FIELDS);
+        this.nested = settings.isOn(FormatSetting.INPUT_FORMAT_IMPORT_NESTED_JSON);
+        this.maxDepth = settings.count(FormatSetting.INPUT_FORMAT_JSON_MAX_DEPTH) + 1;
+        this.emptyAsDefault = settings.isOn(FormatSetting.INPUT_FORMAT_JSON_EMPTY_AS_DEFAULT);
+        this.keys = new JsonKeys(new ColumnNames(schema, settings));
+        for (int i = 0; i < readers.length; i++) {
+            readers[i] = fields.get(i);
+            nullAsDefault[i] = fields.isNullAsDefault(i);
+        }
+    }
+
+    @Override
+    void bind(BlockBuilder target) {
+        fields.bind(target);
+    }
+
+    @Override
+    int prefix(byte[] b, int p, int end) {
+        ended = false;
+        // Alone it is an error, as in ClickHouse.
+        int afterMark = ByteOrderMark.skip(b, p, end);
+        int q = JsonScan.skipSpace(b, afterMark == end ? p : afterMark, end);
+        inBrackets = q < end && b[q] == '[';
+        return inBrackets ? q + 1 : q;
+    }
+
+    @Override
+    int row(byte[] b, int p, int end, long rowNumber) {
+        int q = JsonScan.skipSpace(b, p, end);
+        if (q < end && !ended) {
+            byte c = b[q];
+            if (c == ',' && rowNumber > 0) {
+                q = JsonScan.skipSpace(b, q + 1, end);
+            } else if (c == ';' && !inBrackets || c == ']' && inBrackets) {
+                ended = true;
+            }
+        }
+        if (q >= end || ended) {
+            at = q;
+            return NO_ROW;
+        }
+        rowSerial++;
+        seenCount = 0;
+        q = members(b, q, end);
+        if (seenCount < readers.length) {
+            fillOmitted();
+        }
+        return q;
+    }
+
+    /** Reads an object. Its brace is part of what leads to the first value, so that a comma is only taken where one belongs. */
+    private int members(byte[] b, int p, int end) {
+        int q = p;
+        JsonKeys.Key previous = head;
+        while (true) {
+            JsonKeys.Key key = previous.next;
+            int atValue = key == null ? -1 : key.match(b, q, end);
+            if (key == null || atValue < 0) {
+                int from = q;
+                q = JsonScan.skipSpace(b, previous == head ? JsonScan.expect('{', b, q, end) : q, end);
+                if (q >= end) {
+                    throw new ParseFailure(ErrorCode.CANNOT_READ_ALL_DATA,
+                            "Unexpected end of stream while parsing JSONEachRow format", q);
+                }
+                if (b[q] == '}') {
+                    return q + 1;
+                }
+                if (previous != head) {
+                    q = JsonScan.expectSpacedComma(b, q, end);
+                }
+                JsonText text = context.json;
+                int afterKey = text.read(b, q, end);
+                key = keys.find(text.source, text.from, text.length);
+                previous.next = key;
+                int afterColon = JsonScan.expect(':', b, JsonScan.skipSpace(b, afterKey, end), end);
+                atValue = JsonScan.skipSpace(b, afterColon, end);
+                key.lead(b, from, atValue);
+            } else if (atValue < end && b[atValue] <= ' ') {
+                atValue = JsonScan.skipSpace(b, atValue, end);
+            }
+            previous = key;
+            q = value(b, atValue, end, key);
+        }
+    }
+
+    /** Short, so that it is compiled into its caller: what is rare stands elsewhere. */
+    private int value(byte[] b, int p, int end, JsonKeys.Key key) {
+        int column = key.column;
+        if (column < 0) {
+            return ofNoColumn(b, p, end, key);
+        }
+        if (seenInRow[column] == rowSerial && !replaces(key)) {
+            return skip(b, p, end, key);
+        }
+        seenInRow[column] = rowSerial;
+        seenCount++;
+        if (!key.isExact) {
+            otherCaseInRow[column] = rowSerial;
+        }
+        try {
+            if (p < end && (b[p] == 'n' && nullAsDefault[column] || emptyAsDefault)) {
+                int q = defaulted(column, b, p, end);
+                if (q >= 0) {
+                    return q;
+                }
+            }
+            return readers[column].json(b, p, end);
+        } catch (ParseFailure e) {
+            throw ofKey(e, column);
+        }
+    }
+
+    private int ofNoColumn(byte[] b, int p, int end, JsonKeys.Key key) {
+        if (key.column == ColumnNames.AMBIGUOUS) {
+            throw ColumnNames.ambiguous(key.text(), p);
+        }
+        if (nested && p < end && b[p] == '{') {
+            return nested(b, p, end, key.text());
+        }
+        if (!skipUnknown) {
+            throw new ParseFailure(ErrorCode.INCORRECT_DATA,
+                    "Unknown field found while parsing JSONEachRow format: " + key.text(), p);
+        }
+        return skip(b, p, end, key);
+    }
+
+    /** Whether the column has a value in this row from a key in another letter case, which is forgotten then. */
+    private boolean replaces(JsonKeys.Key key) {
+        if (!key.isExact || otherCaseInRow[key.column] != rowSerial) {
+            return false;
+        }
+        otherCaseInRow[key.column] = 0;
+        fields.forget(key.column);
+        seenCount--;
+        return true;
+    }
+
+    /** The end of null, or of an empty string where that is the default too; else -1. */
+    private int defaulted(int column, byte[] b, int p, int end) {
+        int q = -1;
+        if (b[p] == 'n' && nullAsDefault[column]) {
+            q = JsonScan.expectWord("null", b, p, end);
+        } else if (emptyAsDefault && FieldReaders.isEmptyString(b, p, end)) {
+            q = p + 2;
+        }
+        if (q >= 0) {
+            fields.appendOmitted(column);
+        }
+        return q;
+    }
+
+    private ParseFailure ofKey(ParseFailure e, int column) {
+        return e.with("(while reading the value of key " + fields.schema.field(column).name() + ")");
+    }
+
+    private int skip(byte[] b, int p, int end, JsonKeys.Key key) {
+        // The key's text is only made when an error needs it.
+        try {
+            return JsonScan.skipValue(b, p, end, "", maxDepth);
+        } catch (ParseFailure e) {
+            return JsonScan.skipValue(b, p, end, key.text(), maxDepth);
+        }
+    }
+
+    /** {@code "n": {"a": 1}} fills the column {@code n.a}, with input_format_import_nested_json. */
+    private int nested(byte[] b, int p, int end, String outer) {
+        int q = JsonScan.skipSpace(b, p + 1, end);
+        while (true) {
+            if (q < end && b[q] == '}') {
+                return q + 1;
+            }
+            int afterKey = context.json.read(b, q, end);
+            byte[] dotted = (outer + "." + new String(context.json.source, context.json.from, context.json.length,
+                    StandardCharsets.UTF_8)).getBytes(StandardCharsets.UTF_8);
+            JsonKeys.Key key = keys.find(dotted, 0, dotted.length);
+            int colon = JsonScan.expect(':', b, JsonScan.skipSpace(b, afterKey, end), end);
+            q = JsonScan.skipSpace(b, value(b, JsonScan.skipSpace(b, colon, end), end, key), end);
+            if (q < end && b[q] != '}') {
+                q = JsonScan.expectSpacedComma(b, q, end);
+            }
+        }
+    }
+
+    private void fillOmitted() {
+        for (int i = 0; i < readers.length; i++) {
+            if (seenInRow[i] != rowSerial) {
+                fields.appendOmitted(i);
+            }
+        }
+    }
+
+    @Override
+    int suffix(byte[] b, int p, int end) {
+        int q = JsonScan.skipSpace(b, p, end);
+        if (inBrackets) {
+            q = JsonScan.skipSpace(b, JsonScan.expect(']', b, q, end), end);
+        }
+        if (q < end && b[q] == ';') {
+            q = JsonScan.skipSpace(b, q + 1, end);
+        }
+        if (q < end) {
+            throw ParseFailure.expected("eof", b, q, end);
+        }
+        return q;
+    }
+}

@@ -1,0 +1,155 @@
+package io.millrace.formats.input;
+
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.FieldText;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.JsonScan;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.Schema;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** TabSeparated and TabSeparatedRaw, with and without header. */
+final class TsvReader extends HeaderedReader {
+    private static final byte[] EMPTY_LINE = {'\n'};
+
+    private final boolean raw;
+    private final boolean hasHeader;
+    private final byte[] nullText;
+    private final boolean emptyAsDefault;
+    private final boolean crlf;
+    private final boolean detect;
+    private final boolean variable;
+    private final int skipLines;
+
+    TsvReader(Schema schema, FormatSettings settings, boolean raw, boolean names, boolean types) {
+        super(schema, settings, names, types);
+        this.raw = raw;
+        this.hasHeader = names;
+        this.nullText = settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION).getBytes(StandardCharsets.UTF_8);
+        this.emptyAsDefault = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_EMPTY_AS_DEFAULT);
+        this.crlf = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_CRLF_END_OF_LINE);
+        this.detect = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_DETECT_HEADER);
+        this.variable = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_ALLOW_VARIABLE_NUMBER_OF_COLUMNS);
+        this.skipLines = settings.count(FormatSetting.INPUT_FORMAT_TSV_SKIP_FIRST_LINES);
+    }
+
+    @Override
+    boolean detectsHeader() {
+        return detect;
+    }
+
+    @Override
+    int start(byte[] b, int p, int end) {
+        return Lines.skip(b, super.start(b, p, end), end, skipLines);
+    }
+
+    @Override
+    int headerLine(byte[] b, int p, int end, List<String> into) {
+        FieldText text = fields.context.field;
+        int q = p;
+        while (true) {
+            int endOfLine = crlf ? beforeCrLf(b, q, end) : end;
+            q = raw ? text.raw(b, q, endOfLine) : text.escaped(b, q, endOfLine);
+            if (hasHeader && text.length > 0 && text.source[text.from + text.length - 1] == '\r') {
+                throw carriageReturn(q);
+            }
+            into.add(new String(text.source, text.from, text.length, StandardCharsets.UTF_8));
+            if (q >= end || b[q] == '\n') {
+                return Math.min(end, q + 1);
+            }
+            if (crlf && b[q] == '\r') {
+                return Math.min(end, q + 2);
+            }
+            q++;
+        }
+    }
+
+    @Override
+    int rowStart(byte[] b, int p, int end, long rowNumber) {
+        at = p;
+        while (!variable && fieldCount() > 1 && at < end) {
+            int q = crlf && b[at] == '\r' && at + 1 < end ? at + 1 : at;
+            if (b[q] != '\n') {
+                break;
+            }
+            at = q + 1;
+        }
+        return at >= end ? NO_ROW : at;
+    }
+
+    @Override
+    int between(byte[] b, int p, int end) {
+        return JsonScan.expect('\t', b, p, end);
+    }
+
+    @Override
+    boolean endsEarly(byte[] b, int p, int end) {
+        return variable && (p >= end || b[p] == '\n');
+    }
+
+    @Override
+    int field(int column, boolean last, byte[] b, int p, int endOfData) {
+        if (last && crlf && p < endOfData && b[p] == '\r') {
+            return p + field(column, true, EMPTY_LINE, 0, 1);
+        }
+        int end = last && crlf ? beforeCrLf(b, p, endOfData) : endOfData;
+        boolean empty = p >= end || b[p] == (last ? '\n' : '\t');
+        if (emptyAsDefault && empty) {
+            fields.appendOmitted(column);
+            return p;
+        }
+        if (fields.isNullAsDefault(column)) {
+            int q = FieldText.after(nullText, b, p, end);
+            if (q >= 0 && (q == end || b[q] == '\t' || b[q] == '\n' || b[q] == '\r')) {
+                fields.appendOmitted(column);
+                return q;
+            }
+        }
+        ValueReader reader = fields.get(column);
+        return raw ? reader.raw(b, p, end) : reader.escaped(b, p, end);
+    }
+
+    /** The end of the line that {@code p} is in, without its carriage return, which a text would take for its own. */
+    private int beforeCrLf(byte[] b, int p, int end) {
+        int q = p;
+        while (q < end && b[q] != '\n') {
+            q += b[q] == '\\' && !raw && q + 1 < end ? 2 : 1;
+        }
+        return q > p && b[q - 1] == '\r' ? q - 1 : q;
+    }
+
+    @Override
+    int skipField(byte[] b, int p, int end) {
+        FieldText text = fields.context.field;
+        return raw ? text.raw(b, p, end) : text.escaped(b, p, end);
+    }
+
+    @Override
+    int rowEnd(byte[] b, int p, int end, long rowNumber) {
+        int q = p;
+        if (variable) {
+            while (q < end && b[q] != '\n') {
+                q++;
+            }
+        }
+        if (crlf && q + 1 < end && b[q] == '\r' && b[q + 1] == '\n') {
+            q++;
+        } else if (rowNumber == 0 && q > 0 && q < end && (b[q] == '\r' || b[q - 1] == '\r' && b[q] == '\n')) {
+            throw carriageReturn(q);
+        }
+        return q >= end ? q : JsonScan.expect('\n', b, q, end);
+    }
+
+    private static ParseFailure carriageReturn(int p) {
+        return new ParseFailure(ErrorCode.INCORRECT_DATA,
+                "\nYou have carriage return (\\r, 0x0D, ASCII 13) at end of first"
+                        + " row.\nIt's like your input data has DOS/Windows style line separators, that are illegal in TabSeparated"
+                        + " format. You must transform your file to Unix format.\nBut if you really need carriage return at end of"
+                        + " string value of last column, you need to escape it as \\r\nor else enable setting"
+                        + " 'input_format_tsv_crlf_end_of_line'",
+                p).inHeader();
+    }
+}

@@ -1,0 +1,209 @@
+package io.millrace.sql.function.array;
+
+import io.millrace.sql.function.FunctionFamily;
+import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.HigherOrderFunction;
+import io.millrace.sql.function.Kernels;
+import io.millrace.values.column.ArrayColumn;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.WideIntegers;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.DoubleInput;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+
+/** Sums over arrays: arraySum, arrayAvg and arrayProduct give one number, arrayCumSum and arrayDifference one per element. */
+public final class ArraySumFunctions implements FunctionFamily {
+
+    @Override
+    public void register(FunctionRegistry.Registration r) {
+        for (Total total : Total.values()) {
+            r.addHigherOrder(total.function, total);
+        }
+        for (Running running : Running.values()) {
+            r.addHigherOrder(running.function, running);
+        }
+    }
+
+    private static UserException illegal(DataType type) {
+        return new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                "array aggregation function cannot be performed on type " + type.text());
+    }
+
+    private static DecimalType widest(DecimalType type) {
+        return new DecimalType(Math.max(38, type.precision()), type.scale());
+    }
+
+    private static void append(ColumnBuilder out, BigInteger value) {
+        if (!WideIntegers.append(out, value)) {
+            throw new UserException(ErrorCode.DECIMAL_OVERFLOW, "Decimal math overflow");
+        }
+    }
+
+    private enum Total implements HigherOrderFunction {
+        SUM("arraySum"), AVERAGE("arrayAvg"), PRODUCT("arrayProduct");
+
+        private final String function;
+
+        Total(String function) {
+            this.function = function;
+        }
+
+        @Override
+        public DataType resultType(String name, DataType lambdaType, DataType elementType) {
+            NumberType number = NumberRules.number(lambdaType);
+            if (number == null && !(lambdaType instanceof DecimalType)) {
+                throw illegal(lambdaType);
+            }
+            if (this != SUM || number != null && number.isFloating()) {
+                return NumberType.FLOAT64;
+            }
+            return lambdaType instanceof DecimalType d ? widest(d)
+                    : number != null && number.isSigned() ? NumberType.INT64 : NumberType.UINT64;
+        }
+
+        @Override
+        public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
+            if (lambdaType instanceof DecimalType d && this != PRODUCT) {
+                return ofDecimals(results, d, array);
+            }
+            int n = array.rowCount();
+            if (this == SUM && !NumberRules.isFloating(lambdaType)) {
+                LongInput in = LongInput.of(results, lambdaType);
+                return Kernels.longs(NumberType.INT64, n, row -> {
+                    long sum = 0;
+                    for (int e = array.startAt(row); e < array.endAt(row); e++) {
+                        sum += in.at(e);
+                    }
+                    return sum;
+                });
+            }
+            DoubleInput in = DoubleInput.of(results, lambdaType);
+            double[] out = new double[n];
+            for (int row = 0; row < n; row++) {
+                // The product of nothing is 0, as in ClickHouse.
+                double value = this == PRODUCT && array.lengthAt(row) > 0 ? 1 : 0;
+                for (int e = array.startAt(row); e < array.endAt(row); e++) {
+                    value = this == PRODUCT ? value * in.at(e) : value + in.at(e);
+                }
+                out[row] = this == AVERAGE && array.lengthAt(row) > 0 ? value / array.lengthAt(row) : value;
+            }
+            return ColumnShapes.ofDoubles(NumberType.FLOAT64, out, n);
+        }
+
+        /** An average keeps the scale: what is beyond it is cut. */
+        private Column ofDecimals(Column results, DecimalType type, ArrayColumn array) {
+            int n = array.rowCount();
+            ColumnBuilder sums = widest(type).newBuilder(n);
+            double[] averages = new double[n];
+            for (int row = 0; row < n; row++) {
+                BigInteger sum = BigInteger.ZERO;
+                for (int e = array.startAt(row); e < array.endAt(row); e++) {
+                    sum = sum.add(WideIntegers.at(results, e));
+                }
+                if (this == SUM) {
+                    append(sums, sum);
+                } else if (array.lengthAt(row) > 0) {
+                    averages[row] = new BigDecimal(sum.divide(BigInteger.valueOf(array.lengthAt(row))), type.scale())
+                            .doubleValue();
+                }
+            }
+            return this == SUM ? sums.build() : ColumnShapes.ofDoubles(NumberType.FLOAT64, averages, n);
+        }
+    }
+
+    private enum Running implements HigherOrderFunction {
+        SUM("arrayCumSum"), SUM_NON_NEGATIVE("arrayCumSumNonNegative"), DIFFERENCE("arrayDifference");
+
+        private final String function;
+
+        Running(String function) {
+            this.function = function;
+        }
+
+        @Override
+        public DataType resultType(String name, DataType lambdaType, DataType elementType) {
+            if (lambdaType instanceof DecimalType d) {
+                return new ArrayType(this == DIFFERENCE ? d : widest(d));
+            }
+            NumberType number = NumberRules.number(lambdaType);
+            if (number == null) {
+                throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                        name + " cannot add values of type " + lambdaType.text());
+            }
+            if (number.isFloating()) {
+                return new ArrayType(NumberType.FLOAT64);
+            }
+            return new ArrayType(switch (this) {
+                case SUM -> number.isSigned() ? NumberType.INT64 : NumberType.UINT64;
+                case SUM_NON_NEGATIVE -> NumberType.INT64;
+                case DIFFERENCE -> NumberRules.integer(true, Math.min(8, number.widthBytes() * 2));
+            });
+        }
+
+        @Override
+        public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
+            int total = results.rowCount();
+            DataType type = ((ArrayType) resultType(function, lambdaType, elementType)).element();
+            if (type instanceof DecimalType d) {
+                return ColumnShapes.withElements(array, ofDecimals(results, d, array));
+            }
+            if (NumberRules.isFloating(type)) {
+                DoubleInput in = DoubleInput.of(results, lambdaType);
+                double[] out = new double[total];
+                for (int row = 0; row < array.rowCount(); row++) {
+                    for (int e = array.startAt(row); e < array.endAt(row); e++) {
+                        boolean first = e == array.startAt(row);
+                        out[e] = switch (this) {
+                            case SUM -> (first ? 0 : out[e - 1]) + in.at(e);
+                            case SUM_NON_NEGATIVE -> Math.max(0, (first ? 0 : out[e - 1]) + in.at(e));
+                            case DIFFERENCE -> first ? 0 : in.at(e) - in.at(e - 1);
+                        };
+                    }
+                }
+                return ColumnShapes.withElements(array, ColumnShapes.ofDoubles(NumberType.FLOAT64, out, total));
+            }
+            LongInput in = LongInput.of(results, lambdaType);
+            long[] out = new long[total];
+            for (int row = 0; row < array.rowCount(); row++) {
+                for (int e = array.startAt(row); e < array.endAt(row); e++) {
+                    boolean first = e == array.startAt(row);
+                    out[e] = switch (this) {
+                        case SUM -> (first ? 0 : out[e - 1]) + in.at(e);
+                        case SUM_NON_NEGATIVE -> Math.max(0, (first ? 0 : out[e - 1]) + in.at(e));
+                        case DIFFERENCE -> first ? 0 : in.at(e) - in.at(e - 1);
+                    };
+                }
+            }
+            return ColumnShapes.withElements(array, ColumnShapes.ofLongs(type, out, total));
+        }
+
+        private Column ofDecimals(Column results, DecimalType type, ArrayColumn array) {
+            ColumnBuilder out = type.newBuilder(results.rowCount());
+            for (int row = 0; row < array.rowCount(); row++) {
+                BigInteger before = BigInteger.ZERO;
+                for (int e = array.startAt(row); e < array.endAt(row); e++) {
+                    BigInteger value = WideIntegers.at(results, e);
+                    if (this == DIFFERENCE) {
+                        append(out, e == array.startAt(row) ? BigInteger.ZERO : value.subtract(before));
+                        before = value;
+                    } else {
+                        before = before.add(value);
+                        before = this == SUM_NON_NEGATIVE ? before.max(BigInteger.ZERO) : before;
+                        append(out, before);
+                    }
+                }
+            }
+            return out.build();
+        }
+    }
+}

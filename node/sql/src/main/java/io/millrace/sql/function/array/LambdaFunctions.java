@@ -1,0 +1,233 @@
+package io.millrace.sql.function.array;
+
+import io.millrace.sql.function.FunctionFamily;
+import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.HigherOrderFunction;
+import io.millrace.sql.function.Kernels;
+import io.millrace.sql.function.logic.LogicFunctions;
+import io.millrace.values.column.ArrayColumn;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.DoubleColumn;
+import io.millrace.values.column.FloatColumn;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.RowComparator;
+import io.millrace.values.type.RowSort;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+
+/** Functions over arrays with a lambda: arrayMap, arrayFilter, arrayMin, arraySort and the like. */
+public final class LambdaFunctions implements FunctionFamily {
+
+    @Override
+    public void register(FunctionRegistry.Registration r) {
+        r.addHigherOrder("arrayMap", new Mapping());
+        r.addHigherOrder("arrayFilter", new Filtering());
+        counted(r, "arrayExists", NumberType.UINT8, (truths, from, end) -> any(truths, from, end) ? 1 : 0);
+        counted(r, "arrayAll", NumberType.UINT8, (truths, from, end) -> count(truths, from, end) == end - from ? 1 : 0);
+        counted(r, "arrayCount", NumberType.UINT32, LambdaFunctions::count);
+        counted(r, "arrayFirstIndex", NumberType.UINT32, (truths, from, end) -> first(truths, from, end) - from + 1L);
+        counted(r, "arrayLastIndex", NumberType.UINT32, (truths, from, end) -> last(truths, from, end) - from + 1L);
+        r.addHigherOrder("arrayFirst", new Picking(true));
+        r.addHigherOrder("arrayLast", new Picking(false));
+        r.addHigherOrder("arrayMin", new Extreme(-1));
+        r.addHigherOrder("arrayMax", new Extreme(1));
+        r.addHigherOrder("arraySort", new Sorting(1));
+        r.addHigherOrder("arrayReverseSort", new Sorting(-1));
+    }
+
+    private interface OverTruths {
+        long apply(byte[] truths, int from, int end);
+    }
+
+    private static long count(byte[] truths, int from, int end) {
+        long n = 0;
+        for (int i = from; i < end; i++) {
+            n += truths[i] == 1 ? 1 : 0;
+        }
+        return n;
+    }
+
+    private static boolean any(byte[] truths, int from, int end) {
+        return first(truths, from, end) >= from;
+    }
+
+    /** The place, or one before {@code from}. */
+    private static int first(byte[] truths, int from, int end) {
+        for (int i = from; i < end; i++) {
+            if (truths[i] == 1) {
+                return i;
+            }
+        }
+        return from - 1;
+    }
+
+    private static int last(byte[] truths, int from, int end) {
+        for (int i = end - 1; i >= from; i--) {
+            if (truths[i] == 1) {
+                return i;
+            }
+        }
+        return from - 1;
+    }
+
+    static DataType condition(String name, DataType lambdaType) {
+        if (!NumberRules.isNumber(TypeTraits.plain(lambdaType)) && !NothingType.isNothing(lambdaType)) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                    "Unexpected type of filter column: the lambda of " + name
+                            + " returns " + lambdaType.text() + " instead of UInt8");
+        }
+        return lambdaType;
+    }
+
+    private static void counted(FunctionRegistry.Registration r, String name, DataType type, OverTruths rule) {
+        r.addHigherOrder(name, new HigherOrderFunction() {
+            @Override
+            public DataType resultType(String spelled, DataType lambdaType, DataType elementType) {
+                condition(spelled, lambdaType);
+                return type;
+            }
+
+            @Override
+            public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
+                byte[] truths = LogicFunctions.truths(results, lambdaType, results.rowCount());
+                return Kernels.longs(type, array.rowCount(),
+                        row -> rule.apply(truths, array.startAt(row), array.endAt(row)));
+            }
+        });
+    }
+
+    private record Mapping() implements HigherOrderFunction {
+        @Override
+        public DataType resultType(String name, DataType lambdaType, DataType elementType) {
+            return new ArrayType(lambdaType);
+        }
+
+        @Override
+        public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
+            return ColumnShapes.withElements(array, results);
+        }
+    }
+
+    private record Filtering() implements HigherOrderFunction {
+        @Override
+        public DataType resultType(String name, DataType lambdaType, DataType elementType) {
+            condition(name, lambdaType);
+            return new ArrayType(elementType);
+        }
+
+        @Override
+        public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
+            byte[] truths = LogicFunctions.truths(results, lambdaType, results.rowCount());
+            int[] offsets = new int[array.rowCount() + 1];
+            int[] kept = new int[truths.length];
+            int n = 0;
+            for (int row = 0; row < array.rowCount(); row++) {
+                for (int e = array.startAt(row); e < array.endAt(row); e++) {
+                    if (truths[e] == 1) {
+                        kept[n++] = e;
+                    }
+                }
+                offsets[row + 1] = n;
+            }
+            return new ArrayColumn(offsets, 0, array.rowCount(), array.elements().gather(kept, n));
+        }
+    }
+
+    private record Picking(boolean fromStart) implements HigherOrderFunction {
+        @Override
+        public DataType resultType(String name, DataType lambdaType, DataType elementType) {
+            condition(name, lambdaType);
+            return elementType;
+        }
+
+        @Override
+        public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
+            byte[] truths = LogicFunctions.truths(results, lambdaType, results.rowCount());
+            ColumnBuilder out = elementType.newBuilder(array.rowCount());
+            for (int row = 0; row < array.rowCount(); row++) {
+                int from = array.startAt(row);
+                int at = fromStart ? first(truths, from, array.endAt(row)) : last(truths, from, array.endAt(row));
+                if (at < from) {
+                    out.appendDefault();
+                } else {
+                    out.appendFrom(array.elements(), at);
+                }
+            }
+            return out.build();
+        }
+    }
+
+    /** NULL and NaN count only where there is nothing else. */
+    private record Extreme(int sign) implements HigherOrderFunction {
+        @Override
+        public DataType resultType(String name, DataType lambdaType, DataType elementType) {
+            if (NothingType.isNothing(lambdaType) && !lambdaType.isNullable()) {
+                throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                        name + " cannot be performed on an array without a type of elements");
+            }
+            return lambdaType;
+        }
+
+        @Override
+        public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
+            RowComparator order = RowComparator.of(lambdaType, results, results);
+            Column plain = ColumnShapes.withoutNulls(results);
+            ColumnBuilder out = lambdaType.newBuilder(array.rowCount());
+            for (int row = 0; row < array.rowCount(); row++) {
+                int best = -1;
+                for (int e = array.startAt(row); e < array.endAt(row); e++) {
+                    boolean counts = !results.isNull(e) && !isNaN(plain, e);
+                    boolean replaces = best < 0 || counts && (results.isNull(best) || isNaN(plain, best)
+                            || order.compare(e, best) * sign > 0);
+                    best = replaces ? e : best;
+                }
+                if (best < 0) {
+                    out.appendDefault();
+                } else {
+                    out.appendFrom(results, best);
+                }
+            }
+            return out.build();
+        }
+
+        private static boolean isNaN(Column values, int row) {
+            return values instanceof DoubleColumn d && Double.isNaN(d.valueAt(row))
+                    || values instanceof FloatColumn f && Float.isNaN(f.valueAt(row));
+        }
+    }
+
+    private record Sorting(int sign) implements HigherOrderFunction {
+        @Override
+        public DataType resultType(String name, DataType lambdaType, DataType elementType) {
+            return new ArrayType(elementType);
+        }
+
+        @Override
+        public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
+            RowComparator order = RowComparator.of(lambdaType, results, results);
+            int[] rows = new int[array.elements().rowCount()];
+            int at = 0;
+            for (int row = 0; row < array.rowCount(); row++) {
+                int from = array.startAt(row);
+                int[] sorted = RowSort.sort(array.lengthAt(row), (a, b) -> {
+                    boolean leftNull = results.isNull(from + a);
+                    boolean rightNull = results.isNull(from + b);
+                    // NULLs are last in either direction.
+                    return leftNull || rightNull ? Boolean.compare(leftNull, rightNull)
+                            : sign * order.compare(from + a, from + b);
+                });
+                for (int e : sorted) {
+                    rows[at++] = from + e;
+                }
+            }
+            return ColumnShapes.withElements(array, array.elements().gather(rows, at));
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package io.millrace.sql.function.conversion;
+
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.FunctionContext;
+import io.millrace.sql.function.FunctionFamily;
+import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.Resolved;
+import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Trait;
+import io.millrace.values.cast.Casts;
+import io.millrace.values.cast.TextCasts;
+import io.millrace.values.column.ArrayColumn;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.Conversion;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.DoubleInput;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.enumeration.EnumType;
+import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.time.DateTimeType;
+import java.time.ZoneId;
+import java.util.List;
+
+/** accurateCast and its kin: CAST that does not wrap, round or cut numbers. */
+public final class AccurateCastFunctions implements FunctionFamily {
+
+    @Override
+    public void register(FunctionRegistry.Registration r) {
+        r.add("accurateCast", (a, c) -> strict(a, c), Trait.HANDLES_NULLS, Trait.MAY_THROW);
+        r.add("accurateCastOrNull", (a, c) -> {
+            Signatures.count("accurateCastOrNull", a, 2);
+            return orNull("accurateCastOrNull", a, c);
+        }, Trait.HANDLES_NULLS);
+        r.add("accurateCastOrDefault", (a, c) -> orDefault(a, c), Trait.HANDLES_NULLS);
+    }
+
+    private static DataType target(String name, List<Argument> a) {
+        return DataTypes.parse(Signatures.constantString(name, a, 1));
+    }
+
+    /** Values of which some may have become NULL, as they did not fit. */
+    private static Conversion attempt(DataType from, NullableType to, ZoneId zone) {
+        if (StringType.isStringLike(from) && !(to.inner() instanceof EnumType)) {
+            return TextCasts.fromTextOrNull(to, zone, true, true);
+        }
+        Conversion conversion = Casts.of(from, to.inner(), zone);
+        if (NumberRules.isNumber(from) && (to.inner() instanceof NumberType || to.inner() instanceof DateTimeType)) {
+            NumberType target = to.inner() instanceof NumberType n ? n : NumberType.UINT32;
+            return column -> ColumnShapes.withMask(conversion.apply(column), misfits(column, from, target));
+        }
+        return column -> {
+            try {
+                return ColumnShapes.withMask(conversion.apply(column), null);
+            } catch (UserException e) {
+                return rowByRow(conversion, to, column);
+            }
+        };
+    }
+
+    private static Column rowByRow(Conversion conversion, NullableType to, Column column) {
+        ColumnBuilder out = to.newBuilder(column.rowCount());
+        for (int row = 0; row < column.rowCount(); row++) {
+            try {
+                out.appendFrom(ColumnShapes.withMask(conversion.apply(column.slice(row, row + 1)), null), 0);
+            } catch (UserException e) {
+                if (e.code() == ErrorCode.UNKNOWN_ELEMENT_OF_ENUM) {
+                    throw e;
+                }
+                out.appendDefault(); // it does not fit: that is what NULL tells
+            }
+        }
+        return out.build();
+    }
+
+    private static byte[] misfits(Column column, DataType from, NumberType to) {
+        byte[] out = new byte[column.rowCount()];
+        if (NumberRules.isFloating(from)) {
+            DoubleInput in = DoubleInput.of(column, from);
+            double end = Math.scalb(1.0, to.widthBytes() * 8 - (to.isSigned() ? 1 : 0));
+            double start = to.isSigned() ? -end : 0;
+            for (int i = 0; i < out.length; i++) {
+                double v = in.at(i);
+                boolean fits = to.isFloating() ? to.widthBytes() == 8 || Double.isNaN(v) || (float) v == v
+                        : v >= start && v < end && v == Math.rint(v);
+                out[i] = (byte) (fits ? 0 : 1);
+            }
+            return out;
+        }
+        LongInput in = LongInput.of(column, from);
+        boolean unsigned = !TypeTraits.isSigned(from);
+        for (int i = 0; i < out.length; i++) {
+            out[i] = (byte) (fits(in.at(i), unsigned, to) ? 0 : 1);
+        }
+        return out;
+    }
+
+    private static boolean fits(long value, boolean unsigned, NumberType to) {
+        boolean huge = unsigned && value < 0;
+        if (to.isFloating()) {
+            int digits = to.widthBytes() == 8 ? 53 : 24;
+            long magnitude = huge ? value : Math.abs(value);
+            return 64 - Long.numberOfLeadingZeros(magnitude) - Long.numberOfTrailingZeros(magnitude) <= digits;
+        }
+        int bits = to.widthBytes() * 8;
+        if (to.isSigned()) {
+            return !huge && value == value << 64 - bits >> 64 - bits;
+        }
+        return (huge || value >= 0) && value == value << 64 - bits >>> 64 - bits;
+    }
+
+    private static Resolved strict(List<Argument> a, FunctionContext c) {
+        Signatures.count("accurateCast", a, 2);
+        DataType to = target("accurateCast", a);
+        DataType from = a.getFirst().type();
+        if (NothingType.isNothing(from) && from.isNullable() && !to.isNullable()) {
+            throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE, "Cannot convert NULL to a non-nullable type");
+        }
+        Conversion conversion = strict(from, to, c.serverZone());
+        return new Resolved(to, (columns, n) -> conversion.apply(Columns.full(columns[0])));
+    }
+
+    private static Conversion strict(DataType from, DataType to, ZoneId zone) {
+        if (from instanceof ArrayType f && to instanceof ArrayType t) {
+            Conversion inner = strict(f.element(), t.element(), zone);
+            return column -> {
+                ArrayColumn array = ColumnShapes.compact(column);
+                return ColumnShapes.withElements(array, Columns.full(inner.apply(array.elements())));
+            };
+        }
+        DataType plain = TypeTraits.plain(to);
+        if (NothingType.isNothing(from) || !NumberRules.isNumber(TypeTraits.plain(from))
+                && !StringType.isStringLike(TypeTraits.plain(from))
+                || plain == StringType.STRING || plain instanceof EnumType || plain instanceof ArrayType) {
+            return Casts.of(from, to, zone);
+        }
+        Conversion attempt = attempt(TypeTraits.plain(from), new NullableType(plain), zone);
+        Conversion finish = Casts.of(from.isNullable() ? new NullableType(plain) : plain, to, zone);
+        Conversion explain = Casts.of(TypeTraits.plain(from), plain, zone);
+        return column -> {
+            byte[] nulls = ColumnShapes.nullMask(column);
+            Column values = ColumnShapes.withoutNulls(ColumnShapes.flat(column));
+            Column tried = Columns.full(attempt.apply(values));
+            for (int row = 0; row < tried.rowCount(); row++) {
+                if (tried.isNull(row) && (nulls == null || nulls[row] == 0)) {
+                    // CAST says best what is wrong with a text; a number only does not fit.
+                    explain.apply(values.slice(row, row + 1));
+                    throw new UserException(
+                            StringType.isStringLike(TypeTraits.plain(from)) ? ErrorCode.CANNOT_PARSE_TEXT
+                                    : ErrorCode.CANNOT_CONVERT_TYPE,
+                            "Value in column " + from.text()
+                                    + " cannot be safely converted into type " + to.text());
+                }
+            }
+            Column plainValues = ColumnShapes.withoutNulls(tried);
+            return finish.apply(from.isNullable() ? ColumnShapes.withMask(plainValues, nulls) : plainValues);
+        };
+    }
+
+    private static Resolved orNull(String name, List<Argument> a, FunctionContext c) {
+        DataType to = TypeTraits.withoutNullable(target(name, a));
+        if (to instanceof ArrayType || to instanceof LowCardinalityType) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Type " + to.text() + " is not supported for "
+                    + name + " because it cannot be inside Nullable");
+        }
+        NullableType type = new NullableType(to);
+        DataType from = a.getFirst().type();
+        if (NothingType.isNothing(from)) {
+            return new Resolved(type, (columns, n) -> Columns.defaults(type, n));
+        }
+        Conversion attempt = attempt(TypeTraits.withoutNullable(from), type, c.serverZone());
+        return new Resolved(type, (columns, n) -> {
+            Column full = Columns.full(columns[0]);
+            byte[] nulls = ColumnShapes.nullMask(full);
+            Column values = Columns.full(attempt.apply(ColumnShapes.withoutNulls(full)));
+            byte[] own = ColumnShapes.nullMask(values);
+            for (int i = 0; nulls != null && own != null && i < n; i++) {
+                own[i] |= nulls[i];
+            }
+            return ColumnShapes.withMask(ColumnShapes.withoutNulls(values), own == null ? nulls : own);
+        });
+    }
+
+    private static Resolved orDefault(List<Argument> a, FunctionContext c) {
+        Signatures.count("accurateCastOrDefault", a, 2, 3);
+        Resolved attempt = orNull("accurateCastOrDefault", a, c);
+        DataType to = TypeTraits.withoutNullable(attempt.type());
+        Conversion toDefault = a.size() == 3 ? Casts.of(a.get(2).type(), to, c.serverZone()) : null;
+        return new Resolved(to, (columns, n) -> {
+            Column tried = Columns.full(attempt.kernel().apply(columns, n));
+            Column other = toDefault == null ? Columns.defaults(to, n) : toDefault.apply(columns[2]);
+            ColumnBuilder out = to.newBuilder(n);
+            for (int i = 0; i < n; i++) {
+                out.appendFrom(tried.isNull(i) ? other : ColumnShapes.withoutNulls(tried), i);
+            }
+            return out.build();
+        });
+    }
+}

@@ -1,0 +1,280 @@
+package io.millrace.sql.function.conversion;
+
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.FunctionContext;
+import io.millrace.sql.function.FunctionFamily;
+import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.Resolved;
+import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Trait;
+import io.millrace.values.cast.Casts;
+import io.millrace.values.cast.TextCasts;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.Conversion;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.number.BoolType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.FixedStringType;
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.uuid.UuidType;
+import java.time.DateTimeException;
+import java.time.ZoneId;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** toUInt8 and its kin with OrZero, OrNull and OrDefault; CAST; what only changes a column's shape. */
+public final class ConversionFunctions implements FunctionFamily {
+    private static final int MAX_FIXED_STRING = 0xFFFFFF;
+
+    @Override
+    public void register(FunctionRegistry.Registration r) {
+        for (NumberType type : NumberType.values()) {
+            family(r, "to" + type.text(), (a, from) -> type, 1);
+        }
+        family(r, "toDate", (a, from) -> DateType.DATE, 2);
+        family(r, "toDate32", (a, from) -> DateType.DATE32, 2);
+        family(r, "toDateTime", (a, from) -> dateTime("toDateTime", a, from), 3);
+        family(r, "toDateTime64", (a, from) -> dateTime64("toDateTime64", a, from, 1), 3);
+        family(r, "toUUID", (a, from) -> UuidType.UUID, 1);
+        family(r, "toBool", (a, from) -> BoolType.BOOL, 1);
+        for (int precision : new int[] {9, 18, 38, 76}) {
+            String name = "toDecimal" + (precision == 9 ? 32 : precision == 18 ? 64 : precision == 38 ? 128 : 256);
+            family(r, name, (a, from) -> decimal(name, a, precision), 2);
+        }
+        r.add("toString", (a, c) -> string(a, c), Trait.MAY_THROW);
+        r.add("toFixedString", (a, c) -> {
+            Signatures.count("toFixedString", a, 2);
+            Signatures.string("toFixedString", a, 0);
+            long length = Signatures.constantInteger("toFixedString", a, 1);
+            if (length <= 0 || length > MAX_FIXED_STRING) {
+                throw new UserException(length < 0 ? ErrorCode.ILLEGAL_COLUMN : ErrorCode.ARGUMENT_OUT_OF_BOUND,
+                        "FixedString size must be positive and at most " + MAX_FIXED_STRING + ", not " + length);
+            }
+            return cast(a.getFirst().type(), new FixedStringType((int) length), c);
+        }, Trait.MAY_THROW);
+        r.add("CAST", (a, c) -> castTo("CAST", a, c), Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY,
+                Trait.MAY_THROW,
+                Trait.ANY_CASE);
+        r.add("_CAST", (a, c) -> castTo("_CAST", a, c), Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY,
+                Trait.MAY_THROW);
+        r.add("toLowCardinality", (a, c) -> {
+            Signatures.count("toLowCardinality", a, 1);
+            DataType from = a.getFirst().type();
+            if (!(from instanceof LowCardinalityType) && !from.canBeLowCardinality()) {
+                throw Signatures.illegal("toLowCardinality", a, 0);
+            }
+            return cast(from, from instanceof LowCardinalityType ? from : new LowCardinalityType(from), c);
+        }, Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY);
+        r.add("materialize", (a, c) -> {
+            Signatures.count("materialize", a, 1);
+            return new Resolved(a.getFirst().type(), (columns, n) -> Columns.full(columns[0]));
+        }, Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY, Trait.VOLATILE);
+        r.add("identity", (a, c) -> {
+            Signatures.count("identity", a, 1);
+            return new Resolved(a.getFirst().type(), (columns, n) -> columns[0]);
+        }, Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY);
+    }
+
+    /** The result type; extra arguments (scale, precision, zone) are constants. */
+    private interface Target {
+        DataType of(List<Argument> arguments, DataType from);
+    }
+
+    private static void family(FunctionRegistry.Registration r, String name, Target target, int most) {
+        Trait[] anyCase = name.equals("toUnixTimestamp") ? new Trait[] {Trait.MAY_THROW, Trait.ANY_CASE}
+                : new Trait[] {Trait.MAY_THROW};
+        r.add(name, (a, c) -> {
+            Signatures.count(name, a, 1, most);
+            DataType to = target.of(a, a.getFirst().type());
+            if (a.size() == 2 && (to == DateType.DATE || to == DateType.DATE32)) {
+                return inZone(name, a, to, c);
+            }
+            return cast(a.getFirst().type(), to, c);
+        }, anyCase);
+        r.add(name + "OrZero", (a, c) -> orZero(name + "OrZero", a, target, most, c));
+        r.add(name + "OrNull", (a, c) -> orNull(name + "OrNull", a, target, most, c));
+        r.add(name + "OrDefault", (a, c) -> orDefault(name + "OrDefault", a, target, most, c));
+    }
+
+    private static Resolved inZone(String name, List<Argument> a, DataType to, FunctionContext c) {
+        ZoneId zone = zone(name, a, 1);
+        DataType from = a.getFirst().type();
+        DataType zoned = zone == null ? from
+                : switch (from) {
+                    case DateTimeType t -> new DateTimeType(zone);
+                    case DateTime64Type t -> new DateTime64Type(t.precision(), zone);
+                    default -> from;
+                };
+        return cast(zoned, to, c);
+    }
+
+    public static @Nullable ZoneId zone(String name, List<Argument> a, int index) {
+        return a.size() > index ? zoneOf(Signatures.constantString(name, a, index)) : null;
+    }
+
+    public static @Nullable ZoneId zoneOf(String id) {
+        if (id.isEmpty()) {
+            return null;
+        }
+        try {
+            return ZoneId.of(id);
+        } catch (DateTimeException e) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Cannot load time zone " + id, e);
+        }
+    }
+
+    private static DataType dateTime(String name, List<Argument> a, DataType from) {
+        if (a.size() > 1 && NumberRules.isInteger(a.get(1).type())) {
+            // A number says how many digits of the second's fraction are kept.
+            DateTime64Type scaled = (DateTime64Type) dateTime64(name, a, from, 1);
+            return scaled.precision() == 0 ? new DateTimeType(scaled.zone()) : scaled;
+        }
+        Signatures.count(name, a, 1, 2);
+        ZoneId zone = zone(name, a, 1);
+        if (zone == null) {
+            zone = switch (from) {
+                case DateTimeType t -> t.zone();
+                case DateTime64Type t -> t.zone();
+                default -> null;
+            };
+        }
+        return new DateTimeType(zone);
+    }
+
+    /** Digits of a second's fraction: a constant argument, 3 without it. */
+    public static int precision(String name, List<Argument> a, int index) {
+        long precision = a.size() > index ? Signatures.constantInteger(name, a, index) : 3;
+        if (precision < 0 || precision > 9) {
+            throw new UserException(ErrorCode.ARGUMENT_OUT_OF_BOUND, "Scale " + precision
+                    + " is too large for DateTime64. Maximum is up to nanoseconds (9).");
+        }
+        return (int) precision;
+    }
+
+    private static DataType dateTime64(String name, List<Argument> a, DataType from, int precisionAt) {
+        int precision = precision(name, a, precisionAt);
+        ZoneId zone = zone(name, a, precisionAt + 1);
+        if (zone == null) {
+            zone = switch (from) {
+                case DateTimeType t -> t.zone();
+                case DateTime64Type t -> t.zone();
+                default -> null;
+            };
+        }
+        return new DateTime64Type(precision, zone);
+    }
+
+    private static DataType decimal(String name, List<Argument> a, int precision) {
+        Signatures.count(name, a, 2);
+        long scale = Signatures.constantInteger(name, a, 1);
+        if (scale < 0 || scale > precision) {
+            throw new UserException(ErrorCode.ARGUMENT_OUT_OF_BOUND,
+                    "Illegal value of scale: " + scale + " of " + name);
+        }
+        return new DecimalType(precision, (int) scale);
+    }
+
+    /** A result converted once more. */
+    public static Resolved cast(Resolved inner, DataType to, FunctionContext context) {
+        Conversion conversion = Casts.of(inner.type(), to, context.serverZone());
+        return new Resolved(to, (columns, n) -> conversion.apply(inner.kernel().apply(columns, n)));
+    }
+
+    private static Resolved cast(DataType from, DataType to, FunctionContext context) {
+        Conversion conversion = Casts.of(from, to, context.serverZone());
+        return new Resolved(to, (columns, n) -> conversion.apply(columns[0]));
+    }
+
+    private static Resolved string(List<Argument> a, FunctionContext c) {
+        Signatures.count("toString", a, 1, 2);
+        DataType from = a.getFirst().type();
+        ZoneId zone = zone("toString", a, 1);
+        if (zone != null) {
+            from = switch (from) {
+                case DateTimeType t -> new DateTimeType(zone);
+                case DateTime64Type t -> new DateTime64Type(t.precision(), zone);
+                default -> throw Signatures.illegal("toString", a, 0);
+            };
+        }
+        return cast(from, StringType.STRING, c);
+    }
+
+    private static Resolved castTo(String name, List<Argument> a, FunctionContext c) {
+        Signatures.count(name, a, 2);
+        DataType to = DataTypes.parse(Signatures.constantString(name, a, 1));
+        DataType from = a.getFirst().type();
+        if (NothingType.isNothing(from) && from.isNullable() && !to.isNullable()) {
+            throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE, "Cannot convert NULL to a non-nullable type");
+        }
+        return cast(from, to, c);
+    }
+
+    private static void requireString(String name, List<Argument> a) {
+        if (!StringType.isStringLike(a.getFirst().type())) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Illegal type " + a.getFirst().type().text()
+                    + " of first argument of function " + name
+                    + ". Conversion functions with postfix 'OrZero' or 'OrNull' "
+                    + "should take String argument");
+        }
+    }
+
+    private static Resolved orZero(String name, List<Argument> a, Target target, int most, FunctionContext c) {
+        Signatures.count(name, a, 1, most);
+        requireString(name, a);
+        DataType to = target.of(a, a.getFirst().type());
+        Conversion conversion = TextCasts.fromTextOrDefault(to, c.serverZone(), true, false);
+        return new Resolved(to, (columns, n) -> conversion.apply(Columns.full(columns[0])));
+    }
+
+    private static Resolved orNull(String name, List<Argument> a, Target target, int most, FunctionContext c) {
+        Signatures.count(name, a, 1, most);
+        requireString(name, a);
+        NullableType to = new NullableType(target.of(a, a.getFirst().type()));
+        Conversion conversion = TextCasts.fromTextOrNull(to, c.serverZone(), true, false);
+        return new Resolved(to, (columns, n) -> conversion.apply(Columns.full(columns[0])));
+    }
+
+    private static Resolved orDefault(String name, List<Argument> a, Target target, int most, FunctionContext c) {
+        Signatures.count(name, a, 1, most + 1);
+        // The default comes last, after what the type needs.
+        List<Argument> typing = a.size() > 1 && !name.startsWith("toDecimal") || a.size() > 2
+                ? a.subList(0, a.size() - 1)
+                : a;
+        DataType to = target.of(typing, a.getFirst().type());
+        boolean given = typing.size() < a.size();
+        if (given && !a.getLast().type().equals(to)) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                    "Default value type should be same as cast type. Expected "
+                            + to.text() + ". Actual " + a.getLast().type().text());
+        }
+        Conversion attempt = StringType.isStringLike(a.getFirst().type())
+                ? TextCasts.fromTextOrNull(new NullableType(to), c.serverZone(), true, false)
+                : Casts.of(a.getFirst().type(), new NullableType(to), c.serverZone());
+        return new Resolved(to, (columns, n) -> {
+            var tried = Columns.full(attempt.apply(Columns.full(columns[0])));
+            var out = to.newBuilder(n);
+            for (int i = 0; i < n; i++) {
+                if (!tried.isNull(i)) {
+                    out.appendFrom(ColumnShapes.withoutNulls(tried), i);
+                } else if (given) {
+                    out.appendFrom(columns[columns.length - 1], i);
+                } else {
+                    TextCasts.appendZero(to, out);
+                }
+            }
+            return out.build();
+        });
+    }
+}

@@ -1,0 +1,244 @@
+package io.millrace.sql.function.hash;
+
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.FunctionFamily;
+import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.Kernels;
+import io.millrace.sql.function.Resolved;
+import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Trait;
+import io.millrace.sql.function.number.ArithmeticFunctions;
+import io.millrace.values.column.ArrayColumn;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.DoubleColumn;
+import io.millrace.values.column.FixedBytesColumn;
+import io.millrace.values.column.FloatColumn;
+import io.millrace.values.column.StringInput;
+import io.millrace.values.column.TupleColumn;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.hash.IntHash;
+import io.millrace.values.hash.MurmurHash;
+import io.millrace.values.hash.SipHash;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.FixedStringType;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.tuple.TupleType;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/** Hashes with exactly ClickHouse's values. */
+public final class HashFunctions implements FunctionFamily {
+    private static final long OF_NOTHING = 0xe28dbde7fe22e41cL;
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    @Override
+    public void register(FunctionRegistry.Registration r) {
+        any(r, "cityHash64", HashAlgorithm.CITY);
+        any(r, "sipHash64", HashAlgorithm.SIP);
+        any(r, "farmHash64", HashAlgorithm.FARM);
+        any(r, "farmFingerprint64", HashAlgorithm.FARM_FINGERPRINT);
+        any(r, "murmurHash2_32", HashAlgorithm.MURMUR_2_32);
+        any(r, "murmurHash2_64", HashAlgorithm.MURMUR_2_64);
+        any(r, "murmurHash3_32", HashAlgorithm.MURMUR_3_32);
+        any(r, "murmurHash3_64", HashAlgorithm.MURMUR_3_64);
+        any(r, "kafkaMurmurHash", HashAlgorithm.KAFKA_MURMUR);
+        any(r, "xxHash32", HashAlgorithm.XX_32);
+        any(r, "xxHash64", HashAlgorithm.XX_64);
+        halves(r, "sipHash128", SipHash::hash128);
+        halves(r, "murmurHash3_128", MurmurHash::third128);
+        digest(r, "MD5", "MD5", 16);
+        digest(r, "SHA1", "SHA-1", 20);
+        digest(r, "SHA224", "SHA-224", 28);
+        digest(r, "SHA256", "SHA-256", 32);
+        digest(r, "SHA384", "SHA-384", 48);
+        digest(r, "SHA512", "SHA-512", 64);
+        r.add("halfMD5", (a, c) -> Kernels.measureString("halfMD5", a, NumberType.UINT64, (b, from, end) -> {
+            MessageDigest md5 = algorithm("MD5");
+            md5.update(b, from, end - from);
+            return Long.reverseBytes((long) LONGS.get(md5.digest(), 0));
+        }));
+        r.add("CRC32", (a, c) -> Kernels.measureString("CRC32", a, NumberType.UINT32, (b, from, end) -> {
+            CRC32 crc = new CRC32();
+            crc.update(b, from, end - from);
+            return crc.getValue();
+        }), Trait.ANY_CASE);
+        r.add("intHash64", (a, c) -> {
+            Signatures.count("intHash64", a, 1);
+            Signatures.integer("intHash64", a, 0);
+            return ArithmeticFunctions.longs(NumberType.UINT64, a, (x, y) -> IntHash.hash64(x));
+        });
+        r.add("intHash32", (a, c) -> {
+            Signatures.count("intHash32", a, 1);
+            Signatures.integer("intHash32", a, 0);
+            return ArithmeticFunctions.longs(NumberType.UINT32, a, (x, y) -> IntHash.hash32(x));
+        });
+    }
+
+    private static void any(FunctionRegistry.Registration r, String name, HashAlgorithm algorithm) {
+        r.add(name, (a, c) -> hash(a, algorithm));
+    }
+
+    private static Resolved hash(List<Argument> a, HashAlgorithm algorithm) {
+        NumberType type = algorithm.isWide() ? NumberType.UINT64 : NumberType.UINT32;
+        if (a.isEmpty()) {
+            return Kernels.constantLong(type, OF_NOTHING);
+        }
+        return new Resolved(type, (columns, n) -> {
+            long[] out = null;
+            for (int k = 0; k < columns.length; k++) {
+                out = hashes(algorithm, out, columns[k], a.get(k).type(), n);
+            }
+            return ColumnShapes.ofLongs(type, Objects.requireNonNull(out), n);
+        });
+    }
+
+    /** @param before the hashes of the arguments before this one, into which its own are combined; null for the first */
+    private static long[] hashes(HashAlgorithm algorithm, long @Nullable [] before, Column column, DataType type,
+            int n) {
+        Column full = Columns.full(column);
+        if (type instanceof ArrayType array) {
+            return ofArrays(algorithm, before, ColumnShapes.compact(full), array, n);
+        }
+        if (type instanceof TupleType tuple) {
+            return ofTuples(algorithm, before, (TupleColumn) full, tuple, n);
+        }
+        long[] own = ofValues(algorithm, full, type, n);
+        for (int i = 0; i < n && before != null; i++) {
+            own[i] = algorithm.combine(before[i], own[i]);
+        }
+        return own;
+    }
+
+    /** As of as many arguments. */
+    private static long[] ofTuples(HashAlgorithm algorithm, long @Nullable [] before, TupleColumn tuples,
+            TupleType tuple, int n) {
+        long[] out = before;
+        for (int e = 0; e < tuple.elements().size(); e++) {
+            if (tuple.elements().get(e).isNullable()) {
+                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Not supported: a hash of " + tuple.text());
+            }
+            out = hashes(algorithm, out, ColumnShapes.withoutNulls(ColumnShapes.flat(tuples.elements().get(e))),
+                    TypeTraits.plain(tuple.elements().get(e)), n);
+        }
+        if (out == null) {
+            out = new long[n];
+            Arrays.fill(out, OF_NOTHING);
+        }
+        return out;
+    }
+
+    private static long[] ofArrays(HashAlgorithm algorithm, long @Nullable [] before, ArrayColumn arrays,
+            ArrayType array, int n) {
+        long[] elements = NothingType.isNothing(array.element()) ? new long[0]
+                : hashes(algorithm, null, ColumnShapes.withoutNulls(ColumnShapes.flat(arrays.elements())),
+                        TypeTraits.plain(array.element()), arrays.elements().rowCount());
+        long[] out = new long[n];
+        for (int i = 0; i < n; i++) {
+            long length = algorithm.length(arrays.lengthAt(i));
+            out[i] = before == null ? length : algorithm.combine(before[i], length);
+            for (int e = arrays.startAt(i); e < arrays.endAt(i); e++) {
+                out[i] = algorithm.combine(out[i], elements[e]);
+            }
+        }
+        return out;
+    }
+
+    private static long[] ofValues(HashAlgorithm algorithm, Column full, DataType type, int n) {
+        long[] out = new long[n];
+        int width = TypeTraits.widthBytes(type);
+        switch (full) {
+            case FloatColumn f -> {
+                for (int i = 0; i < n; i++) {
+                    out[i] = algorithm.integer(Float.floatToRawIntBits(f.valueAt(i)) & 0xFFFFFFFFL, 4);
+                }
+            }
+            case DoubleColumn f -> {
+                for (int i = 0; i < n; i++) {
+                    out[i] = algorithm.integer(Double.doubleToRawLongBits(f.valueAt(i)), 8);
+                }
+            }
+            default -> {
+                if (TypeTraits.isLongBacked(type)) {
+                    // Negative numbers are hashed by their bits, not widened with their sign.
+                    LongInput in = LongInput.of(full, false);
+                    byte[] bits = new byte[8];
+                    for (int i = 0; i < n; i++) {
+                        LONGS.set(bits, 0, in.at(i));
+                        out[i] = type instanceof DecimalType || type instanceof DateTime64Type
+                                ? algorithm.bytes(bits, 0, width)
+                                : algorithm.integer(in.at(i), width);
+                    }
+                } else {
+                    StringInput in = StringInput.of(full);
+                    for (int i = 0; i < n; i++) {
+                        out[i] = algorithm.bytes(in.bytes(), in.start(i), in.length(i));
+                    }
+                }
+            }
+        }
+        return out;
+    }
+
+    private interface Halves {
+        long[] of(byte[] bytes, int from, int length);
+    }
+
+    private static void halves(FunctionRegistry.Registration r, String name, Halves hash) {
+        r.add(name, (a, c) -> {
+            Signatures.count(name, a, 1);
+            Signatures.string(name, a, 0);
+            return new Resolved(new FixedStringType(16), (columns, n) -> {
+                StringInput in = StringInput.of(columns[0]);
+                byte[] out = new byte[16 * n];
+                for (int i = 0; i < n; i++) {
+                    long[] halves = hash.of(in.bytes(), in.start(i), in.length(i));
+                    LONGS.set(out, i * 16, halves[0]);
+                    LONGS.set(out, i * 16 + 8, halves[1]);
+                }
+                return new FixedBytesColumn(out, 16, 0, n);
+            });
+        });
+    }
+
+    private static MessageDigest algorithm(String name) {
+        try {
+            return MessageDigest.getInstance(name);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has " + name, e);
+        }
+    }
+
+    private static void digest(FunctionRegistry.Registration r, String name, String algorithm, int width) {
+        r.add(name, (a, c) -> {
+            Signatures.count(name, a, 1);
+            Signatures.string(name, a, 0);
+            return new Resolved(new FixedStringType(width), (columns, n) -> {
+                MessageDigest digest = algorithm(algorithm);
+                StringInput in = StringInput.of(columns[0]);
+                byte[] out = new byte[width * n];
+                for (int i = 0; i < n; i++) {
+                    digest.update(in.bytes(), in.start(i), in.length(i));
+                    System.arraycopy(digest.digest(), 0, out, i * width, width);
+                }
+                return new FixedBytesColumn(out, width, 0, n);
+            });
+        }, Trait.ANY_CASE);
+    }
+}

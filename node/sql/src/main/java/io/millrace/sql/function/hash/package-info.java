@@ -1,0 +1,5 @@
+/** Hashes of values. */
+@NullMarked
+package io.millrace.sql.function.hash;
+
+import org.jspecify.annotations.NullMarked;

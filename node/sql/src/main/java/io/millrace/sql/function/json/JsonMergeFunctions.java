@@ -1,0 +1,178 @@
+package io.millrace.sql.function.json;
+
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.FunctionFamily;
+import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.Kernels;
+import io.millrace.sql.function.Resolved;
+import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Trait;
+import io.millrace.sql.json.JsonCursor;
+import io.millrace.sql.text.TextBuffer;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.StringInput;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.ValueText;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import java.nio.charset.StandardCharsets;
+import java.time.ZoneOffset;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** JSONMergePatch and JSONArrayLength. */
+public final class JsonMergeFunctions implements FunctionFamily {
+
+    @Override
+    public void register(FunctionRegistry.Registration r) {
+        r.add("JSONMergePatch", (a, c) -> merge(a), Trait.ANY_CASE, Trait.PLAIN_RESULT);
+        r.add("JSONArrayLength", List.of("JSON_ARRAY_LENGTH"), (a, c) -> {
+            Signatures.count("JSONArrayLength", a, 1);
+            Signatures.string("JSONArrayLength", a, 0);
+            return new Resolved(new NullableType(NumberType.UINT64), (columns, n) -> {
+                StringInput in = StringInput.of(columns[0]);
+                JsonCursor cursor = new JsonCursor();
+                long[] out = new long[n];
+                byte[] nulls = new byte[n];
+                for (int row = 0; row < n; row++) {
+                    boolean array = cursor.open(in.bytes(), in.start(row), in.end(row)) && cursor.kind() == '[';
+                    nulls[row] = (byte) (array ? 0 : 1);
+                    out[row] = array ? cursor.forEach((nameFrom, nameEnd, start, stop) -> {
+                        // only counted
+                    }) : 0;
+                }
+                return ColumnShapes.withMask(ColumnShapes.ofLongs(NumberType.UINT64, out, n), nulls);
+            });
+        }, Trait.ANY_CASE, Trait.PLAIN_RESULT);
+    }
+
+    private static Resolved merge(List<Argument> a) {
+        Signatures.count("JSONMergePatch", a, 1, Integer.MAX_VALUE);
+        for (int i = 0; i < a.size(); i++) {
+            Signatures.string("JSONMergePatch", a, i);
+        }
+        return new Resolved(StringType.STRING, (columns, n) -> {
+            StringInput[] in = new StringInput[columns.length];
+            for (int i = 0; i < in.length; i++) {
+                in[i] = StringInput.of(columns[i]);
+            }
+            return Kernels.strings(n, (row, out) -> {
+                Map<String, Object> merged = new LinkedHashMap<>();
+                for (StringInput text : in) {
+                    merge(merged, object(text, row));
+                }
+                write(merged, out);
+            });
+        });
+    }
+
+    private static Map<String, Object> object(StringInput in, int row) {
+        JsonCursor cursor = new JsonCursor();
+        if (!cursor.open(in.bytes(), in.start(row), in.end(row))) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Wrong JSON string to merge: Invalid value: " + in.string(row));
+        }
+        if (cursor.kind() != '{') {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Wrong JSON string to merge. Expected JSON object, got " + in.string(row));
+        }
+        return members(cursor);
+    }
+
+    /** Objects as maps, everything else as its text. */
+    private static Map<String, Object> members(JsonCursor cursor) {
+        Map<String, Object> members = new LinkedHashMap<>();
+        cursor.forEach((nameFrom, nameEnd, start, stop) -> {
+            TextBuffer name = new TextBuffer();
+            cursor.unescape(nameFrom, nameEnd, name);
+            JsonCursor value = new JsonCursor();
+            value.open(cursor.bytes(), start, stop);
+            members.put(new String(name.bytes(), 0, name.length(), StandardCharsets.UTF_8),
+                    value.kind() == '{' ? members(value) : text(value));
+        });
+        return members;
+    }
+
+    private static String text(JsonCursor value) {
+        TextBuffer out = new TextBuffer();
+        switch (value.kind()) {
+            case '[' -> {
+                out.put('[');
+                value.forEach((nameFrom, nameEnd, start, stop) -> {
+                    JsonCursor element = new JsonCursor();
+                    element.open(value.bytes(), start, stop);
+                    if (out.length() > 1) {
+                        out.put(',');
+                    }
+                    if (element.kind() == '{') {
+                        write(members(element), out);
+                    } else {
+                        out.putUtf8(text(element));
+                    }
+                });
+                out.put(']');
+            }
+            case '"' -> {
+                TextBuffer characters = new TextBuffer();
+                value.string(characters);
+                return quoted(new String(characters.bytes(), 0, characters.length(), StandardCharsets.UTF_8));
+            }
+            default -> {
+                value.minified(out);
+                String written = new String(out.bytes(), 0, out.length(), StandardCharsets.UTF_8);
+                return written.matches("-?\\d+") || !written.matches("[-\\d].*") ? written : number(written);
+            }
+        }
+        return new String(out.bytes(), 0, out.length(), StandardCharsets.UTF_8);
+    }
+
+    private static String quoted(String text) {
+        return json(StringType.STRING, ColumnShapes.string(text));
+    }
+
+    /** A number with a point or an exponent stays one that shows it is a float. */
+    private static String number(String written) {
+        String text = json(NumberType.FLOAT64,
+                ColumnShapes.ofDoubles(NumberType.FLOAT64, new double[] {Double.parseDouble(written)}, 1));
+        return text.matches("-?\\d+") ? text + ".0" : text;
+    }
+
+    private static String json(DataType type, Column one) {
+        ByteSink out = new ByteSink(32);
+        new ValueText(type, FormatSettings.defaults(ZoneOffset.UTC)).writeJson(one, 0, out);
+        return out.copyString();
+    }
+
+    @SuppressWarnings("unchecked") // a Map here is always one that members() made
+    private static void merge(Map<String, Object> into, Map<String, Object> patch) {
+        patch.forEach((name, value) -> {
+            if (value instanceof Map<?, ?> members && into.get(name) instanceof Map<?, ?> before) {
+                merge((Map<String, Object>) before, (Map<String, Object>) members);
+            } else {
+                into.put(name, value);
+            }
+        });
+    }
+
+    private static void write(Map<?, ?> members, TextBuffer out) {
+        out.put('{');
+        boolean first = true;
+        for (Map.Entry<?, ?> member : members.entrySet()) {
+            out.putUtf8((first ? "" : ",") + quoted(String.valueOf(member.getKey())) + ":");
+            first = false;
+            if (member.getValue() instanceof Map<?, ?> inner) {
+                write(inner, out);
+            } else {
+                out.putUtf8(String.valueOf(member.getValue()));
+            }
+        }
+        out.put('}');
+    }
+}

@@ -1,0 +1,159 @@
+package io.millrace.sql.function.json;
+
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.FunctionFamily;
+import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.Kernels;
+import io.millrace.sql.function.Resolved;
+import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Trait;
+import io.millrace.sql.function.string.TextSearch;
+import io.millrace.sql.json.JsonCursor;
+import io.millrace.sql.text.NumberText;
+import io.millrace.sql.text.TextBuffer;
+import io.millrace.values.column.StringInput;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+
+/**
+ * The simpleJSON functions, also known as visitParam. They parse nothing but look for {@code "name":} anywhere in the text, and
+ * take what follows it at once.
+ */
+public final class SimpleJsonFunctions implements FunctionFamily {
+
+    @Override
+    public void register(FunctionRegistry.Registration r) {
+        numbers(r, "Has", NumberType.UINT8, (b, from, end) -> 1);
+        numbers(r, "ExtractBool", NumberType.UINT8, (b, from, end) -> end - from >= 4 && b[from] == 't'
+                && b[from + 1] == 'r' && b[from + 2] == 'u' && b[from + 3] == 'e' ? 1 : 0);
+        numbers(r, "ExtractInt", NumberType.INT64, (b, from, end) -> integer(b, from, end, true));
+        numbers(r, "ExtractUInt", NumberType.UINT64, (b, from, end) -> integer(b, from, end, false));
+        add(r, "ExtractFloat", (name, a) -> {
+            byte[] key = key(name, a);
+            return new Resolved(NumberType.FLOAT64, (columns, n) -> {
+                StringInput in = StringInput.of(columns[0]);
+                double[] out = new double[n];
+                for (int row = 0; row < n; row++) {
+                    int at = after(in, row, key);
+                    out[row] = at < 0 ? 0 : floating(in.bytes(), at, in.end(row));
+                }
+                return ColumnShapes.ofDoubles(NumberType.FLOAT64, out, n);
+            });
+        });
+        texts(r, "ExtractString", SimpleJsonFunctions::string);
+        texts(r, "ExtractRaw", SimpleJsonFunctions::raw);
+    }
+
+    private interface Signature {
+        Resolved resolve(String name, List<Argument> a);
+    }
+
+    private static void add(FunctionRegistry.Registration r, String suffix, Signature signature) {
+        String name = "simpleJSON" + suffix;
+        r.add(name, List.of("visitParam" + suffix), (a, c) -> signature.resolve(name, a), Trait.PLAIN_RESULT);
+    }
+
+    private static byte[] key(String name, List<Argument> a) {
+        Signatures.count(name, a, 2);
+        Signatures.string(name, a, 0);
+        return ("\"" + Signatures.constantString(name, a, 1) + "\":").getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Where the field's value begins, or -1. */
+    private static int after(StringInput in, int row, byte[] key) {
+        int found = TextSearch.indexOf(in.bytes(), in.start(row), in.end(row), key, 0, key.length);
+        return found < 0 ? -1 : found + key.length;
+    }
+
+    private static void numbers(FunctionRegistry.Registration r, String suffix, DataType type,
+            Kernels.StringToLong value) {
+        add(r, suffix, (name, a) -> {
+            byte[] key = key(name, a);
+            return new Resolved(type, (columns, n) -> {
+                StringInput in = StringInput.of(columns[0]);
+                return Kernels.longs(type, n, row -> {
+                    int at = after(in, row, key);
+                    return at < 0 ? 0 : value.apply(in.bytes(), at, in.end(row));
+                });
+            });
+        });
+    }
+
+    private static void texts(FunctionRegistry.Registration r, String suffix, Kernels.StringToString value) {
+        add(r, suffix, (name, a) -> {
+            byte[] key = key(name, a);
+            return new Resolved(StringType.STRING, (columns, n) -> {
+                StringInput in = StringInput.of(columns[0]);
+                return Kernels.strings(n, (row, out) -> {
+                    int at = after(in, row, key);
+                    if (at >= 0) {
+                        value.apply(in.bytes(), at, in.end(row), out);
+                    }
+                });
+            });
+        });
+    }
+
+    /** Numbers may stand in quotes. */
+    private static int unquoted(byte[] b, int from, int end) {
+        return from < end && b[from] == '"' ? from + 1 : from;
+    }
+
+    private static long integer(byte[] b, int from, int end, boolean signed) {
+        NumberText number = new NumberText();
+        return number.integer(b, unquoted(b, from, end), end, signed, 8) ? number.longValue() : 0;
+    }
+
+    private static double floating(byte[] b, int from, int end) {
+        int start = unquoted(b, from, end);
+        int stop = start;
+        while (stop < end && (b[stop] >= '0' && b[stop] <= '9' || "+-.eE".indexOf(b[stop]) >= 0)) {
+            stop++;
+        }
+        NumberText number = new NumberText();
+        return stop > start && number.floating(b, start, stop) ? number.doubleValue() : 0;
+    }
+
+    private static void string(byte[] b, int from, int end, TextBuffer out) {
+        int stop = from + 1;
+        while (stop < end && b[stop] != '"') {
+            stop += b[stop] == '\\' ? 2 : 1;
+        }
+        JsonCursor cursor = new JsonCursor();
+        if (from < end && b[from] == '"' && stop < end && cursor.open(b, from, stop + 1)) {
+            cursor.string(out);
+        }
+    }
+
+    /** Up to the comma or brace that closes it; nothing when there is none. */
+    private static void raw(byte[] b, int from, int end, TextBuffer out) {
+        Deque<Character> open = new ArrayDeque<>();
+        for (int at = from; at < end; at++) {
+            if (!open.isEmpty() && b[at] == open.peek()) {
+                open.pop();
+                continue;
+            }
+            switch (b[at]) {
+                case '[' -> open.push(']');
+                case '{' -> open.push('}');
+                case '"' -> open.push('"');
+                case '\\' -> at += at + 1 < end && b[at + 1] == '"' ? 1 : 0;
+                case ',', '}' -> {
+                    if (open.isEmpty()) {
+                        out.put(b, from, at - from);
+                        return;
+                    }
+                }
+                default -> {
+                    // part of the value
+                }
+            }
+        }
+    }
+}

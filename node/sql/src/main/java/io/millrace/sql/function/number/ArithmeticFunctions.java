@@ -1,0 +1,224 @@
+package io.millrace.sql.function.number;
+
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.FunctionFamily;
+import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.Resolved;
+import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Trait;
+import io.millrace.values.calendar.Ticks;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.DoubleInput;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.BoolType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.time.TimeType;
+import java.util.List;
+import java.util.function.BinaryOperator;
+import java.util.function.DoubleBinaryOperator;
+import java.util.function.LongBinaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The arithmetic operators, on numbers, decimals and times. */
+public final class ArithmeticFunctions implements FunctionFamily {
+
+    /** The result type of two number types. */
+    private interface Rule extends BinaryOperator<NumberType> {}
+
+    @Override
+    public void register(FunctionRegistry.Registration r) {
+        r.add("plus", (a, c) -> sum("plus", a, 1));
+        r.add("minus", (a, c) -> sum("minus", a, -1));
+        r.add("multiply", (a, c) -> binary("multiply", a, NumberRules::sum, (x, y) -> x * y, (x, y) -> x * y));
+        r.add("divide", (a, c) -> binary("divide", a, (x, y) -> NumberType.FLOAT64, null, (x, y) -> x / y));
+        r.add("negate", (a, c) -> negate(a));
+        r.add("abs", (a, c) -> abs(a), Trait.ANY_CASE);
+        r.add("bitAnd", (a, c) -> bits("bitAnd", a, (x, y) -> x & y));
+        r.add("bitOr", (a, c) -> bits("bitOr", a, (x, y) -> x | y));
+        r.add("bitXor", (a, c) -> bits("bitXor", a, (x, y) -> x ^ y));
+        r.add("bitShiftLeft", (a, c) -> shift("bitShiftLeft", a, (x, y) -> y >= 64 ? 0 : x << y));
+        r.add("bitShiftRight", (a, c) -> shift("bitShiftRight", a, (x, y) -> y >= 64 ? 0 : x >> y));
+        r.add("bitTest", (a, c) -> bitTest(a));
+        r.add("bitNot", (a, c) -> {
+            Signatures.count("bitNot", a, 1);
+            Signatures.integer("bitNot", a, 0);
+            return longs(a.getFirst().type(), a, (x, y) -> ~x);
+        });
+        r.add("bitCount", (a, c) -> {
+            Signatures.count("bitCount", a, 1);
+            Signatures.integer("bitCount", a, 0);
+            int bits = TypeTraits.widthBytes(a.getFirst().type()) * 8;
+            return longs(NumberType.UINT8, a, (x, y) -> Long.bitCount(bits == 64 ? x : x & (1L << bits) - 1));
+        });
+        r.add("max2", (a, c) -> binary("max2", a, (x, y) -> NumberType.FLOAT64, null, Math::max), Trait.ANY_CASE);
+        r.add("min2", (a, c) -> binary("min2", a, (x, y) -> NumberType.FLOAT64, null, Math::min), Trait.ANY_CASE);
+    }
+
+    private static Resolved sum(String name, List<Argument> a, int sign) {
+        Signatures.count(name, a, 2);
+        DataType left = a.get(0).type();
+        DataType right = a.get(1).type();
+        if (TimeType.isTime(left) && TimeType.isTime(right) && sign < 0) {
+            return timeDifference(name, a);
+        }
+        if (TimeType.isTime(left) && NumberRules.isInteger(right)) {
+            return timeShift(left, a, sign);
+        }
+        if (sign > 0 && TimeType.isTime(right) && NumberRules.isInteger(left)) {
+            return timeShift(right, a, sign);
+        }
+        return sign > 0 ? binary(name, a, NumberRules::sum, Long::sum, Double::sum)
+                : binary(name, a, NumberRules::difference, (x, y) -> x - y, (x, y) -> x - y);
+    }
+
+    /** Days are added to dates, seconds to times. */
+    private static Resolved timeShift(DataType type, List<Argument> a, int sign) {
+        boolean timeFirst = TimeType.isTime(a.getFirst().type());
+        long unit = type instanceof DateTime64Type t
+                ? Ticks.perSecond(t.precision())
+                : 1;
+        return longs(type, a, timeFirst ? (x, y) -> x + sign * y * unit : (x, y) -> x * unit + y);
+    }
+
+    private static Resolved timeDifference(String name, List<Argument> a) {
+        DataType left = a.get(0).type();
+        DataType right = a.get(1).type();
+        if (left instanceof DateTime64Type || right instanceof DateTime64Type) {
+            int p = left instanceof DateTime64Type t ? t.precision() : 0;
+            int q = right instanceof DateTime64Type t ? t.precision() : 0;
+            if (left instanceof DateTime64Type && right instanceof DateTime64Type && p == q) {
+                return longs(new DecimalType(18, p), a, (x, y) -> x - y);
+            }
+            int most = Math.max(p, q);
+            long up = Ticks.perSecond(most - p);
+            long upOther = Ticks.perSecond(most - q);
+            if (left instanceof DateTime64Type && right instanceof DateTimeType
+                    || left instanceof DateTimeType && right instanceof DateTime64Type
+                    || left instanceof DateTime64Type && right instanceof DateTime64Type) {
+                return longs(new DecimalType(18, most), a, (x, y) -> x * up - y * upOther);
+            }
+            throw Signatures.illegalPair(name, a);
+        }
+        boolean dates = !(left instanceof DateTimeType) && !(right instanceof DateTimeType);
+        if (dates || left instanceof DateTimeType && right instanceof DateTimeType) {
+            return longs(NumberType.INT32, a, (x, y) -> x - y);
+        }
+        throw Signatures.illegalPair(name, a);
+    }
+
+    private static Resolved binary(String name, List<Argument> a, Rule rule, @Nullable LongBinaryOperator integers,
+            DoubleBinaryOperator doubles) {
+        Signatures.count(name, a, 2);
+        if (a.get(0).type() instanceof DecimalType || a.get(1).type() instanceof DecimalType) {
+            return DecimalArithmetic.resolve(name, a);
+        }
+        NumberType left = NumberRules.number(a.get(0).type());
+        NumberType right = NumberRules.number(a.get(1).type());
+        if (left == null || right == null) {
+            throw Signatures.illegalPair(name, a);
+        }
+        NumberType type = rule.apply(left, right);
+        return type.isFloating() || integers == null ? doubles(type, a, doubles) : longs(type, a, integers);
+    }
+
+    private static Resolved negate(List<Argument> a) {
+        Signatures.count("negate", a, 1);
+        if (a.getFirst().type() instanceof DecimalType d) {
+            return DecimalArithmetic.unary(d, java.math.BigInteger::negate);
+        }
+        NumberType number = NumberRules.number(a.getFirst().type());
+        if (number == null) {
+            throw Signatures.illegal("negate", a, 0);
+        }
+        NumberType type = NumberRules.negation(number);
+        return type.isFloating() ? doubles(type, a, (x, y) -> -x) : longs(type, a, (x, y) -> -x);
+    }
+
+    private static Resolved abs(List<Argument> a) {
+        Signatures.count("abs", a, 1);
+        if (a.getFirst().type() instanceof DecimalType d) {
+            return DecimalArithmetic.unary(d, java.math.BigInteger::abs);
+        }
+        NumberType number = NumberRules.number(a.getFirst().type());
+        if (number == null) {
+            throw Signatures.illegal("abs", a, 0);
+        }
+        NumberType type = NumberRules.absolute(number);
+        return type.isFloating() ? doubles(type, a, (x, y) -> Math.abs(x))
+                : longs(type, a, number.isSigned() ? (x, y) -> Math.abs(x) : (x, y) -> x);
+    }
+
+    private static Resolved bits(String name, List<Argument> a, LongBinaryOperator operator) {
+        Signatures.count(name, a, 2);
+        Signatures.integer(name, a, 0);
+        Signatures.integer(name, a, 1);
+        NumberType left = NumberRules.number(a.get(0).type());
+        NumberType right = NumberRules.number(a.get(1).type());
+        if (left == null || right == null) {
+            throw Signatures.illegalPair(name, a);
+        }
+        return longs(NumberRules.bitwise(left, right), a, operator);
+    }
+
+    private static Resolved shift(String name, List<Argument> a, LongBinaryOperator operator) {
+        Signatures.count(name, a, 2);
+        Signatures.integer(name, a, 0);
+        Signatures.integer(name, a, 1);
+        return longs(a.get(0).type(), a, operator);
+    }
+
+    private static Resolved bitTest(List<Argument> a) {
+        Signatures.count("bitTest", a, 2);
+        Signatures.integer("bitTest", a, 0);
+        Signatures.integer("bitTest", a, 1);
+        return longs(NumberType.UINT8, a, (x, y) -> x >> y & 1);
+    }
+
+    /** One or two long-backed arguments; for one the operator's second operand is 0. */
+    public static Resolved longs(DataType type, List<Argument> a, LongBinaryOperator operator) {
+        DataType first = a.getFirst().type();
+        DataType second = a.size() > 1 ? a.get(1).type() : BoolType.BOOL;
+        return new Resolved(type, (columns, n) -> {
+            LongInput x = LongInput.of(columns[0], first);
+            long[] out = new long[n];
+            if (a.size() == 1) {
+                for (int i = 0; i < n; i++) {
+                    out[i] = operator.applyAsLong(x.at(i), 0);
+                }
+            } else {
+                LongInput y = LongInput.of(columns[1], second);
+                for (int i = 0; i < n; i++) {
+                    out[i] = operator.applyAsLong(x.at(i), y.at(i));
+                }
+            }
+            return ColumnShapes.ofLongs(type, out, n);
+        });
+    }
+
+    /** One or two numeric arguments; for one the operator's second operand is 0. */
+    static Resolved doubles(DataType type, List<Argument> a, DoubleBinaryOperator operator) {
+        DataType first = a.getFirst().type();
+        DataType second = a.size() > 1 ? a.get(1).type() : BoolType.BOOL;
+        return new Resolved(type, (columns, n) -> {
+            DoubleInput x = DoubleInput.of(columns[0], first);
+            double[] out = new double[n];
+            if (a.size() == 1) {
+                for (int i = 0; i < n; i++) {
+                    out[i] = operator.applyAsDouble(x.at(i), 0);
+                }
+            } else {
+                DoubleInput y = DoubleInput.of(columns[1], second);
+                for (int i = 0; i < n; i++) {
+                    out[i] = operator.applyAsDouble(x.at(i), y.at(i));
+                }
+            }
+            return ColumnShapes.ofDoubles(type, out, n);
+        });
+    }
+}

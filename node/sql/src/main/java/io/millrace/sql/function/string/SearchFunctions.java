@@ -1,0 +1,409 @@
+package io.millrace.sql.function.string;
+
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.FunctionBinder;
+import io.millrace.sql.function.FunctionFamily;
+import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.Kernels;
+import io.millrace.sql.function.Resolved;
+import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Trait;
+import io.millrace.sql.text.TextBuffer;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.StringInput;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
+
+/** Finding and replacing in strings: plain, LIKE, and regular expressions (Java's, which are close to RE2's). */
+public final class SearchFunctions implements FunctionFamily {
+    private static final Pattern GROUP_REFERENCE = Pattern.compile("\\\\(\\d)");
+    /** A character of UTF-8 where each byte is a char. */
+    private static final String ANY_CHARACTER = "(?>[\\xC0-\\xFF][\\x80-\\xBF]*+|.)";
+
+    @Override
+    public void register(FunctionRegistry.Registration r) {
+        position(r, "position", List.of(), false, false);
+        r.add("locate", (a, c) -> {
+            // MySQL's order: what is looked for comes first.
+            Signatures.count("locate", a, 2, 3);
+            List<Argument> turned = new ArrayList<>(a);
+            Collections.swap(turned, 0, 1);
+            Resolved position = FunctionBinder.bind(
+                    Objects.requireNonNull(c.functions().find("position")), turned, c);
+            return new Resolved(position.type(), (columns, n) -> {
+                Column[] order = columns.clone();
+                order[0] = columns[1];
+                order[1] = columns[0];
+                return position.kernel().apply(order, n);
+            });
+        }, Trait.ANY_CASE);
+        position(r, "positionCaseInsensitive", List.of(), true, false);
+        position(r, "positionUTF8", List.of(), false, true);
+        position(r, "positionCaseInsensitiveUTF8", List.of(), true, true);
+        count(r, "countSubstrings", false);
+        count(r, "countSubstringsCaseInsensitive", true);
+        like(r, "like", false, false);
+        like(r, "notLike", false, true);
+        like(r, "ilike", true, false);
+        like(r, "notILike", true, true);
+        r.add("match", List.of("REGEXP_MATCHES"), (a, c) -> matches("match", a));
+        r.add("replaceOne", (a, c) -> replace("replaceOne", a, false), Trait.ANY_CASE);
+        r.add("replaceAll", List.of("replace"), (a, c) -> replace("replaceAll", a, true), Trait.ANY_CASE);
+        r.add("replaceRegexpOne", (a, c) -> replaceRegexp("replaceRegexpOne", a, false));
+        r.add("replaceRegexpAll", List.of("REGEXP_REPLACE"), (a, c) -> replaceRegexp("replaceRegexpAll", a, true),
+                Trait.ANY_CASE);
+        r.add("translate", (a, c) -> translate(a));
+        r.add("extract", (a, c) -> extract(a));
+        r.add("regexpExtract", List.of("REGEXP_EXTRACT"), (a, c) -> regexpExtract(a));
+        r.add("extractAll", (a, c) -> extractAll(a));
+        r.add("countMatches", (a, c) -> {
+            Pattern pattern = pattern("countMatches", a, 1, 0);
+            return Kernels.measureString("countMatches", a.subList(0, 1), NumberType.UINT64, (b, from, end) -> {
+                Matcher m = WatchedText.matcher(pattern, latin1(b, from, end));
+                long n = 0;
+                while (m.find()) {
+                    n += m.end() > m.start() ? 1 : 0;
+                }
+                return n;
+            });
+        });
+        any(r, "multiSearchAny", false);
+        any(r, "multiMatchAny", true);
+        r.add("hasToken", (a, c) -> token("hasToken", a, 0));
+        r.add("hasTokenCaseInsensitive", (a, c) -> token("hasTokenCaseInsensitive", a, Pattern.CASE_INSENSITIVE));
+    }
+
+    private static Resolved token(String name, List<Argument> a, int flags) {
+        Signatures.count(name, a, 2);
+        Signatures.string(name, a, 0);
+        String token = latin1(Signatures.constantString(name, a, 1));
+        if (!token.matches("[A-Za-z0-9\\x80-\\xFF]*")) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Needle must not contain whitespace or separator characters");
+        }
+        Pattern pattern = Pattern.compile("(?<![A-Za-z0-9\\x80-\\xFF])" + Pattern.quote(token)
+                + "(?![A-Za-z0-9\\x80-\\xFF])", flags);
+        return Kernels.measureString(name, a.subList(0, 1), Kernels.UINT8,
+                (b, from, end) -> !token.isEmpty() && WatchedText.matcher(pattern, latin1(b, from, end)).find() ? 1
+                        : 0);
+    }
+
+    /** Regular expressions see one char per byte, so that positions are byte positions and nothing is malformed. */
+    static String latin1(byte[] b, int from, int end) {
+        return new String(b, from, end - from, StandardCharsets.ISO_8859_1);
+    }
+
+    static String latin1(String text) {
+        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    }
+
+    static void put(TextBuffer out, String latin1) {
+        for (int i = 0; i < latin1.length(); i++) {
+            out.put(latin1.charAt(i));
+        }
+    }
+
+    static Pattern pattern(String name, List<Argument> a, int index, int flags) {
+        if (a.size() <= index) {
+            Signatures.count(name, a, index + 1);
+        }
+        String regexp = Signatures.constantString(name, a, index);
+        return compile(regexp, flags);
+    }
+
+    static Pattern compile(String regexp, int flags) {
+        try {
+            // RE2's (?s) is on by default in ClickHouse's match; named groups are written (?P<name>…).
+            return Pattern.compile(latin1(regexp.replace("(?P<", "(?<")), flags | Pattern.DOTALL);
+        } catch (PatternSyntaxException e) {
+            throw new UserException(ErrorCode.CANNOT_COMPILE_REGEXP,
+                    "OptimizedRegularExpression: cannot compile re2: " + regexp
+                            + ", error: " + e.getDescription(),
+                    e);
+        }
+    }
+
+    private static void position(FunctionRegistry.Registration r, String name, List<String> aliases, boolean fold,
+            boolean utf8) {
+        r.add(name, aliases, (a, c) -> {
+            Signatures.count(name, a, 2, 3);
+            Signatures.string(name, a, 0);
+            Signatures.string(name, a, 1);
+            if (a.size() == 3) {
+                Signatures.integer(name, a, 2);
+            }
+            return new Resolved(NumberType.UINT64, (columns, n) -> {
+                StringInput text = StringInput.of(columns[0]);
+                StringInput part = StringInput.of(columns[1]);
+                LongInput start = a.size() == 3 ? Kernels.integers(columns, a, 2) : null;
+                return Kernels.longs(NumberType.UINT64, n, row -> {
+                    String t = utf8 ? text.string(row) : text.latin1(row);
+                    String p = utf8 ? part.string(row) : part.latin1(row);
+                    long from = start == null ? 0 : Math.max(0, start.at(row) - 1);
+                    if (from > t.length()) {
+                        return 0;
+                    }
+                    int at = fold
+                            ? TextSearch.indexOf(t.toLowerCase(Locale.ROOT), p.toLowerCase(Locale.ROOT), (int) from)
+                            : TextSearch.indexOf(t, p, (int) from);
+                    return at < 0 ? 0 : utf8 ? t.codePointCount(0, at) + 1 : at + 1;
+                });
+            });
+        }, Trait.ANY_CASE);
+    }
+
+    private static void count(FunctionRegistry.Registration r, String name, boolean fold) {
+        r.add(name, (a, c) -> Kernels.compareStrings(name, a, NumberType.UINT64, (text, part, row) -> {
+            String t = fold ? text.latin1(row).toLowerCase(Locale.ROOT) : text.latin1(row);
+            String p = fold ? part.latin1(row).toLowerCase(Locale.ROOT) : part.latin1(row);
+            long n = 0;
+            for (int at = TextSearch.indexOf(t, p, 0); at >= 0 && !p.isEmpty(); at = TextSearch.indexOf(t, p,
+                    at + p.length())) {
+                n++;
+            }
+            return n;
+        }));
+    }
+
+    private static void any(FunctionRegistry.Registration r, String name, boolean regexp) {
+        r.add(name, (a, c) -> {
+            Signatures.count(name, a, 2);
+            Signatures.string(name, a, 0);
+            if (!(a.get(1).type() instanceof ArrayType t) || t.element() != StringType.STRING
+                    || !a.get(1).isConstant()) {
+                throw Signatures.illegal(name, a, 1);
+            }
+            StringInput parts = StringInput
+                    .of(ColumnShapes.compact(Objects.requireNonNull(a.get(1)
+                            .constant())).elements());
+            int count = ColumnShapes
+                    .compact(Objects.requireNonNull(a.get(1).constant()))
+                    .lengthAt(0);
+            Pattern[] patterns = new Pattern[count];
+            for (int i = 0; i < count; i++) {
+                patterns[i] = compile(regexp ? parts.string(i) : Pattern.quote(parts.string(i)), 0);
+            }
+            return Kernels.measureString(name, a.subList(0, 1), Kernels.UINT8, (b, from, end) -> {
+                String text = latin1(b, from, end);
+                for (Pattern p : patterns) {
+                    if (WatchedText.matcher(p, text).find()) {
+                        return 1;
+                    }
+                }
+                return 0;
+            });
+        });
+    }
+
+    private static void like(FunctionRegistry.Registration r, String name, boolean fold, boolean negated) {
+        r.add(name, (a, c) -> {
+            Signatures.count(name, a, 2);
+            Signatures.string(name, a, 0);
+            Signatures.string(name, a, 1);
+            Pattern constant = a.get(1).isConstant() ? likePattern(a.get(1).string(), fold) : null;
+            return new Resolved(Kernels.UINT8, (columns, n) -> {
+                StringInput text = StringInput.of(columns[0]);
+                StringInput like = StringInput.of(columns[1]);
+                return Kernels.longs(Kernels.UINT8, n, row -> {
+                    Pattern p = constant == null ? likePattern(like.string(row), fold) : constant;
+                    String t = fold ? text.string(row) : text.latin1(row);
+                    return WatchedText.matcher(p, t).matches() != negated ? 1 : 0;
+                });
+            });
+        });
+    }
+
+    /**
+     * What stands between two %, found where it first comes, need never be looked for further on. So these parts are atomic
+     * groups, and only what follows the last % is tried in several places.
+     */
+    private static Pattern likePattern(String like, boolean fold) {
+        StringBuilder regexp = new StringBuilder();
+        StringBuilder part = new StringBuilder();
+        boolean afterPercent = false;
+        String text = fold ? like : latin1(like);
+        for (int i = 0; i < text.length(); i++) {
+            char ch = text.charAt(i);
+            if (ch == '\\' && i + 1 == text.length()) {
+                throw new UserException(ErrorCode.CANNOT_PARSE_ESCAPE_SEQUENCE,
+                        "Invalid escape sequence at the end of LIKE pattern '" + like + "'");
+            }
+            if (ch == '\\' && "%_\\".indexOf(text.charAt(i + 1)) >= 0) {
+                part.append(Pattern.quote(String.valueOf(text.charAt(++i))));
+            } else if (ch == '%') {
+                if (!afterPercent) {
+                    regexp.append(part);
+                } else if (!part.isEmpty()) {
+                    regexp.append("(?>.*?").append(part).append(')');
+                }
+                part.setLength(0);
+                afterPercent = true;
+            } else if (ch == '_') {
+                part.append(fold ? "." : ANY_CHARACTER);
+            } else {
+                part.append(Pattern.quote(String.valueOf(ch)));
+            }
+        }
+        regexp.append(afterPercent ? ".*" : "").append(part);
+        return Pattern.compile(regexp.toString(),
+                Pattern.DOTALL | (fold ? Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE : 0));
+    }
+
+    private static Resolved matches(String name, List<Argument> a) {
+        Signatures.count(name, a, 2);
+        if (!a.get(1).isConstant()) {
+            return Kernels.compareStrings(name, a, Kernels.UINT8,
+                    (text, pattern,
+                            row) -> WatchedText.matcher(compile(pattern.string(row), 0), text.latin1(row)).find() ? 1
+                                    : 0);
+        }
+        Pattern pattern = pattern(name, a, 1, 0);
+        return Kernels.measureString(name, a.subList(0, 1), Kernels.UINT8,
+                (b, from, end) -> WatchedText.matcher(pattern, latin1(b, from, end)).find() ? 1 : 0);
+    }
+
+    private static Resolved replace(String name, List<Argument> a, boolean all) {
+        Signatures.count(name, a, 3);
+        for (int i = 0; i < 3; i++) {
+            Signatures.string(name, a, i);
+        }
+        return new Resolved(StringType.STRING, (columns, n) -> {
+            StringInput text = StringInput.of(columns[0]);
+            StringInput part = StringInput.of(columns[1]);
+            StringInput with = StringInput.of(columns[2]);
+            return Kernels.strings(n, (row, out) -> {
+                int at = text.start(row);
+                int end = text.end(row);
+                while (part.length(row) > 0) {
+                    int found = TextSearch.indexOf(text.bytes(), at, end, part.bytes(), part.start(row), part.end(row));
+                    if (found < 0) {
+                        break;
+                    }
+                    out.put(text.bytes(), at, found - at);
+                    out.put(with.bytes(), with.start(row), with.length(row));
+                    at = found + part.length(row);
+                    if (!all) {
+                        break;
+                    }
+                }
+                out.put(text.bytes(), at, end - at);
+            });
+        });
+    }
+
+    private static Resolved replaceRegexp(String name, List<Argument> a, boolean all) {
+        Signatures.count(name, a, 3);
+        Signatures.string(name, a, 0);
+        Pattern pattern = pattern(name, a, 1, 0);
+        String written = Signatures.constantString(name, a, 2);
+        String replacement = javaReplacement(written);
+        Matcher reference = GROUP_REFERENCE.matcher(written.replace("\\\\", ""));
+        int groupCount = pattern.matcher("").groupCount();
+        while (reference.find()) {
+            if (Integer.parseInt(reference.group(1)) > groupCount) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS, "Substitution '" + reference.group()
+                        + "' in replacement argument is invalid, regexp has only " + groupCount + " capturing groups");
+            }
+        }
+        boolean nothing = a.get(1).string().isEmpty();
+        return new Resolved(StringType.STRING, (columns, n) -> {
+            StringInput text = StringInput.of(columns[0]);
+            return Kernels.strings(n, (row, out) -> {
+                Matcher m = WatchedText.matcher(pattern, text.latin1(row));
+                put(out, nothing ? text.latin1(row) : all ? m.replaceAll(replacement) : m.replaceFirst(replacement));
+            });
+        });
+    }
+
+    /** {@code \1} becomes {@code $1}; everything else stands for itself. */
+    private static String javaReplacement(String text) {
+        StringBuilder out = new StringBuilder();
+        String bytes = latin1(text);
+        for (int i = 0; i < bytes.length(); i++) {
+            char ch = bytes.charAt(i);
+            if (ch == '\\' && i + 1 < bytes.length() && Character.isDigit(bytes.charAt(i + 1))) {
+                out.append('$').append(bytes.charAt(++i));
+            } else if (ch == '\\' && i + 1 < bytes.length() && bytes.charAt(i + 1) == '\\') {
+                out.append("\\\\");
+                i++;
+            } else if (ch == '$' || ch == '\\') {
+                out.append('\\').append(ch);
+            } else {
+                out.append(ch);
+            }
+        }
+        return out.toString();
+    }
+
+    private static Resolved translate(List<Argument> a) {
+        Signatures.count("translate", a, 3);
+        String from = Signatures.constantString("translate", a, 1);
+        String to = Signatures.constantString("translate", a, 2);
+        return Kernels.mapString("translate", a.subList(0, 1), (b, start, end, out) -> {
+            for (int i = start; i < end; i++) {
+                int at = from.indexOf(b[i] & 0xFF);
+                if (at < 0) {
+                    out.put(b[i]);
+                } else if (at < to.length()) {
+                    out.put(to.charAt(at));
+                }
+            }
+        });
+    }
+
+    private static Resolved extract(List<Argument> a) {
+        Signatures.count("extract", a, 2);
+        Pattern pattern = pattern("extract", a, 1, 0);
+        return Kernels.mapString("extract", a.subList(0, 1), (b, from, end, out) -> {
+            Matcher m = WatchedText.matcher(pattern, latin1(b, from, end));
+            if (m.find()) {
+                String found = m.groupCount() > 0 ? m.group(1) : m.group();
+                put(out, found == null ? "" : found);
+            }
+        });
+    }
+
+    private static Resolved regexpExtract(List<Argument> a) {
+        Signatures.count("regexpExtract", a, 2, 3);
+        Pattern pattern = pattern("regexpExtract", a, 1, 0);
+        long group = a.size() == 3 ? Signatures.constantInteger("regexpExtract", a, 2) : 1;
+        return Kernels.mapString("regexpExtract", a.subList(0, 1), (b, from, end, out) -> {
+            Matcher m = WatchedText.matcher(pattern, latin1(b, from, end));
+            if (m.find() && group <= m.groupCount()) {
+                String found = m.group((int) group);
+                put(out, found == null ? "" : found);
+            }
+        });
+    }
+
+    private static Resolved extractAll(List<Argument> a) {
+        Signatures.count("extractAll", a, 2);
+        Signatures.string("extractAll", a, 0);
+        Pattern pattern = pattern("extractAll", a, 1, 0);
+        return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
+            StringInput text = StringInput.of(columns[0]);
+            return SplitFunctions.arrays(n, (row, add) -> {
+                Matcher m = WatchedText.matcher(pattern, text.latin1(row));
+                // Nothing can follow a match of nothing.
+                while (m.find() && m.end() > m.start()) {
+                    String found = m.groupCount() > 0 ? m.group(1) : m.group();
+                    add.accept((found == null ? "" : found).getBytes(StandardCharsets.ISO_8859_1));
+                }
+            });
+        });
+    }
+}

@@ -1,0 +1,251 @@
+package io.millrace.sql.function.time;
+
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.FunctionContext;
+import io.millrace.sql.function.FunctionFamily;
+import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.Kernels;
+import io.millrace.sql.function.Resolved;
+import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Trait;
+import io.millrace.sql.function.conversion.ConversionFunctions;
+import io.millrace.sql.text.TextBuffer;
+import io.millrace.sql.time.TimeNames;
+import io.millrace.values.calendar.CivilDate;
+import io.millrace.values.calendar.Ticks;
+import io.millrace.values.calendar.ZoneClock;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.IntColumnBuilder;
+import io.millrace.values.column.LongColumnBuilder;
+import io.millrace.values.column.NullableColumnBuilder;
+import io.millrace.values.column.StringInput;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.time.BestEffort;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.time.DateType;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Dates and times to text by a pattern, and from text of any notation. */
+public final class DateTimeTextFunctions implements FunctionFamily {
+    private enum OnFailure {
+        THROW, NULL, ZERO
+    }
+
+    @Override
+    public void register(FunctionRegistry.Registration r) {
+        r.add("formatDateTime", List.of("DATE_FORMAT"), (a, c) -> format(a, c), Trait.ANY_CASE);
+        r.add("dateName", (a, c) -> dateName(a, c), Trait.ANY_CASE);
+        r.add("monthName", (a, c) -> {
+            Signatures.count("monthName", a, 1);
+            return name("monthName", a, 0, c,
+                    (day, out) -> out.put(TimeNames.MONTHS.get(CivilDate.of(day).month() - 1)));
+        }, Trait.ANY_CASE);
+        for (boolean us : new boolean[] {false, true}) {
+            for (OnFailure failure : OnFailure.values()) {
+                String suffix = switch (failure) {
+                    case THROW -> "";
+                    case NULL -> "OrNull";
+                    case ZERO -> "OrZero";
+                };
+                String name = "parseDateTimeBestEffort" + (us ? "US" : "") + suffix;
+                Trait[] traits = us || failure != OnFailure.THROW ? new Trait[] {Trait.MAY_THROW}
+                        : new Trait[] {Trait.MAY_THROW, Trait.ANY_CASE};
+                r.add(name, (a, c) -> bestEffort(name, a, c, us, failure, -1), traits);
+                String name64 = "parseDateTime64BestEffort" + (us ? "US" : "") + suffix;
+                r.add(name64, (a, c) -> bestEffort(name64, a, c, us, failure, 3), Trait.MAY_THROW);
+                if (!us) {
+                    String name32 = "parseDateTime32BestEffort" + suffix;
+                    r.add(name32, (a, c) -> bestEffort(name32, a, c, false, failure, -1), Trait.MAY_THROW);
+                }
+            }
+        }
+    }
+
+    private static Resolved bestEffort(String name, List<Argument> a, FunctionContext c, boolean us, OnFailure failure,
+            int precision) {
+        boolean wide = precision >= 0;
+        Signatures.count(name, a, 1, wide ? 3 : 2);
+        Signatures.string(name, a, 0);
+        int digits = wide ? ConversionFunctions.precision(name, a, 1) : 0;
+        ZoneId given = ConversionFunctions.zone(name, a, wide ? 2 : 1);
+        DataType plain = wide ? new DateTime64Type(digits, given) : new DateTimeType(given);
+        DataType type = failure == OnFailure.NULL ? new NullableType(plain) : plain;
+        ZoneId zone = given == null ? c.serverZone() : given;
+        long perSecond = Ticks.perSecond(digits);
+        return new Resolved(type, (columns, n) -> {
+            StringInput in = StringInput.of(columns[0]);
+            BestEffort parser = BestEffort.in(zone, us, InstantSource.fixed(c.now()));
+            ColumnBuilder out = type.newBuilder(n);
+            ColumnBuilder values = out instanceof NullableColumnBuilder b ? b.values() : out;
+            for (int i = 0; i < n; i++) {
+                boolean parsed = parser.readWhole(in.bytes(), in.start(i), in.end(i));
+                if (!parsed && failure == OnFailure.THROW) {
+                    throw new UserException(ErrorCode.CANNOT_PARSE_DATETIME,
+                            "Cannot parse DateTime: '" + in.string(i) + "' is no date or time: in function " + name);
+                }
+                if (!parsed && out instanceof NullableColumnBuilder b) {
+                    b.appendNull();
+                    continue;
+                }
+                long seconds = parsed ? parser.epochSecond() : 0;
+                if (values instanceof LongColumnBuilder b) {
+                    b.append(parsed ? seconds * perSecond + parser.nanos() / (1_000_000_000L / perSecond) : 0);
+                } else {
+                    ((IntColumnBuilder) values).append((int) Math.clamp(seconds, 0L, 0xFFFFFFFFL));
+                }
+                if (out instanceof NullableColumnBuilder b) {
+                    b.endValue();
+                }
+            }
+            return out.build();
+        });
+    }
+
+    private interface DayText {
+        void put(long day, TextBuffer out);
+    }
+
+    private static Resolved name(String function, List<Argument> a, int index, FunctionContext c, DayText text) {
+        TimeFunctions.time(function, a, index);
+        DataType from = a.get(index).type();
+        ZoneId zone = TimeFunctions.zone(from, c);
+        return new Resolved(StringType.STRING, (columns, n) -> {
+            LongInput days = LongInput
+                    .of(TimeFunctions.parts(columns[index], from, zone, NumberType.INT64,
+                            n, (day, second) -> day), true);
+            return Kernels.strings(n, (row, out) -> text.put(days.at(row), out));
+        });
+    }
+
+    private static Resolved dateName(List<Argument> a, FunctionContext c) {
+        Signatures.count("dateName", a, 2, 3);
+        String part = Signatures.constantString("dateName", a, 0);
+        return switch (part) {
+            case "weekday" ->
+                name("dateName", a, 1, c, (day, out) -> out.put(TimeNames.DAYS.get(CivilDate.dayOfWeek(day) - 1)));
+            case "month" ->
+                name("dateName", a, 1, c, (day, out) -> out.put(TimeNames.MONTHS.get(CivilDate.of(day).month() - 1)));
+            case "year" -> name("dateName", a, 1, c, (day, out) -> out.putLong(CivilDate.of(day).year(), true));
+            case "day" -> name("dateName", a, 1, c, (day, out) -> out.putLong(CivilDate.of(day).day(), true));
+            case "quarter" ->
+                name("dateName", a, 1, c, (day, out) -> out.putLong((CivilDate.of(day).month() + 2) / 3, true));
+            case "dayofyear" ->
+                name("dateName", a, 1, c, (day, out) -> out.putLong(CivilDate.of(day).dayOfYear(), true));
+            case "week" -> name("dateName", a, 1, c, (day, out) -> out.putLong(TimeFunctions.isoWeek(day), true));
+            default -> throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    part + " isn't a valid date part in function dateName");
+        };
+    }
+
+    static Resolved format(List<Argument> a, FunctionContext c) {
+        Signatures.count("formatDateTime", a, 2, 3);
+        TimeFunctions.time("formatDateTime", a, 0);
+        String pattern = Signatures.constantString("formatDateTime", a, 1);
+        if (pattern.replace("%%", "").endsWith("%")) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "'%' must not be the last character in the format string, use '%%' instead");
+        }
+        DataType from = a.getFirst().type();
+        boolean zoneOfRow = a.size() == 3 && !a.get(2).isConstant();
+        if (zoneOfRow) {
+            Signatures.string("formatDateTime", a, 2);
+        }
+        ZoneId given = zoneOfRow ? null : ConversionFunctions.zone("formatDateTime", a, 2);
+        ZoneId zone = given == null ? TimeFunctions.zone(from, c) : given;
+        boolean date = from == DateType.DATE || from == DateType.DATE32;
+        int digits = from instanceof DateTime64Type t ? t.precision() : 0;
+        long ticks = Ticks.perSecond(digits);
+        return new Resolved(StringType.STRING, (columns, n) -> {
+            LongInput in = LongInput.of(columns[0], from);
+            ZoneClock same = new ZoneClock(zone);
+            StringInput zones = zoneOfRow ? StringInput.of(columns[2]) : null;
+            Map<String, ZoneClock> clocks = new HashMap<>();
+            return Kernels.strings(n, (row, out) -> {
+                ZoneClock clock = zones == null ? same : clocks.computeIfAbsent(zones.string(row), id -> {
+                    ZoneId named = ConversionFunctions.zoneOf(id);
+                    return named == null ? same : new ZoneClock(named);
+                });
+                long v = in.at(row);
+                long epoch = date ? v * 86_400L : Math.floorDiv(v, ticks);
+                long local = date ? epoch : clock.toWall(epoch);
+                put(pattern, out, Math.floorDiv(local, 86_400L), (int) Math.floorMod(local, 86_400L),
+                        date ? 0 : Math.floorMod(v, ticks), digits, date ? 0 : clock.offsetAt(epoch));
+            });
+        });
+    }
+
+    private static void put(String pattern, TextBuffer out, long day, int second, long fraction, int digits,
+            int offset) {
+        CivilDate d = CivilDate.of(day);
+        int hour = second / 3600;
+        int minute = second / 60 % 60;
+        for (int i = 0; i < pattern.length(); i++) {
+            char ch = pattern.charAt(i);
+            if (ch != '%' || i + 1 == pattern.length()) {
+                out.putUtf8(String.valueOf(ch));
+                continue;
+            }
+            switch (pattern.charAt(++i)) {
+                case 'Y' -> out.putPadded(d.year(), 4);
+                case 'y' -> out.putPadded(d.year() % 100, 2);
+                case 'C' -> out.putPadded(d.year() / 100, 2);
+                case 'm' -> out.putPadded(d.month(), 2);
+                case 'c' -> out.putPadded(d.month(), 2);
+                case 'd' -> out.putPadded(d.day(), 2);
+                case 'e' -> out.putLong(d.day(), true);
+                case 'H', 'k' -> out.putPadded(hour, 2);
+                case 'I', 'h', 'l' -> out.putPadded((hour + 11) % 12 + 1L, 2);
+                case 'i' -> out.putPadded(minute, 2);
+                case 'M' -> out.put(TimeNames.MONTHS.get(d.month() - 1));
+                case 'b' -> out.put(TimeNames.MONTHS.get(d.month() - 1).substring(0, 3));
+                case 'W' -> out.put(TimeNames.DAYS.get(CivilDate.dayOfWeek(day) - 1));
+                case 'a' -> out.put(TimeNames.DAYS.get(CivilDate.dayOfWeek(day) - 1).substring(0, 3));
+                case 's', 'S' -> out.putPadded(second % 60, 2);
+                case 'f' -> out.putPadded(digits <= 6 ? fraction * Ticks.perSecond(6 - digits)
+                        : fraction / Ticks.perSecond(digits - 6),
+                        6);
+                case 'F' -> put("%Y-%m-%d", out, day, second, fraction, digits, offset);
+                case 'D' -> {
+                    out.putPadded(d.month(), 2);
+                    out.put('/');
+                    out.putPadded(d.day(), 2);
+                    out.put('/');
+                    out.putPadded(d.year() % 100, 2);
+                }
+                case 'T' -> put("%H:%i:%S", out, day, second, fraction, digits, offset);
+                case 'R' -> put("%H:%i", out, day, second, fraction, digits, offset);
+                case 'r' -> put("%I:%i %p", out, day, second, fraction, digits, offset);
+                case 'p' -> out.put(hour < 12 ? "AM" : "PM");
+                case 'j' -> out.putPadded(d.dayOfYear(), 3);
+                case 'u' -> out.putLong(CivilDate.dayOfWeek(day), true);
+                case 'w' -> out.putLong(CivilDate.dayOfWeek(day) % 7, true);
+                case 'V' -> out.putPadded(TimeFunctions.isoWeek(day), 2);
+                case 'G' -> out.putPadded(TimeFunctions.isoYear(day), 4);
+                case 'g' -> out.putPadded(TimeFunctions.isoYear(day) % 100, 2);
+                case 'Q' -> out.putLong((d.month() + 2) / 3, true);
+                case 'z' -> {
+                    out.put(offset < 0 ? '-' : '+');
+                    out.putPadded(Math.abs(offset) / 3600, 2);
+                    out.putPadded(Math.abs(offset) / 60 % 60, 2);
+                }
+                case 'n' -> out.put('\n');
+                case 't' -> out.put('\t');
+                case '%' -> out.put('%');
+                default -> throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                        "Wrong syntax '" + pattern + "', unexpected symbol '"
+                                + pattern.charAt(i) + "' for function formatDateTime");
+            }
+        }
+    }
+}

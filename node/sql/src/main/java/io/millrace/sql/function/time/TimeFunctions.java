@@ -1,0 +1,298 @@
+package io.millrace.sql.function.time;
+
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.FunctionContext;
+import io.millrace.sql.function.FunctionFamily;
+import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.Kernels;
+import io.millrace.sql.function.Resolved;
+import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Trait;
+import io.millrace.sql.function.conversion.ConversionFunctions;
+import io.millrace.sql.function.number.ArithmeticFunctions;
+import io.millrace.sql.time.Weeks;
+import io.millrace.values.calendar.CivilDate;
+import io.millrace.values.calendar.Ticks;
+import io.millrace.values.calendar.ZoneClock;
+import io.millrace.values.cast.Casts;
+import io.millrace.values.column.Column;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Conversion;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeType;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Now, parts of dates and times, unix timestamps. */
+public final class TimeFunctions implements FunctionFamily {
+
+    /** From a local time to a number; {@code day} is days since the epoch, {@code second} of the day. */
+    interface LocalPart {
+        long of(long day, int second);
+    }
+
+    @Override
+    public void register(FunctionRegistry.Registration r) {
+        r.add("now", List.of("NOW", "CURRENT_TIMESTAMP", "current_timestamp", "localtimestamp"), (a, c) -> now(a, c),
+                Trait.PER_QUERY, Trait.ANY_CASE);
+        r.add("now64", (a, c) -> now64(a, c), Trait.PER_QUERY);
+        r.add("today", List.of("current_date", "CURRENT_DATE", "curdate"), (a, c) -> day(a, c, 0), Trait.PER_QUERY,
+                Trait.ANY_CASE);
+        r.add("yesterday", (a, c) -> day(a, c, -1), Trait.PER_QUERY);
+        part(r, "toYear", List.of("YEAR"), NumberType.UINT16, (day, second) -> CivilDate.of(day).year());
+        part(r, "toQuarter", List.of("QUARTER"), NumberType.UINT8,
+                (day, second) -> (CivilDate.of(day).month() + 2) / 3);
+        part(r, "toMonth", List.of("MONTH"), NumberType.UINT8, (day, second) -> CivilDate.of(day).month());
+        part(r, "toDayOfMonth", List.of("DAY", "DAYOFMONTH"), NumberType.UINT8,
+                (day, second) -> CivilDate.of(day).day());
+        part(r, "toDayOfYear", List.of("DAYOFYEAR"), NumberType.UINT16, (day, second) -> CivilDate.of(day).dayOfYear());
+        part(r, "toHour", List.of("HOUR"), NumberType.UINT8, (day, second) -> second / 3600);
+        part(r, "toMinute", List.of("MINUTE"), NumberType.UINT8, (day, second) -> second / 60 % 60);
+        part(r, "toSecond", List.of("SECOND"), NumberType.UINT8, (day, second) -> second % 60);
+        part(r, "toYYYYMM", List.of(), NumberType.UINT32, (day, second) -> {
+            CivilDate d = CivilDate.of(day);
+            return d.year() * 100L + d.month();
+        });
+        part(r, "toYYYYMMDD", List.of(), NumberType.UINT32, (day, second) -> yearMonthDay(day));
+        part(r, "toYYYYMMDDhhmmss", List.of(), NumberType.UINT64,
+                (day, second) -> yearMonthDay(day) * 1_000_000 + second / 3600
+                        * 10_000L + second / 60 % 60 * 100L + second % 60);
+        part(r, "toRelativeYearNum", List.of(), NumberType.UINT16, (day, second) -> CivilDate.of(day).year());
+        part(r, "toRelativeMonthNum", List.of(), NumberType.UINT32,
+                (day, second) -> CivilDate.of(day).year() * 12L + CivilDate.of(day)
+                        .month());
+        part(r, "toRelativeWeekNum", List.of(), NumberType.UINT32, (day, second) -> (day + 3) / 7);
+        part(r, "toRelativeDayNum", List.of(), NumberType.UINT32, (day, second) -> day);
+        part(r, "toISOYear", List.of(), NumberType.UINT16, (day, second) -> isoYear(day));
+        part(r, "toISOWeek", List.of(), NumberType.UINT8, (day, second) -> isoWeek(day));
+        r.add("toDayOfWeek", List.of("DAYOFWEEK"), (a, c) -> dayOfWeek(a, c), Trait.ANY_CASE);
+        r.add("toWeek", List.of("week"), (a, c) -> week("toWeek", a, c, NumberType.UINT8, Weeks::week), Trait.ANY_CASE);
+        r.add("toYearWeek", List.of("yearweek"),
+                (a, c) -> week("toYearWeek", a, c, NumberType.UINT32, Weeks::yearWeek), Trait.ANY_CASE);
+        r.add("timeZoneOffset", List.of("timezoneOffset"), (a, c) -> offset(a, c));
+        r.add("toMillisecond", (a, c) -> {
+            Signatures.count("toMillisecond", a, 1, 2);
+            time("toMillisecond", a, 0);
+            DataType type = a.getFirst().type();
+            long ticks = type instanceof DateTime64Type t ? Ticks.perSecond(t.precision()) : 1;
+            return ArithmeticFunctions.longs(NumberType.UINT16, a.subList(0, 1),
+                    (x, y) -> Math.floorMod(x, ticks) * 1000
+                            / ticks);
+        });
+        r.add("toUnixTimestamp", (a, c) -> unixTimestamp(a, c), Trait.MAY_THROW);
+        for (int[] unit : new int[][] {{0, 0}, {3, 1}, {6, 2}, {9, 3}}) {
+            String suffix = List.of("Second", "Milli", "Micro", "Nano").get(unit[1]);
+            int precision = unit[0];
+            r.add("toUnixTimestamp64" + suffix, (a, c) -> toUnix64("toUnixTimestamp64" + suffix, a, precision));
+            r.add("fromUnixTimestamp64" + suffix, (a, c) -> fromUnix64("fromUnixTimestamp64" + suffix, a, precision));
+        }
+        r.add("fromUnixTimestamp", List.of("FROM_UNIXTIME"), (a, c) -> {
+            Signatures.count("fromUnixTimestamp", a, 1, 3);
+            Signatures.integer("fromUnixTimestamp", a, 0);
+            DataType type = new DateTimeType(null);
+            Resolved time = ArithmeticFunctions.longs(type, a.subList(0, 1), (x, y) -> Math.clamp(x, 0L, 0xFFFFFFFFL));
+            if (a.size() == 1) {
+                return time;
+            }
+            List<Argument> formatted = new ArrayList<>(a);
+            formatted.set(0, new Argument(type, null));
+            Resolved text = DateTimeTextFunctions.format(formatted, c);
+            return new Resolved(text.type(), (columns, n) -> {
+                Column[] times = columns.clone();
+                times[0] = time.kernel().apply(columns, n);
+                return text.kernel().apply(times, n);
+            });
+        });
+        r.add("toTimeZone", List.of("toTimezone"), (a, c) -> {
+            Signatures.count("toTimeZone", a, 2);
+            ZoneId zone = ConversionFunctions.zone("toTimeZone", a, 1);
+            DataType type = switch (a.getFirst().type()) {
+                case DateTimeType t -> new DateTimeType(zone);
+                case DateTime64Type t -> new DateTime64Type(t.precision(), zone);
+                default -> throw Signatures.illegal("toTimeZone", a, 0);
+            };
+            return new Resolved(type, (columns, n) -> columns[0]);
+        });
+        r.add("timezoneOf", List.of("timeZoneOf"),
+                (a, c) -> {
+                    Signatures.count("timeZoneOf", a, 1);
+                    return Kernels.constantString(zone(a.getFirst().type(), c).getId());
+                });
+    }
+
+    /** Seconds east of UTC. */
+    private static Resolved offset(List<Argument> a, FunctionContext c) {
+        Signatures.count("timeZoneOffset", a, 1);
+        DataType from = a.getFirst().type();
+        if (!(from instanceof DateTimeType) && !(from instanceof DateTime64Type)) {
+            throw Signatures.illegal("timeZoneOffset", a, 0);
+        }
+        long ticks = from instanceof DateTime64Type t ? Ticks.perSecond(t.precision()) : 1;
+        return new Resolved(NumberType.INT32, (columns, n) -> {
+            ZoneClock clock = new ZoneClock(zone(from, c));
+            LongInput in = LongInput.of(columns[0], from);
+            return Kernels.longs(NumberType.INT32, n, row -> clock.offsetAt(Math.floorDiv(in.at(row), ticks)));
+        });
+    }
+
+    private static long yearMonthDay(long day) {
+        CivilDate d = CivilDate.of(day);
+        return d.year() * 10_000L + d.month() * 100L + d.day();
+    }
+
+    /** The year of the week's Thursday. */
+    static long isoYear(long day) {
+        return CivilDate.of(day - CivilDate.dayOfWeek(day) + 4).year();
+    }
+
+    static long isoWeek(long day) {
+        long thursday = day - CivilDate.dayOfWeek(day) + 4;
+        return (CivilDate.of(thursday).dayOfYear() - 1) / 7 + 1L;
+    }
+
+    static ZoneId zone(DataType type, FunctionContext c) {
+        ZoneId zone = switch (type) {
+            case DateTimeType t -> t.zone();
+            case DateTime64Type t -> t.zone();
+            default -> null;
+        };
+        return zone == null ? c.serverZone() : zone;
+    }
+
+    /** Reads dates and times of any type as local days and seconds. */
+    static Column parts(Column column, DataType type, ZoneId zone, DataType result, int n, LocalPart part) {
+        LongInput in = LongInput.of(column, type);
+        if (type == DateType.DATE || type == DateType.DATE32) {
+            return Kernels.longs(result, n, row -> part.of(in.at(row), 0));
+        }
+        ZoneClock clock = new ZoneClock(zone);
+        long ticks = type instanceof DateTime64Type t ? Ticks.perSecond(t.precision()) : 1;
+        return Kernels.longs(result, n, row -> {
+            long local = clock.toWall(ticks == 1 ? in.at(row) : Math.floorDiv(in.at(row), ticks));
+            return part.of(Math.floorDiv(local, 86_400L), (int) Math.floorMod(local, 86_400L));
+        });
+    }
+
+    static void time(String name, List<Argument> a, int index) {
+        if (!TimeType.isTime(a.get(index).type())) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Illegal type " + a.get(index).type().text()
+                    + " of argument of function " + name + ". Should be Date, Date32, DateTime or DateTime64");
+        }
+    }
+
+    private static void part(FunctionRegistry.Registration r, String name, List<String> aliases, DataType type,
+            LocalPart part) {
+        r.add(name, aliases, (a, c) -> {
+            Signatures.count(name, a, 1, 2);
+            time(name, a, 0);
+            DataType from = a.getFirst().type();
+            ZoneId given = ConversionFunctions.zone(name, a, 1);
+            ZoneId zone = given == null ? zone(from, c) : given;
+            return new Resolved(type, (columns, n) -> parts(columns[0], from, zone, type, n, part));
+        }, aliases.isEmpty() ? new Trait[0] : new Trait[] {Trait.ANY_CASE});
+    }
+
+    private static Resolved now(List<Argument> a, FunctionContext c) {
+        Signatures.count("now", a, 0, 1);
+        return Kernels.constantLong(new DateTimeType(ConversionFunctions.zone("now", a, 0)), c.now().getEpochSecond());
+    }
+
+    private static Resolved now64(List<Argument> a, FunctionContext c) {
+        Signatures.count("now64", a, 0, 2);
+        int precision = ConversionFunctions.precision("now64", a, 0);
+        DataType type = new DateTime64Type(precision, ConversionFunctions.zone("now64", a, 1));
+        Instant now = c.now();
+        long perSecond = Ticks.perSecond(precision);
+        return Kernels.constantLong(type,
+                now.getEpochSecond() * perSecond + now.getNano() / (1_000_000_000L / perSecond));
+    }
+
+    private static Resolved day(List<Argument> a, FunctionContext c, int shift) {
+        Signatures.count("today", a, 0);
+        return Kernels.constantLong(DateType.DATE,
+                new ZoneClock(c.serverZone()).localDay(c.now().getEpochSecond()) + shift);
+    }
+
+    private static Resolved dayOfWeek(List<Argument> a, FunctionContext c) {
+        Signatures.count("toDayOfWeek", a, 1, 3);
+        time("toDayOfWeek", a, 0);
+        long mode = a.size() > 1 ? Signatures.constantInteger("toDayOfWeek", a, 1) : 0;
+        DataType from = a.getFirst().type();
+        ZoneId given = ConversionFunctions.zone("toDayOfWeek", a, 2);
+        ZoneId zone = given == null ? zone(from, c) : given;
+        return new Resolved(NumberType.UINT8,
+                (columns, n) -> parts(columns[0], from, zone, NumberType.UINT8, n, (day, second) -> {
+                    int monday = CivilDate.dayOfWeek(day);
+                    return switch ((int) mode & 3) {
+                        case 0 -> monday;
+                        case 1 -> monday - 1;
+                        case 2 -> monday % 7;
+                        default -> monday % 7 + 1;
+                    };
+                }));
+    }
+
+    private interface WeekNumber {
+        long of(long day, int mode);
+    }
+
+    private static Resolved week(String name, List<Argument> a, FunctionContext c, DataType type, WeekNumber number) {
+        Signatures.count(name, a, 1, 3);
+        if (StringType.isStringLike(a.getFirst().type())) {
+            Conversion read = Casts.of(a.getFirst().type(), new DateTimeType(null), c.serverZone());
+            List<Argument> asTime = new ArrayList<>(a);
+            asTime.set(0, new Argument(new DateTimeType(null), null));
+            Resolved ofTime = week(name, asTime, c, type, number);
+            return new Resolved(type, (columns, n) -> ofTime.kernel().apply(new Column[] {read.apply(columns[0])}, n));
+        }
+        time(name, a, 0);
+        long mode = a.size() > 1 ? Signatures.constantInteger(name, a, 1) : 0;
+        if (mode < 0) {
+            throw Signatures.illegal(name, a, 1);
+        }
+        DataType from = a.getFirst().type();
+        ZoneId given = ConversionFunctions.zone(name, a, 2);
+        ZoneId zone = given == null ? zone(from, c) : given;
+        return new Resolved(type, (columns, n) -> parts(columns[0], from, zone, type, n,
+                (day, second) -> number.of(day, (int) mode)));
+    }
+
+    private static Resolved unixTimestamp(List<Argument> a, FunctionContext c) {
+        Signatures.count("toUnixTimestamp", a, 1, 2);
+        DataType from = a.getFirst().type();
+        ZoneId given = ConversionFunctions.zone("toUnixTimestamp", a, 1);
+        DateTimeType as = new DateTimeType(given);
+        if (!TimeType.isTime(from) && !StringType.isStringLike(from) && !NumberRules.isInteger(from)) {
+            throw Signatures.illegal("toUnixTimestamp", a, 0);
+        }
+        Conversion conversion = Casts.of(from, as, c.serverZone());
+        return new Resolved(NumberType.UINT32, (columns, n) -> conversion.apply(columns[0]));
+    }
+
+    private static Resolved toUnix64(String name, List<Argument> a, int precision) {
+        Signatures.count(name, a, 1);
+        if (!(a.getFirst().type() instanceof DateTime64Type t)) {
+            throw Signatures.illegal(name, a, 0);
+        }
+        long up = Ticks.perSecond(Math.max(0, precision - t.precision()));
+        long down = Ticks.perSecond(Math.max(0, t.precision() - precision));
+        return ArithmeticFunctions.longs(NumberType.INT64, a, (x, y) -> x * up / down);
+    }
+
+    private static Resolved fromUnix64(String name, List<Argument> a, int precision) {
+        Signatures.count(name, a, 1, 2);
+        Signatures.integer(name, a, 0);
+        DataType type = new DateTime64Type(precision, ConversionFunctions.zone(name, a, 1));
+        return ArithmeticFunctions.longs(type, a.subList(0, 1), (x, y) -> x);
+    }
+}
