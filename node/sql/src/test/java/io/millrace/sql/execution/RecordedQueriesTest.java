@@ -7,13 +7,18 @@ import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
 import io.millrace.values.type.Field;
-import io.millrace.values.type.array.ArrayType;
-import io.millrace.values.type.tuple.TupleType;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,30 +27,40 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Queries with what ClickHouse 26.7 answered them: names, types and rows as TabSeparatedWithNamesAndTypes, or the error.
- * A case is a line with the query and lines that start with two spaces with the answer.
+ * A case is a line with the query and lines that start with two spaces with the answer. An error may be its code alone.
  */
 class RecordedQueriesTest {
+    private static final FormatSettings SETTINGS = FormatSettings.defaults(ZoneOffset.UTC);
 
     @TestFactory
-    Stream<DynamicTest> answersAsClickHouseDoes() throws IOException {
+    Stream<DynamicTest> answersAsClickHouseDoes() throws IOException, URISyntaxException {
         List<DynamicTest> tests = new ArrayList<>();
-        for (String file : List.of("queries", "functions", "joins_and_clauses", "types_and_errors", "clients", "names",
-                "arrays_and_numbers", "hashes", "times", "texts_and_casts", "texts_to_values", "aggregates",
-                "tuples")) {
+        for (String file : files()) {
             for (List<String> recorded : cases(file)) {
                 String query = recorded.getFirst();
                 List<String> expected = recorded.subList(1, recorded.size());
                 tests.add(DynamicTest.dynamicTest(file + ": " + query,
-                        () -> assertThat(answer(query)).isEqualTo(expected)));
+                        () -> assertThat(answer(query, expected.getFirst().matches("  !! \\d+"))).isEqualTo(expected)));
             }
         }
         assertThat(tests).hasSizeGreaterThan(150);
         return tests.stream();
     }
 
+    private static List<String> files() throws IOException, URISyntaxException {
+        Path refused = Path.of(RecordedQueriesTest.class.getResource("refused.txt").toURI());
+        try (Stream<Path> all = Files.list(refused.getParent())) {
+            return all.filter(file -> !file.equals(refused))
+                    .map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(".txt"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
     private static List<List<String>> cases(String file) throws IOException {
         List<List<String>> cases = new ArrayList<>();
-        try (InputStream in = RecordedQueriesTest.class.getResourceAsStream(file + ".txt")) {
+        try (InputStream in = RecordedQueriesTest.class.getResourceAsStream(file)) {
             for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
                 if (line.startsWith("  ")) {
                     cases.getLast().add(line);
@@ -57,7 +72,7 @@ class RecordedQueriesTest {
         return cases;
     }
 
-    private static List<String> answer(String sql) {
+    private static List<String> answer(String sql, boolean isCodeEnough) {
         List<String> lines = new ArrayList<>();
         try {
             Query query = ((Statement.SelectStatement) SqlParser.parse(sql).statement()).query();
@@ -76,7 +91,7 @@ class RecordedQueriesTest {
             }
         } catch (UserException e) {
             lines.clear();
-            String text = e.describe();
+            String text = isCodeEnough ? Integer.toString(e.code().number()) : e.describe();
             lines.add("  !! " + text.substring(0, Math.min(400, text.length())));
         }
         return lines;
@@ -85,11 +100,9 @@ class RecordedQueriesTest {
     private static String row(Block block, int row) {
         List<String> values = new ArrayList<>();
         for (int c = 0; c < block.columns().size(); c++) {
-            Field field = block.schema().field(c);
-            String text = Blocks.text(block, c, row);
-            boolean array = field.type() instanceof ArrayType || field.type() instanceof TupleType;
-            values.add(block.column(c).isNull(row) ? "\\N"
-                    : array ? text.replace("\\", "\\\\").replace("\\\\'", "\\'") : escaped(text));
+            ByteSink text = new ByteSink(64);
+            block.schema().field(c).type().newWriter(SETTINGS).escaped(Columns.full(block.column(c)), row, text);
+            values.add(text.copyString());
         }
         return String.join("\t", values);
     }
