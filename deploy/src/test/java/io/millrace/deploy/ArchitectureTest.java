@@ -103,7 +103,7 @@ final class ArchitectureTest {
     void eachLibraryHasOneHome() {
         livesOnlyIn(List.of("io.millrace.coordination..", "io.millrace.deploy.."), "org.apache.curator..",
                 "org.apache.zookeeper..");
-        livesOnlyIn(List.of("io.millrace.storage.store.."), "org.rocksdb..");
+        livesOnlyIn(List.of("io.millrace.storage.rocks.."), "org.rocksdb..");
         livesOnlyIn(List.of("io.millrace.ingest..", "io.millrace.deploy.."), "org.apache.kafka..", "kafka..");
         livesOnlyIn(List.of("io.millrace.server.rpc.."), "io.grpc..");
     }

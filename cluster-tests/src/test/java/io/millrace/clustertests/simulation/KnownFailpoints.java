@@ -1,7 +1,7 @@
 package io.millrace.clustertests.simulation;
 
 import io.millrace.coordination.failpoint.Failpoints;
-import io.millrace.ingest.consume.BlockSink;
+import io.millrace.ingest.block.BlockSink;
 import io.millrace.storage.store.PartStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -16,7 +16,7 @@ import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.storage.store.RecordChange;
+import io.millrace.storage.medium.RecordChange;
 import io.millrace.storage.table.TableStorage;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;

@@ -5,7 +5,7 @@ import io.millrace.deploy.cli.CommandLine;
 import io.millrace.deploy.local.AotCache;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.deploy.local.LocalNode;
-import io.millrace.storage.store.NativeLibrary;
+import io.millrace.storage.rocks.NativeLibrary;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;

@@ -1,8 +1,8 @@
 package io.millrace.jmh.stage;
 
 import io.millrace.storage.part.SortKey;
+import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.PartStore;
-import io.millrace.storage.store.StoreOptions;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.storage.table.PartSetChange;
 import io.millrace.storage.table.PartSnapshot;

@@ -6,6 +6,8 @@ import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.Gap;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.ingest.source.RecordSource;
+import io.millrace.ingest.source.TopicIds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -3,6 +3,7 @@ package io.millrace.ingest.consume;
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.ingest.fetch.LogBounds;
+import io.millrace.ingest.source.RecordSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

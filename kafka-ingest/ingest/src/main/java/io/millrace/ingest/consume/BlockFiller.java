@@ -1,6 +1,11 @@
 package io.millrace.ingest.consume;
 
 import io.millrace.formats.input.BlockBuilder;
+import io.millrace.ingest.block.PolledRecords;
+import io.millrace.ingest.block.RecordDecoder;
+import io.millrace.ingest.block.SpareArrays;
+import io.millrace.ingest.block.VirtualColumn;
+import io.millrace.ingest.block.VirtualColumns;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.ingest.fetch.MessageRun;
 import io.millrace.ingest.settings.ErrorMode;

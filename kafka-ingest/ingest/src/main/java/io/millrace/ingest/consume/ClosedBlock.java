@@ -2,6 +2,8 @@ package io.millrace.ingest.consume;
 
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.log.SourceRange;
+import io.millrace.ingest.block.SourceBlock;
+import io.millrace.ingest.block.SpareArrays;
 import io.millrace.values.type.Block;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;

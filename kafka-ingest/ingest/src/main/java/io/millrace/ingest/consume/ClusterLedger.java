@@ -5,6 +5,7 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.ingest.source.TopicIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

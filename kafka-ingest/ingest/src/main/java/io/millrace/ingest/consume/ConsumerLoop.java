@@ -6,6 +6,8 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.ingest.consume.CommitPipeline.Finished;
 import io.millrace.ingest.consume.CommitPipeline.Result;
+import io.millrace.ingest.source.Departure;
+import io.millrace.ingest.source.RecordSource;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

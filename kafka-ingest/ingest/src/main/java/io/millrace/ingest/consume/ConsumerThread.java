@@ -2,6 +2,9 @@ package io.millrace.ingest.consume;
 
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Worker;
+import io.millrace.ingest.source.Departure;
+import io.millrace.ingest.source.RecordSource;
+import io.millrace.ingest.source.RecordSources;
 import java.time.Duration;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;

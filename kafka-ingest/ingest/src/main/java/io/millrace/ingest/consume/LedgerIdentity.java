@@ -5,6 +5,7 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.ingest.source.TopicIds;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

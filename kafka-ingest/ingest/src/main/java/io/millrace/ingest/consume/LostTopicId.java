@@ -2,6 +2,7 @@ package io.millrace.ingest.consume;
 
 import io.millrace.coordination.ledger.Gap;
 import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.ingest.source.TopicIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

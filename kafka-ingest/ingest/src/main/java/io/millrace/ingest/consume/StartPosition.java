@@ -1,6 +1,7 @@
 package io.millrace.ingest.consume;
 
 import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.ingest.source.TopicIds;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.jspecify.annotations.Nullable;
 

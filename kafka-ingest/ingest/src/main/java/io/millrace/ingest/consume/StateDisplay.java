@@ -1,5 +1,7 @@
 package io.millrace.ingest.consume;
 
+import io.millrace.ingest.source.RecordSource;
+
 /** Tells now and then, for system tables, what a consumer is doing and why nothing comes. Owned by the consumer's thread. */
 final class StateDisplay {
     /** Asking for lags is not free. */

@@ -3,6 +3,7 @@ package io.millrace.ingest.consume;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.settings.TopicPattern;
+import io.millrace.ingest.source.TopicIds;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.millrace.ingest.memory;
 
 import io.millrace.coordination.thread.Bell;
-import io.millrace.ingest.consume.Departure;
-import io.millrace.ingest.consume.RecordSource;
 import io.millrace.ingest.fetch.ListedRun;
 import io.millrace.ingest.fetch.MessageRun;
 import io.millrace.ingest.memory.SimulatedGroup.News;
+import io.millrace.ingest.source.Departure;
+import io.millrace.ingest.source.RecordSource;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;

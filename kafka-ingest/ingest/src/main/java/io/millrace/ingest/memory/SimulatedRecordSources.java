@@ -1,8 +1,8 @@
 package io.millrace.ingest.memory;
 
 import io.millrace.coordination.thread.Threads;
-import io.millrace.ingest.consume.RecordSources;
-import io.millrace.ingest.consume.TopicIds;
+import io.millrace.ingest.source.RecordSources;
+import io.millrace.ingest.source.TopicIds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 /**
  * Kafka in this process, as far as consumption sees it: brokers with logs, and the coordinator of consumer groups. For
- * simulations and tests; it implements {@link io.millrace.ingest.consume.RecordSource} and its neighbours, and the same
+ * simulations and tests; it implements {@link io.millrace.ingest.source.RecordSource} and its neighbours, and the same
  * contract test runs against it and against Kafka's client with a real broker. Deterministic: no thread is started, nothing
  * is drawn at random, and time is that of the given clock: what is due (a member that was silent for too long) happens when
  * anybody next calls, or at {@link io.millrace.ingest.memory.SimulatedKafka#tick}.

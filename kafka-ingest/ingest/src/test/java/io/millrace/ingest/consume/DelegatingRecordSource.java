@@ -1,6 +1,8 @@
 package io.millrace.ingest.consume;
 
 import io.millrace.ingest.fetch.MessageRun;
+import io.millrace.ingest.source.Departure;
+import io.millrace.ingest.source.RecordSource;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;

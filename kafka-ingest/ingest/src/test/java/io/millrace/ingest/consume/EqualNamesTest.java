@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.ingest.consume.LoopFixture.World;
+import io.millrace.ingest.source.TopicIds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,5 +1,6 @@
 package io.millrace.ingest.consume;
 
+import io.millrace.ingest.source.TopicIds;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;

@@ -2,6 +2,8 @@ package io.millrace.ingest.consume;
 
 import io.millrace.ingest.fetch.ListedRun;
 import io.millrace.ingest.fetch.MessageRun;
+import io.millrace.ingest.source.Departure;
+import io.millrace.ingest.source.RecordSource;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -11,6 +11,7 @@ import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.SettingValue;
+import io.millrace.ingest.source.Departure;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.LongColumnBuilder;
 import io.millrace.values.column.StringColumn;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.ingest.source.Departure;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;

@@ -3,6 +3,7 @@ package io.millrace.ingest.consume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.ingest.source.Departure;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;

@@ -2,6 +2,8 @@ package io.millrace.ingest.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.ingest.source.Departure;
+import io.millrace.ingest.source.TopicIds;
 import java.util.Map;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterAll;

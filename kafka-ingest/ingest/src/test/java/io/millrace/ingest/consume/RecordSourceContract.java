@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.millrace.ingest.fetch.Message;
 import io.millrace.ingest.fetch.MessageRun;
+import io.millrace.ingest.source.Departure;
+import io.millrace.ingest.source.RecordSource;
+import io.millrace.ingest.source.TopicIds;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -12,6 +12,8 @@ import io.millrace.ingest.memory.BrokerTransit;
 import io.millrace.ingest.memory.SimulatedKafka;
 import io.millrace.ingest.memory.SimulatedRecordSources;
 import io.millrace.ingest.memory.SimulatedTiming;
+import io.millrace.ingest.source.RecordSource;
+import io.millrace.ingest.source.TopicIds;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

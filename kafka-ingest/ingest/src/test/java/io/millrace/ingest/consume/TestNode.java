@@ -16,6 +16,7 @@ import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.KafkaTableSettings.SessionDefaults;
 import io.millrace.ingest.settings.SettingValue;
+import io.millrace.ingest.source.Departure;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;

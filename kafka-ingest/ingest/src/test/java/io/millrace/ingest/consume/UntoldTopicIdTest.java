@@ -10,6 +10,7 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.ingest.consume.LoopFixture.World;
+import io.millrace.ingest.source.TopicIds;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

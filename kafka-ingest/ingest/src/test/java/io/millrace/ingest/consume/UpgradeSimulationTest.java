@@ -3,6 +3,7 @@ package io.millrace.ingest.consume;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.memory.MultiFault;
+import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.consume.LoopFixture.World;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.values.column.LongColumn;

@@ -2,13 +2,13 @@ package io.millrace.server.table;
 
 import io.millrace.coordination.meter.BlockStage;
 import io.millrace.coordination.thread.Threads;
-import io.millrace.ingest.consume.BlockSink;
+import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.SourceBlock;
+import io.millrace.ingest.block.UncommittedBlock;
 import io.millrace.ingest.consume.ConsumerStatus;
-import io.millrace.ingest.consume.Departure;
 import io.millrace.ingest.consume.KafkaTableConsumer;
-import io.millrace.ingest.consume.SourceBlock;
 import io.millrace.ingest.consume.Tuning;
-import io.millrace.ingest.consume.UncommittedBlock;
+import io.millrace.ingest.source.Departure;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.values.error.ErrorCode;

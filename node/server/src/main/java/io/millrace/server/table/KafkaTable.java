@@ -1,6 +1,6 @@
 package io.millrace.server.table;
 
-import io.millrace.ingest.consume.VirtualColumn;
+import io.millrace.ingest.block.VirtualColumn;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.server.catalog.TableEntry;

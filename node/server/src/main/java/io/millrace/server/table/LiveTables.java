@@ -2,7 +2,7 @@ package io.millrace.server.table;
 
 import io.millrace.coordination.table.TablePath;
 import io.millrace.ingest.consume.ConsumerStatus;
-import io.millrace.ingest.consume.Departure;
+import io.millrace.ingest.source.Departure;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.CatalogStep;
 import io.millrace.server.catalog.CatalogStep.Effect;

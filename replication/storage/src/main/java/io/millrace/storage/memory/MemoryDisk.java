@@ -2,10 +2,10 @@ package io.millrace.storage.memory;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.store.Medium;
-import io.millrace.storage.store.PartDirectory;
-import io.millrace.storage.store.RecordChange;
-import io.millrace.storage.store.StoreFailures;
+import io.millrace.storage.medium.Medium;
+import io.millrace.storage.medium.PartDirectory;
+import io.millrace.storage.medium.RecordChange;
+import io.millrace.storage.rocks.StoreFailures;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

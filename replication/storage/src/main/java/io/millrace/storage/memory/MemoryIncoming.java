@@ -1,7 +1,7 @@
 package io.millrace.storage.memory;
 
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.store.IncomingFile;
+import io.millrace.storage.medium.IncomingFile;
 import java.io.IOException;
 
 /** A part file being received. Owned by one thread. */

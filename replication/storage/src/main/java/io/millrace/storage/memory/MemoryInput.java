@@ -1,7 +1,7 @@
 package io.millrace.storage.memory;
 
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.store.PartInput;
+import io.millrace.storage.medium.PartInput;
 import java.util.Map;
 
 /** The pairs of a part file. Owned by one thread. */

@@ -1,13 +1,13 @@
 package io.millrace.storage.memory;
 
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.store.IncomingFile;
-import io.millrace.storage.store.Medium;
-import io.millrace.storage.store.PartDirectory;
-import io.millrace.storage.store.PartFile;
-import io.millrace.storage.store.PartInput;
-import io.millrace.storage.store.PartOutput;
-import io.millrace.storage.store.RecordChange;
+import io.millrace.storage.medium.IncomingFile;
+import io.millrace.storage.medium.Medium;
+import io.millrace.storage.medium.PartDirectory;
+import io.millrace.storage.medium.PartFile;
+import io.millrace.storage.medium.PartInput;
+import io.millrace.storage.medium.PartOutput;
+import io.millrace.storage.medium.RecordChange;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

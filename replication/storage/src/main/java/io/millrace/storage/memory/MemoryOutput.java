@@ -1,8 +1,8 @@
 package io.millrace.storage.memory;
 
 import io.millrace.coordination.log.PartId;
+import io.millrace.storage.medium.PartOutput;
 import io.millrace.storage.part.FileHash;
-import io.millrace.storage.store.PartOutput;
 
 /** A part file being written. Owned by one thread. */
 final class MemoryOutput implements PartOutput {

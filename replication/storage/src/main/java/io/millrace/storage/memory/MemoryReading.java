@@ -1,6 +1,6 @@
 package io.millrace.storage.memory;
 
-import io.millrace.storage.store.PartFile;
+import io.millrace.storage.medium.PartFile;
 
 /** The bytes of a part file. Owned by one thread. */
 final class MemoryReading implements PartFile {

@@ -1,5 +1,5 @@
 /**
- * A disk in this process: what {@link io.millrace.storage.store.Medium} promises, and the faults it warns of, on demand.
+ * A disk in this process: what {@link io.millrace.storage.medium.Medium} promises, and the faults it warns of, on demand.
  * For simulations and for the tests of every module above; it lives with the code it must stay equal to, and the same
  * contract test runs against it and against RocksDB in a directory.
  *

@@ -6,7 +6,13 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.meter.Meters;
+import io.millrace.storage.medium.IncomingFile;
+import io.millrace.storage.medium.Medium;
+import io.millrace.storage.medium.PartDirectory;
+import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.rocks.RocksMedium;
+import io.millrace.storage.rocks.StoreOptions;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -53,7 +59,7 @@ public final class PartStore implements AutoCloseable {
 
     /** In a directory, which it creates when there is none; see {@link #open(Medium, Failpoints, InstantSource)}. */
     public static PartStore open(Path directory, StoreOptions options, Failpoints failpoints, InstantSource clock) {
-        return open(Medium.in(directory, options), failpoints, clock);
+        return open(RocksMedium.open(directory, options), failpoints, clock);
     }
 
     /**

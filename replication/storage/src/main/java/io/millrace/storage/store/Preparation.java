@@ -3,6 +3,8 @@ package io.millrace.storage.store;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.storage.medium.PartDirectory;
+import io.millrace.storage.medium.PartOutput;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartScratch;
 import io.millrace.storage.part.PartSpec;

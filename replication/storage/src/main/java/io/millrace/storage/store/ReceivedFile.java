@@ -2,6 +2,10 @@ package io.millrace.storage.store;
 
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.PartFact;
+import io.millrace.storage.medium.Medium;
+import io.millrace.storage.medium.PartDirectory;
+import io.millrace.storage.medium.PartFile;
+import io.millrace.storage.medium.PartInput;
 import io.millrace.storage.part.ManifestCodec;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;

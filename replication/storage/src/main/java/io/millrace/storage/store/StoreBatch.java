@@ -1,6 +1,7 @@
 package io.millrace.storage.store;
 
 import io.millrace.coordination.log.PartId;
+import io.millrace.storage.medium.RecordChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

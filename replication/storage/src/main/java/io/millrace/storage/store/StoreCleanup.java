@@ -1,6 +1,8 @@
 package io.millrace.storage.store;
 
 import io.millrace.coordination.log.PartId;
+import io.millrace.storage.medium.Medium;
+import io.millrace.storage.medium.PartDirectory;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

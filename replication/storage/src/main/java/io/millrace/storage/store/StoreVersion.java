@@ -1,6 +1,10 @@
 package io.millrace.storage.store;
 
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.storage.medium.Medium;
+import io.millrace.storage.medium.PartDirectory;
+import io.millrace.storage.medium.RecordChange;
+import io.millrace.storage.rocks.DatabaseOpening;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

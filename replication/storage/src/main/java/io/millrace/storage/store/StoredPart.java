@@ -3,6 +3,7 @@ package io.millrace.storage.store;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartReader;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.millrace.storage.transfer;
 
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.store.IncomingFile;
+import io.millrace.storage.medium.IncomingFile;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.millrace.storage.transfer;
 
-import io.millrace.storage.store.PartFile;
+import io.millrace.storage.medium.PartFile;
 import java.nio.file.Path;
 import java.util.Optional;
 

@@ -9,6 +9,7 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.values.column.LongColumnBuilder;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;

@@ -16,6 +16,7 @@ import io.millrace.storage.part.PartReader;
 import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnFixtures;
 import io.millrace.values.column.ColumnFixtures.Draw;

@@ -11,6 +11,7 @@ import io.millrace.storage.part.GoldenFile;
 import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.values.column.ColumnFixtures;
 import io.millrace.values.column.ColumnFixtures.Draw;
 import io.millrace.values.type.Block;

@@ -1,0 +1,44 @@
+package io.millrace.ingest.source;
+
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.ClusterResource;
+import org.apache.kafka.common.ClusterResourceListener;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands out views of the fetched buffer instead of copies. The client allocates a heap buffer per fetch, or per record when the
+ * batch is compressed, and never writes to it again, so a view stays valid as long as it is held.
+ */
+public final class ViewDeserializer implements Deserializer<ByteBuffer>, ClusterResourceListener {
+    private volatile String cluster = "";
+
+    /** The client tells it with everything that it learns of topics. */
+    @Override
+    public void onUpdate(ClusterResource resource) {
+        if (resource.clusterId() != null) {
+            cluster = resource.clusterId();
+        }
+    }
+
+    /** Id of the Kafka cluster that the client is connected to; empty while it is not, or if the brokers tell none. */
+    public String cluster() {
+        return cluster;
+    }
+
+    @Override
+    public @Nullable ByteBuffer deserialize(String topic, byte @Nullable [] data) {
+        return data == null ? null : ByteBuffer.wrap(data);
+    }
+
+    @Override
+    public @Nullable ByteBuffer deserialize(String topic, Headers headers, @Nullable ByteBuffer data) {
+        if (data == null || data.hasArray()) {
+            return data;
+        }
+        byte[] copy = new byte[data.remaining()];
+        data.duplicate().get(copy);
+        return ByteBuffer.wrap(copy);
+    }
+}

@@ -1,0 +1,5 @@
+/** What the store needs of a disk: small records, a database of parts, and part files. */
+@NullMarked
+package io.millrace.storage.medium;
+
+import org.jspecify.annotations.NullMarked;

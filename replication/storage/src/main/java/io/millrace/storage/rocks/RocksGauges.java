@@ -1,0 +1,70 @@
+package io.millrace.storage.rocks;
+
+import io.millrace.coordination.meter.Meters;
+import java.util.function.DoubleSupplier;
+import java.util.function.UnaryOperator;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What RocksDB tells of itself without being made to count. Any thread, inside the store's gate. */
+final class RocksGauges {
+    private static final Logger LOG = LoggerFactory.getLogger(RocksGauges.class);
+
+    private final Database database;
+
+    private RocksGauges(Database database) {
+        this.database = database;
+    }
+
+    /** @param gate lets a question in, or answers {@link Double#NaN} when the store is closed */
+    static void register(Database database, Meters meters, UnaryOperator<DoubleSupplier> gate) {
+        RocksGauges gauges = new RocksGauges(database);
+        register(meters, gate, "millrace_rocksdb_memtable_bytes", "Memory of RocksDB's write buffers.",
+                () -> gauges.sum("rocksdb.cur-size-all-mem-tables"));
+        register(meters, gate, "millrace_rocksdb_block_cache_bytes",
+                "Memory of RocksDB's cache of blocks, write buffers included.", () -> database.cache().getUsage());
+        register(meters, gate, "millrace_rocksdb_block_cache_pinned_bytes",
+                "Memory of blocks in the cache that are being read.", () -> database.cache().getPinnedUsage());
+        register(meters, gate, "millrace_rocksdb_compactions", "Compactions that run now.",
+                () -> gauges.one("rocksdb.num-running-compactions"));
+        register(meters, gate, "millrace_rocksdb_flushes", "Write buffers that are being flushed now.",
+                () -> gauges.one("rocksdb.num-running-flushes"));
+        register(meters, gate, "millrace_rocksdb_write_stopped",
+                "1 while RocksDB takes no writes because compactions are behind.",
+                () -> gauges.one("rocksdb.is-write-stopped"));
+        register(meters, gate, "millrace_rocksdb_delayed_write_bytes_per_second",
+                "To what RocksDB slows writes down because compactions are behind; 0 if it does not.",
+                () -> gauges.one("rocksdb.actual-delayed-write-rate"));
+        register(meters, gate, "millrace_rocksdb_background_errors", "Flushes and compactions that have failed.",
+                () -> gauges.one("rocksdb.background-errors"));
+        register(meters, gate, "millrace_rocksdb_disk_bytes", "Files of the database, parts included.",
+                () -> gauges.sum("rocksdb.total-sst-files-size"));
+    }
+
+    private static void register(Meters meters, UnaryOperator<DoubleSupplier> gate, String name, String help,
+            DoubleSupplier question) {
+        meters.gauge(name, help, gate.apply(question));
+    }
+
+    private double sum(String property) {
+        try {
+            return database.db().getAggregatedLongProperty(property);
+        } catch (RocksDBException e) {
+            return unknown(property, e);
+        }
+    }
+
+    private double one(String property) {
+        try {
+            return database.db().getLongProperty(property);
+        } catch (RocksDBException e) {
+            return unknown(property, e);
+        }
+    }
+
+    private static double unknown(String property, RocksDBException e) {
+        LOG.debug("RocksDB does not tell {}", property, e);
+        return Double.NaN;
+    }
+}

@@ -1,0 +1,101 @@
+package io.millrace.storage.rocks;
+
+import io.millrace.storage.medium.PartOutput;
+import io.millrace.storage.part.FileHash;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Queue;
+
+/** Writes one part file. Owned by one thread; close it in any case. */
+final class SstOutput implements PartOutput {
+    private static final int BUFFERS_KEPT = 4;
+
+    private final StoreFailures failures;
+    private final StoreQuota quota;
+    private final Path path;
+    private final Queue<WriteBuffers> spareBuffers;
+    private final WriteBuffers buffers;
+    private final FileChannel channel;
+    private final FileHash hash = new FileHash();
+    private long sizeBytes;
+    private boolean isClosed;
+
+    /** @param spareBuffers memory that is reused from file to file */
+    SstOutput(StoreFailures failures, StoreQuota quota, Path path, Queue<WriteBuffers> spareBuffers) {
+        this.failures = failures;
+        this.quota = quota;
+        this.path = path;
+        this.spareBuffers = spareBuffers;
+        try {
+            this.channel = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
+                    StandardOpenOption.TRUNCATE_EXISTING);
+        } catch (IOException e) {
+            throw failures.of(e, "opening " + path.getFileName());
+        }
+        WriteBuffers spare = spareBuffers.poll();
+        this.buffers = spare == null ? new WriteBuffers() : spare;
+        buffers.table.reset();
+    }
+
+    @Override
+    public void put(byte[] key, byte[] value, int length) {
+        try {
+            quota.take(key.length + length);
+        } catch (IOException e) {
+            throw failures.of(e, "writing " + path.getFileName());
+        }
+        buffers.table.put(key, value, length, this::append);
+    }
+
+    private void append(byte[] bytes, int length) {
+        hash.update(bytes, 0, length);
+        sizeBytes += length;
+        try {
+            for (int from = 0; from < length; from += buffers.direct.capacity()) {
+                buffers.direct.clear();
+                buffers.direct.put(bytes, from, Math.min(buffers.direct.capacity(), length - from)).flip();
+                while (buffers.direct.hasRemaining()) {
+                    channel.write(buffers.direct);
+                }
+            }
+        } catch (IOException e) {
+            throw failures.of(e, "writing " + path.getFileName());
+        }
+    }
+
+    @Override
+    public Finished finish() {
+        buffers.table.finish(this::append);
+        try {
+            channel.force(false);
+        } catch (IOException e) {
+            throw failures.of(e, "finishing " + path.getFileName());
+        }
+        return new Finished(sizeBytes, hash.finish());
+    }
+
+    @Override
+    public void close() {
+        if (!isClosed) {
+            isClosed = true;
+            buffers.table.trim();
+            if (spareBuffers.size() < BUFFERS_KEPT) {
+                spareBuffers.add(buffers);
+            }
+            try {
+                channel.close();
+            } catch (IOException e) {
+                throw failures.of(e, "closing " + path.getFileName());
+            }
+        }
+    }
+
+    /** Memory for one file at a time. Owned by one thread. */
+    static final class WriteBuffers {
+        private final SstTable table = new SstTable();
+        private final ByteBuffer direct = ByteBuffer.allocateDirect(1 << 18);
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * The medium of production: a directory with one RocksDB. This is the only user of RocksDB. The package {@code storage.store}
+ * describes the layout.
+ */
+@NullMarked
+package io.millrace.storage.rocks;
+
+import org.jspecify.annotations.NullMarked;
