@@ -17,11 +17,11 @@ import io.millrace.values.type.DictionaryEncoder;
 import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
-import io.millrace.values.type.tuple.TupleType;
 import java.time.ZoneId;
 
 /** Finds the conversion between two types: what is around the values (constants, dictionaries, NULLs) is taken off here. */
@@ -107,7 +107,7 @@ public final class Casts {
         if (StringType.isStringLike(from)) {
             return TextCasts.fromText(to, zone);
         }
-        if (from instanceof TupleType) {
+        if (!from.innerTypes().isEmpty() && !(from instanceof ArrayType)) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "Illegal type " + from.text() + " of a value to be converted to " + to.text());
         }

@@ -17,6 +17,7 @@ import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.type.uuid.UuidType;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,7 @@ public final class DataTypes {
             NothingType.families(),
             NullableType.families(),
             LowCardinalityType.families(),
+            TupleType.families(),
             ArrayType.families()).flatMap(List::stream).toList();
     private static final Map<String, TypeFamily> BY_NAME = new HashMap<>();
     private static final Map<String, TypeFamily> BY_ANY_CASE = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);

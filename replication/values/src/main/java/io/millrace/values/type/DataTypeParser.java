@@ -75,6 +75,25 @@ public final class DataTypeParser {
         return type;
     }
 
+    /** The name that stands before the type of an element, which is read then; null if the type comes at once. */
+    public @Nullable String elementName() {
+        if (peek('`') || peek('"')) {
+            String name = quotedBy(text.charAt(at));
+            if (name.isEmpty()) {
+                throw syntax("a name is empty");
+            }
+            return name;
+        }
+        int start = at;
+        String name = word();
+        skipSpace();
+        if (at < text.length() && Character.isLetter(text.charAt(at))) {
+            return name;
+        }
+        at = start;
+        return null;
+    }
+
     private String word() {
         skipSpace();
         int start = at;
@@ -108,11 +127,15 @@ public final class DataTypeParser {
         if (at >= text.length() || text.charAt(at) != '\'') {
             throw syntax("a quoted string is missing");
         }
+        return quotedBy('\'');
+    }
+
+    private String quotedBy(char quote) {
         StringBuilder out = new StringBuilder();
         for (at++; at < text.length(); at++) {
             char c = text.charAt(at);
-            if (c == '\'') {
-                if (at + 1 < text.length() && text.charAt(at + 1) == '\'') {
+            if (c == quote) {
+                if (at + 1 < text.length() && text.charAt(at + 1) == quote) {
                     at++;
                 } else {
                     at++;

@@ -1,12 +1,13 @@
 package io.millrace.values.type.tuple;
 
-import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.Shape;
 import io.millrace.values.column.TupleColumn;
+import io.millrace.values.column.TupleColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
 import io.millrace.values.text.ValueWriter;
@@ -14,21 +15,91 @@ import io.millrace.values.type.CastContext;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.DataTypeParser;
+import io.millrace.values.type.TypeFamily;
+import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.string.StringType;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One value of each of {@code elements}. So far a type of queries only: the parser of types does not know it, so no table
- * has it.
+ * One value of each of {@code elements}.
+ *
+ * @param names one for each element, or empty if the elements have no names
  */
-public record TupleType(List<DataType> elements) implements DataType {
+public record TupleType(List<DataType> elements, List<String> names) implements DataType {
+    private static final Pattern BARE_NAME = Pattern
+            .compile("(?i)(?!(all|distinct|from|null|select|table|values)$)[a-z_][a-z0-9_]*");
+
     public TupleType {
         elements = List.copyOf(elements);
+        names = List.copyOf(names);
+        if (!names.isEmpty() && names.size() != elements.size()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Either all elements of a tuple have names or none has. Names: " + names);
+        }
+        Set<String> seen = new HashSet<>();
+        for (String name : names) {
+            if (name.isEmpty() || name.equals("null")) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                        "An element of a tuple cannot have the name '" + name + "'");
+            }
+            if (!seen.add(name)) {
+                throw new UserException(ErrorCode.DUPLICATE_COLUMN,
+                        "Two elements of a tuple have the name '" + name + "'");
+            }
+        }
+    }
+
+    public TupleType(List<DataType> elements) {
+        this(elements, List.of());
+    }
+
+    public static List<TypeFamily> families() {
+        return List.of(TypeFamily.named("Tuple", TupleType::parseElements));
+    }
+
+    /** Reads {@code (a Int8, b String)} or {@code (Int8, String)}. */
+    public static TupleType parseElements(DataTypeParser parser) {
+        List<DataType> elements = new ArrayList<>();
+        List<String> names = new ArrayList<>();
+        if (parser.skip('(')) {
+            for (boolean more = true; more && !parser.peek(')'); more = parser.comma()) {
+                String name = parser.elementName();
+                if (name != null) {
+                    names.add(name);
+                }
+                elements.add(parser.type());
+            }
+            parser.close();
+        }
+        return new TupleType(elements, names);
+    }
+
+    public boolean hasNames() {
+        return !names.isEmpty();
+    }
+
+    /** The name of an element; without names, its place counted from 1. */
+    public String nameAt(int index) {
+        return hasNames() ? names.get(index) : String.valueOf(index + 1);
+    }
+
+    private String label(int index) {
+        if (!hasNames()) {
+            return "";
+        }
+        String name = names.get(index);
+        return BARE_NAME.matcher(name).matches() ? name + " "
+                : "`" + ParseFailure.escaped(name).replace("\\'", "'").replace("`", "\\`") + "` ";
     }
 
     /** What a table answers that is asked to keep tuples. */
@@ -38,7 +109,9 @@ public record TupleType(List<DataType> elements) implements DataType {
 
     @Override
     public String text() {
-        return elements.stream().map(DataType::text).collect(Collectors.joining(", ", "Tuple(", ")"));
+        return IntStream.range(0, elements.size())
+                .mapToObj(i -> label(i) + elements.get(i).text())
+                .collect(Collectors.joining(", ", "Tuple(", ")"));
     }
 
     @Override
@@ -48,23 +121,42 @@ public record TupleType(List<DataType> elements) implements DataType {
 
     @Override
     public ValueReader newReader(ReadContext context, ColumnBuilder to) {
-        throw notStored();
+        return new TupleReader(context, (TupleColumnBuilder) to, this);
     }
 
     @Override
     public ValueWriter newWriter(FormatSettings settings) {
-        return new TupleWriter(elements.stream().map(e -> e.newWriter(settings)).toList(), settings);
+        return new TupleWriter(this, settings);
     }
 
     @Override
     public @Nullable Conversion castFrom(DataType from, CastContext context) {
-        if (!(from instanceof TupleType other) || other.elements.size() != elements.size()) {
+        if (StringType.isStringLike(from) || from == NothingType.NOTHING) {
             return null;
         }
+        if (!(from instanceof TupleType other) || !(isCastByName(other) || other.elements.size() == elements.size())) {
+            throw new UserException(ErrorCode.TYPE_MISMATCH, "Cannot convert " + from.text() + " to " + text()
+                    + ": a tuple is made from a string or from a tuple with as many elements");
+        }
         List<Conversion> conversions = IntStream.range(0, elements.size())
-                .mapToObj(i -> context.between(other.elements.get(i), elements.get(i)))
+                .mapToObj(i -> elementFrom(other, i, context))
                 .toList();
-        return column -> tuple((TupleColumn) column, conversions);
+        return column -> new TupleColumn(conversions.stream().map(c -> Columns.full(c.apply(column))).toList(),
+                column.rowCount());
+    }
+
+    private boolean isCastByName(TupleType from) {
+        return hasNames() && from.hasNames();
+    }
+
+    /** From a whole tuple to one element of this type. An element that the source does not have gets its default. */
+    private Conversion elementFrom(TupleType from, int index, CastContext context) {
+        int source = isCastByName(from) ? from.names.indexOf(names.get(index)) : index;
+        if (source < 0) {
+            return column -> Columns.defaults(elements.get(index), column.rowCount());
+        }
+        Conversion conversion = context.between(from.elements.get(source), elements.get(index));
+        return column -> conversion.apply(((TupleColumn) column).elements().get(source));
     }
 
     @Override
@@ -74,7 +166,7 @@ public record TupleType(List<DataType> elements) implements DataType {
         }
         return new TupleType(IntStream.range(0, elements.size())
                 .mapToObj(i -> common.apply(types.stream().map(t -> t.innerTypes().get(i)).toList()))
-                .toList());
+                .toList(), types.stream().allMatch(t -> ((TupleType) t).names.equals(names)) ? names : List.of());
     }
 
     @Override
@@ -84,14 +176,6 @@ public record TupleType(List<DataType> elements) implements DataType {
 
     @Override
     public DataType mapInnerTypes(UnaryOperator<DataType> replace) {
-        return new TupleType(elements.stream().map(replace).toList());
-    }
-
-    private static Column tuple(TupleColumn column, List<Conversion> conversions) {
-        List<Column> elements = new ArrayList<>();
-        for (int i = 0; i < conversions.size(); i++) {
-            elements.add(Columns.full(conversions.get(i).apply(column.elements().get(i))));
-        }
-        return new TupleColumn(elements, column.rowCount());
+        return new TupleType(elements.stream().map(replace).toList(), names);
     }
 }
