@@ -10,6 +10,7 @@ import io.millrace.values.type.TypeFamily;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.enumeration.EnumType;
+import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberType;
@@ -41,6 +42,7 @@ public final class DataTypes {
             NullableType.families(),
             LowCardinalityType.families(),
             TupleType.families(),
+            MapType.families(),
             ArrayType.families()).flatMap(List::stream).toList();
     private static final Map<String, TypeFamily> BY_NAME = new HashMap<>();
     private static final Map<String, TypeFamily> BY_ANY_CASE = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
