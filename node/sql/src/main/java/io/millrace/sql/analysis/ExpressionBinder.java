@@ -19,7 +19,6 @@ import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.ValueText;
 import io.millrace.values.type.array.ArrayType;
-import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
@@ -131,9 +130,9 @@ final class ExpressionBinder {
         }
         try {
             byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-            // Clients escape texts as in tab-separated files. Other types have no escapes, or read their own.
+            // Clients escape texts as in tab-separated files. Arrays and the like read their own escapes.
             StringColumnBuilder given = new StringColumnBuilder(1);
-            given.append(isText(TypeTraits.plain(type)) ? ValueText.unescaped(bytes) : bytes);
+            given.append(TypeTraits.plain(type).innerTypes().isEmpty() ? ValueText.unescaped(bytes) : bytes);
             return analyzer.cast(new Bound.Constant(StringType.STRING, given.build()), type);
         } catch (UserException e) {
             throw new UserException(ErrorCode.BAD_QUERY_PARAMETER,
@@ -143,9 +142,7 @@ final class ExpressionBinder {
         }
     }
 
-    private static boolean isText(DataType plain) {
-        return StringType.isStringLike(plain) || plain instanceof EnumType;
-    }
+    
 
     /** The one value of a subquery; NULL when it has no rows. */
     private Bound scalar(Expression.Subquery s) {

@@ -1,9 +1,9 @@
 package io.millrace.sql.function;
 
-import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
+import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
@@ -17,7 +17,7 @@ public final class Kernels {
 
     /** One string in, one out. */
     public interface StringToString {
-        void apply(byte[] bytes, int from, int end, TextBuffer out);
+        void apply(byte[] bytes, int from, int end, ByteSink out);
     }
 
     /** One string in, an integer out. */
@@ -32,7 +32,7 @@ public final class Kernels {
 
     /** Any row in, a string out. */
     public interface RowToString {
-        void apply(int row, TextBuffer out);
+        void apply(int row, ByteSink out);
     }
 
     /** Any row in, an integer out. */
@@ -80,11 +80,11 @@ public final class Kernels {
 
     public static Column strings(int rowCount, RowToString row) {
         StringColumnBuilder out = new StringColumnBuilder(rowCount);
-        TextBuffer text = new TextBuffer();
+        ByteSink text = new ByteSink(64);
         for (int i = 0; i < rowCount; i++) {
             text.clear();
             row.apply(i, text);
-            out.append(text.bytes(), 0, text.length());
+            out.append(text.array(), 0, text.length());
         }
         return out.build();
     }

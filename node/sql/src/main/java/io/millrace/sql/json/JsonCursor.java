@@ -1,6 +1,6 @@
 package io.millrace.sql.json;
 
-import io.millrace.sql.text.TextBuffer;
+import io.millrace.values.text.ByteSink;
 
 /**
  * Walks one JSON text in place: finds members and elements, tells where values start and end, checks the whole for
@@ -106,9 +106,9 @@ public final class JsonCursor {
             return length == keyEnd - keyFrom
                     && java.util.Arrays.equals(bytes, nameFrom, nameEnd, key, keyFrom, keyEnd);
         }
-        TextBuffer name = new TextBuffer();
+        ByteSink name = new ByteSink(64);
         unescape(nameFrom, nameEnd, name);
-        return java.util.Arrays.equals(name.bytes(), 0, name.length(), key, keyFrom, keyEnd);
+        return java.util.Arrays.equals(name.array(), 0, name.length(), key, keyFrom, keyEnd);
     }
 
     /** What is told of each element or member. */
@@ -171,7 +171,7 @@ public final class JsonCursor {
     }
 
     /** The current value without white space between its tokens. */
-    public void minified(TextBuffer out) {
+    public void minified(ByteSink out) {
         boolean quoted = false;
         for (int i = valueFrom; i < valueEnd; i++) {
             byte b = bytes[i];
@@ -188,12 +188,12 @@ public final class JsonCursor {
     }
 
     /** The current string's characters. */
-    public void string(TextBuffer out) {
+    public void string(ByteSink out) {
         unescape(valueFrom + 1, valueEnd - 1, out);
     }
 
     /** Characters between quotes, escapes resolved. */
-    public void unescape(int start, int stop, TextBuffer out) {
+    public void unescape(int start, int stop, ByteSink out) {
         int i = start;
         while (i < stop) {
             int plain = i;
@@ -218,17 +218,17 @@ public final class JsonCursor {
         }
     }
 
-    private int unicode(int start, int stop, TextBuffer out) {
+    private int unicode(int start, int stop, ByteSink out) {
         int unit = hex(start);
         int i = start + 4;
         if (Character.isHighSurrogate((char) unit) && i + 6 <= stop && bytes[i] == '\\' && bytes[i + 1] == 'u') {
             int low = hex(i + 2);
             if (Character.isLowSurrogate((char) low)) {
-                out.putUtf8(Character.toString(Character.toCodePoint((char) unit, (char) low)));
+                out.put(Character.toString(Character.toCodePoint((char) unit, (char) low)));
                 return i + 6;
             }
         }
-        out.putUtf8(String.valueOf((char) unit));
+        out.put(String.valueOf((char) unit));
         return i;
     }
 

@@ -76,7 +76,17 @@ public abstract class ValueReader {
         }
     }
 
-    /** Whether a failing CAST names the type. */
+    /**
+     * A value as JSONExtract takes it. The text of a string comes without quotes and escapes; {@code kind} is never NULL.
+     *
+     * @return false, with nothing appended, if the value does not fit; a {@link ParseFailure} means the same
+     */
+public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
+whole(b, from, endExclusive);
+return true;
+}
+
+/** Whether a failing CAST names the type. */
     public boolean saysType() {
         return false;
     }

@@ -11,15 +11,18 @@ import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.ServerVersion;
-import io.millrace.sql.text.TextBuffer;
-import io.millrace.sql.text.UuidText;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.Column;
 import io.millrace.values.column.FixedBytesColumn;
+import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
+import io.millrace.values.type.ValueText;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.FixedStringType;
@@ -104,13 +107,18 @@ final class ServerFunctions implements FunctionFamily {
             if (!(a.getFirst().type() instanceof FixedStringType f) || f.lengthBytes() != 16) {
                 throw Signatures.illegal("UUIDNumToString", a, 0);
             }
-            return Kernels.mapString("UUIDNumToString", a, (b, from, end, out) -> {
-                byte[] swapped = new byte[16];
-                for (int i = 0; i < 16; i++) {
-                    swapped[i] = b[from + (i < 8 ? 7 - i : 23 - i)];
-                }
-                UuidText.print(out, swapped, 0);
-            });
+            return new Resolved(StringType.STRING, (columns, n) -> {
+StringInput in = StringInput.of(columns[0]);
+ValueText text = new ValueText(UuidType.UUID, FormatSettings.defaults(c.serverZone()));
+byte[] swapped = new byte[16];
+Column uuid = new FixedBytesColumn(swapped, 16, 0, 1);
+return Kernels.strings(n, (row, out) -> {
+for (int i = 0; i < 16; i++) {
+swapped[i] = in.bytes()[in.start(row) + (i < 8 ? 7 - i : 23 - i)];
+}
+text.write(uuid, 0, out);
+});
+});
         });
         r.add("randomPrintableASCII", (a, c) -> {
             long length = Signatures.constantInteger("randomPrintableASCII", a, 0);
@@ -214,7 +222,7 @@ final class ServerFunctions implements FunctionFamily {
         });
     }
 
-    private static void readable(double value, int step, List<String> units, TextBuffer out) {
+    private static void readable(double value, int step, List<String> units, ByteSink out) {
         double v = value;
         int unit = 0;
         while (Math.abs(v) >= step && unit < units.size() - 1) {

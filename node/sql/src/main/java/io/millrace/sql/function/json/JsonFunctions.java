@@ -14,7 +14,6 @@ import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.string.SplitFunctions;
 import io.millrace.sql.json.JsonCursor;
 import io.millrace.sql.json.JsonReader;
-import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.StringInput;
@@ -23,12 +22,13 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.Integers;
+import io.millrace.values.text.JsonKind;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.ValueText;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.enumeration.EnumType;
-import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
@@ -56,13 +56,13 @@ public final class JsonFunctions implements FunctionFamily {
         typed(r, "JSONExtractInt", NumberType.INT64);
         typed(r, "JSONExtractUInt", NumberType.UINT64);
         typed(r, "JSONExtractFloat", NumberType.FLOAT64);
-        r.add("JSONExtractBool", (a, c) -> extract("JSONExtractBool", a, 1, BoolType.BOOL, NumberType.UINT8, c));
+        r.add("JSONExtractBool", (a, c) -> answer("JSONExtractBool", a, NumberType.UINT8, JsonFunctions::truth));
         r.add("JSONExtract", (a, c) -> {
             Signatures.count("JSONExtract", a, 2, Integer.MAX_VALUE);
             DataType type = DataTypes.parse(Signatures.constantString("JSONExtract", a, a.size() - 1));
-            return extract("JSONExtract", a.subList(0, a.size() - 1), 1, type, type, c);
-        });
-        r.add("JSONExtractRaw", (a, c) -> strings("JSONExtractRaw", a, JsonCursor::minified));
+            return extract("JSONExtract", a.subList(0, a.size() - 1), type, true, c);
+});
+r.add("JSONExtractRaw", (a, c) -> strings("JSONExtractRaw", a, JsonCursor::minified));
         r.add("JSONExtractArrayRaw", (a, c) -> arrays("JSONExtractArrayRaw", a, '['));
         r.add("JSONExtractKeys", (a, c) -> keys("JSONExtractKeys", a));
         r.add("JSONHas", (a, c) -> answer("JSONHas", a, NumberType.UINT8, cursor -> 1));
@@ -107,7 +107,7 @@ public final class JsonFunctions implements FunctionFamily {
     }
 
     private static void typed(Plain r, String name, DataType type) {
-        r.add(name, (a, c) -> extract(name, a, 1, type, type, c));
+        r.add(name, (a, c) -> extract(name, a, type, type == StringType.STRING, c));
     }
 
     /** Moves a cursor along the arguments from {@code first} on: keys and places. */
@@ -156,17 +156,24 @@ public final class JsonFunctions implements FunctionFamily {
         }
     }
 
-    private static Resolved extract(String name, List<Argument> a, int first, DataType type, DataType shown,
-            FunctionContext c) {
-        checkPath(name, a, first);
-        return new Resolved(shown, (columns, n) -> {
-            StringInput json = StringInput.of(columns[0]);
-            Path path = new Path(a, columns, first);
+    /** {@code true}, or an integer other than 0. */
+private static long truth(JsonCursor cursor) {
+if (JsonKind.of(cursor.kind()) != JsonKind.NUMBER) {
+return cursor.kind() == 't' ? 1 : 0;
+}
+return Integers.isInteger(cursor.bytes(), cursor.valueFrom(), cursor.valueEnd()) && Integers.sum(cursor.bytes(), cursor.valueFrom(), cursor.valueEnd()) != 0 ? 1 : 0;
+}
+
+private static Resolved extract(String name, List<Argument> a, DataType type, boolean takesBooleans, FunctionContext c) {
+checkPath(name, a, 1);
+return new Resolved(type, (columns, n) -> {
+StringInput json = StringInput.of(columns[0]);
+Path path = new Path(a, columns, 1);
             JsonCursor cursor = new JsonCursor();
             JsonReader reader = new JsonReader(type, c.serverZone());
             ColumnBuilder out = type.newBuilder(n);
             for (int i = 0; i < n; i++) {
-                if (cursor.open(json.bytes(), json.start(i), json.end(i)) && path.follow(cursor, i, first)) {
+                if (cursor.open(json.bytes(), json.start(i), json.end(i)) && path.follow(cursor, i, 1) && (takesBooleans || JsonKind.of(cursor.kind()) != JsonKind.BOOLEAN)) {
                     reader.read(cursor, out);
                 } else {
                     out.appendDefault();
@@ -177,7 +184,7 @@ public final class JsonFunctions implements FunctionFamily {
     }
 
     private interface ToText {
-        void put(JsonCursor cursor, TextBuffer out);
+        void put(JsonCursor cursor, ByteSink out);
     }
 
     private static Resolved strings(String name, List<Argument> a, ToText text) {
@@ -229,7 +236,7 @@ public final class JsonFunctions implements FunctionFamily {
             Path path = new Path(a, columns, 1);
             JsonCursor cursor = new JsonCursor();
             JsonCursor each = new JsonCursor();
-            TextBuffer text = new TextBuffer();
+            ByteSink text = new ByteSink(64);
             return SplitFunctions.arrays(n, (row, add) -> {
                 if (cursor.open(json.bytes(), json.start(row), json.end(row)) && path.follow(cursor, row, 1) && cursor
                         .kind() == kind) {
@@ -237,7 +244,7 @@ public final class JsonFunctions implements FunctionFamily {
                         each.open(cursor.bytes(), start, stop);
                         text.clear();
                         each.minified(text);
-                        add.accept(Arrays.copyOf(text.bytes(), text.length()));
+                        add.accept(text.copyBytes());
                     });
                 }
             });
@@ -250,14 +257,14 @@ public final class JsonFunctions implements FunctionFamily {
             StringInput json = StringInput.of(columns[0]);
             Path path = new Path(a, columns, 1);
             JsonCursor cursor = new JsonCursor();
-            TextBuffer text = new TextBuffer();
+            ByteSink text = new ByteSink(64);
             return SplitFunctions.arrays(n, (row, add) -> {
                 if (cursor.open(json.bytes(), json.start(row), json.end(row)) && path.follow(cursor, row, 1) && cursor
                         .kind() == '{') {
                     cursor.forEach((nameFrom, nameEnd, start, stop) -> {
                         text.clear();
                         cursor.unescape(nameFrom, nameEnd, text);
-                        add.accept(Arrays.copyOf(text.bytes(), text.length()));
+                        add.accept(text.copyBytes());
                     });
                 }
             });
@@ -310,12 +317,7 @@ public final class JsonFunctions implements FunctionFamily {
         DataType type = a.getFirst().type();
         return new Resolved(StringType.STRING, (columns, n) -> {
             ValueText values = new ValueText(type, FormatSettings.defaults(c.serverZone()));
-            ByteSink text = new ByteSink(64);
-            return Kernels.strings(n, (row, out) -> {
-                text.clear();
-                values.writeJson(columns[0], row, text);
-                out.put(text.array(), 0, text.length());
-            });
+            return Kernels.strings(n, (row, out) -> values.writeJson(columns[0], row, out));
         });
     }
 }

@@ -8,7 +8,6 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.json.JsonCursor;
-import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
@@ -21,7 +20,6 @@ import io.millrace.values.type.NullableType;
 import io.millrace.values.type.ValueText;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
-import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -90,18 +88,18 @@ public final class JsonMergeFunctions implements FunctionFamily {
     private static Map<String, Object> members(JsonCursor cursor) {
         Map<String, Object> members = new LinkedHashMap<>();
         cursor.forEach((nameFrom, nameEnd, start, stop) -> {
-            TextBuffer name = new TextBuffer();
+            ByteSink name = new ByteSink(64);
             cursor.unescape(nameFrom, nameEnd, name);
             JsonCursor value = new JsonCursor();
             value.open(cursor.bytes(), start, stop);
-            members.put(new String(name.bytes(), 0, name.length(), StandardCharsets.UTF_8),
+            members.put(name.copyString(),
                     value.kind() == '{' ? members(value) : text(value));
         });
         return members;
     }
 
     private static String text(JsonCursor value) {
-        TextBuffer out = new TextBuffer();
+        ByteSink out = new ByteSink(64);
         switch (value.kind()) {
             case '[' -> {
                 out.put('[');
@@ -114,23 +112,23 @@ public final class JsonMergeFunctions implements FunctionFamily {
                     if (element.kind() == '{') {
                         write(members(element), out);
                     } else {
-                        out.putUtf8(text(element));
+                        out.put(text(element));
                     }
                 });
                 out.put(']');
             }
             case '"' -> {
-                TextBuffer characters = new TextBuffer();
+                ByteSink characters = new ByteSink(64);
                 value.string(characters);
-                return quoted(new String(characters.bytes(), 0, characters.length(), StandardCharsets.UTF_8));
+                return quoted(characters.copyString());
             }
             default -> {
                 value.minified(out);
-                String written = new String(out.bytes(), 0, out.length(), StandardCharsets.UTF_8);
+                String written = out.copyString();
                 return written.matches("-?\\d+") || !written.matches("[-\\d].*") ? written : number(written);
             }
         }
-        return new String(out.bytes(), 0, out.length(), StandardCharsets.UTF_8);
+        return out.copyString();
     }
 
     private static String quoted(String text) {
@@ -161,16 +159,16 @@ public final class JsonMergeFunctions implements FunctionFamily {
         });
     }
 
-    private static void write(Map<?, ?> members, TextBuffer out) {
+    private static void write(Map<?, ?> members, ByteSink out) {
         out.put('{');
         boolean first = true;
         for (Map.Entry<?, ?> member : members.entrySet()) {
-            out.putUtf8((first ? "" : ",") + quoted(String.valueOf(member.getKey())) + ":");
+            out.put((first ? "" : ",") + quoted(String.valueOf(member.getKey())) + ":");
             first = false;
             if (member.getValue() instanceof Map<?, ?> inner) {
                 write(inner, out);
             } else {
-                out.putUtf8(String.valueOf(member.getValue()));
+                out.put(String.valueOf(member.getValue()));
             }
         }
         out.put('}');

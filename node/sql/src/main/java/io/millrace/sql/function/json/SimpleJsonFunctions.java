@@ -9,14 +9,16 @@ import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.string.TextSearch;
 import io.millrace.sql.json.JsonCursor;
-import io.millrace.sql.text.NumberText;
-import io.millrace.sql.text.TextBuffer;
+import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.StringInput;
-import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.ValueText;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
+import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -32,21 +34,10 @@ public final class SimpleJsonFunctions implements FunctionFamily {
         numbers(r, "Has", NumberType.UINT8, (b, from, end) -> 1);
         numbers(r, "ExtractBool", NumberType.UINT8, (b, from, end) -> end - from >= 4 && b[from] == 't'
                 && b[from + 1] == 'r' && b[from + 2] == 'u' && b[from + 3] == 'e' ? 1 : 0);
-        numbers(r, "ExtractInt", NumberType.INT64, (b, from, end) -> integer(b, from, end, true));
-        numbers(r, "ExtractUInt", NumberType.UINT64, (b, from, end) -> integer(b, from, end, false));
-        add(r, "ExtractFloat", (name, a) -> {
-            byte[] key = key(name, a);
-            return new Resolved(NumberType.FLOAT64, (columns, n) -> {
-                StringInput in = StringInput.of(columns[0]);
-                double[] out = new double[n];
-                for (int row = 0; row < n; row++) {
-                    int at = after(in, row, key);
-                    out[row] = at < 0 ? 0 : floating(in.bytes(), at, in.end(row));
-                }
-                return ColumnShapes.ofDoubles(NumberType.FLOAT64, out, n);
-            });
-        });
-        texts(r, "ExtractString", SimpleJsonFunctions::string);
+        values(r, "ExtractInt", NumberType.INT64);
+values(r, "ExtractUInt", NumberType.UINT64);
+values(r, "ExtractFloat", NumberType.FLOAT64);
+texts(r, "ExtractString", SimpleJsonFunctions::string);
         texts(r, "ExtractRaw", SimpleJsonFunctions::raw);
     }
 
@@ -105,22 +96,25 @@ public final class SimpleJsonFunctions implements FunctionFamily {
         return from < end && b[from] == '"' ? from + 1 : from;
     }
 
-    private static long integer(byte[] b, int from, int end, boolean signed) {
-        NumberText number = new NumberText();
-        return number.integer(b, unquoted(b, from, end), end, signed, 8) ? number.longValue() : 0;
-    }
+    private static void values(FunctionRegistry.Registration r, String suffix, DataType type) {
+add(r, suffix, (name, a) -> {
+byte[] key = key(name, a);
+return new Resolved(type, (columns, n) -> {
+StringInput in = StringInput.of(columns[0]);
+ValueText text = new ValueText(type, FormatSettings.defaults(ZoneOffset.UTC), true);
+ColumnBuilder out = type.newBuilder(n);
+for (int row = 0; row < n; row++) {
+int at = after(in, row, key);
+if (at < 0 || !text.tryParseStart(in.bytes(), unquoted(in.bytes(), at, in.end(row)), in.end(row), out)) {
+out.appendDefault();
+}
+}
+return out.build();
+});
+});
+}
 
-    private static double floating(byte[] b, int from, int end) {
-        int start = unquoted(b, from, end);
-        int stop = start;
-        while (stop < end && (b[stop] >= '0' && b[stop] <= '9' || "+-.eE".indexOf(b[stop]) >= 0)) {
-            stop++;
-        }
-        NumberText number = new NumberText();
-        return stop > start && number.floating(b, start, stop) ? number.doubleValue() : 0;
-    }
-
-    private static void string(byte[] b, int from, int end, TextBuffer out) {
+    private static void string(byte[] b, int from, int end, ByteSink out) {
         int stop = from + 1;
         while (stop < end && b[stop] != '"') {
             stop += b[stop] == '\\' ? 2 : 1;
@@ -132,7 +126,7 @@ public final class SimpleJsonFunctions implements FunctionFamily {
     }
 
     /** Up to the comma or brace that closes it; nothing when there is none. */
-    private static void raw(byte[] b, int from, int end, TextBuffer out) {
+    private static void raw(byte[] b, int from, int end, ByteSink out) {
         Deque<Character> open = new ArrayDeque<>();
         for (int at = from; at < end; at++) {
             if (!open.isEmpty() && b[at] == open.peek()) {

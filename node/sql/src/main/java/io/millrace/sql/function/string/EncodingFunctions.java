@@ -7,7 +7,6 @@ import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
-import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.DoubleColumn;
@@ -17,6 +16,7 @@ import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
@@ -128,13 +128,13 @@ public final class EncodingFunctions implements FunctionFamily {
         });
     }
 
-    private static void put(byte b, int bitsPerDigit, TextBuffer out) {
+    private static void put(byte b, int bitsPerDigit, ByteSink out) {
         for (int shift = 8 - bitsPerDigit; shift >= 0; shift -= bitsPerDigit) {
             out.put(HEX.charAt(b >> shift & (1 << bitsPerDigit) - 1));
         }
     }
 
-    private static void unhex(byte[] b, int from, int end, TextBuffer out) {
+    private static void unhex(byte[] b, int from, int end, ByteSink out) {
         int at = from;
         if ((end - from) % 2 != 0) {
             out.put(Math.max(0, Character.digit(b[at++], 16)));
@@ -144,7 +144,7 @@ public final class EncodingFunctions implements FunctionFamily {
         }
     }
 
-    private static boolean decode(byte[] b, int from, int end, TextBuffer out) {
+    private static boolean decode(byte[] b, int from, int end, ByteSink out) {
         try {
             byte[] decoded = Base64.getDecoder().decode(java.util.Arrays.copyOfRange(b, from, end));
             out.put(decoded, 0, decoded.length);
@@ -164,7 +164,7 @@ public final class EncodingFunctions implements FunctionFamily {
                     if (hideLast && shift == 0) {
                         out.put("xxx");
                     } else {
-                        out.putLong(in.at(row) >>> shift & 255, true);
+                        out.putLong(in.at(row) >>> shift & 255);
                     }
                     if (shift > 0) {
                         out.put('.');

@@ -8,11 +8,11 @@ import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
-import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.array.ArrayType;
@@ -111,7 +111,7 @@ public final class SearchFunctions implements FunctionFamily {
         return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
     }
 
-    static void put(TextBuffer out, String latin1) {
+    static void put(ByteSink out, String latin1) {
         for (int i = 0; i < latin1.length(); i++) {
             out.put(latin1.charAt(i));
         }

@@ -191,7 +191,7 @@ public final class SplitFunctions implements FunctionFamily {
                 for (int e = array.startAt(row); e < array.endAt(row); e++) {
                     if (!texts.isNull(e)) {
                         if (any) {
-                            out.putUtf8(separator);
+                            out.put(separator);
                         }
                         any = true;
                         out.put(in.bytes(), in.start(e), in.length(e));

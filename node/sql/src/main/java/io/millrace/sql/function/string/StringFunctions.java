@@ -10,13 +10,13 @@ import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.array.ArrayFunctions;
 import io.millrace.sql.function.array.TupleFunctions;
-import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
@@ -52,10 +52,10 @@ public final class StringFunctions implements FunctionFamily {
                         'a', 'z')),
                 Trait.ANY_CASE);
         r.add("lowerUTF8",
-                (a, c) -> Kernels.mapString("lowerUTF8", a, (b, from, end, out) -> out.putUtf8(text(b, from, end)
+                (a, c) -> Kernels.mapString("lowerUTF8", a, (b, from, end, out) -> out.put(text(b, from, end)
                         .toLowerCase(Locale.ROOT))));
         r.add("upperUTF8",
-                (a, c) -> Kernels.mapString("upperUTF8", a, (b, from, end, out) -> out.putUtf8(text(b, from, end)
+                (a, c) -> Kernels.mapString("upperUTF8", a, (b, from, end, out) -> out.put(text(b, from, end)
                         .toUpperCase(Locale.ROOT))));
         r.add("reverse", (a, c) -> a.size() == 1 && a.getFirst().type() instanceof ArrayType ? ArrayFunctions.reverse(a)
                 : Kernels.mapString("reverse", a, (b, from, end, out) -> {
@@ -64,7 +64,7 @@ public final class StringFunctions implements FunctionFamily {
                     }
                 }), Trait.ANY_CASE);
         r.add("reverseUTF8",
-                (a, c) -> Kernels.mapString("reverseUTF8", a, (b, from, end, out) -> out.putUtf8(new StringBuilder(
+                (a, c) -> Kernels.mapString("reverseUTF8", a, (b, from, end, out) -> out.put(new StringBuilder(
                         text(b, from, end)).reverse().toString())));
         trim(r, "trimBoth", "trim", true, true);
         trim(r, "trimLeft", "ltrim", true, false);
@@ -119,7 +119,7 @@ public final class StringFunctions implements FunctionFamily {
                 return Kernels.strings(n, (row, out) -> {
                     out.put(in.bytes(), in.start(row), in.length(row));
                     if (in.length(row) > 0 && in.bytes()[in.end(row) - 1] != suffix.charAt(0)) {
-                        out.putUtf8(suffix);
+                        out.put(suffix);
                     }
                 });
             });
@@ -133,7 +133,7 @@ public final class StringFunctions implements FunctionFamily {
             }
         }));
         r.add("toValidUTF8",
-                (a, c) -> Kernels.mapString("toValidUTF8", a, (b, from, end, out) -> out.putUtf8(text(b, from, end))));
+                (a, c) -> Kernels.mapString("toValidUTF8", a, (b, from, end, out) -> out.put(text(b, from, end))));
         r.add("format", (a, c) -> format(a, c));
     }
 
@@ -141,7 +141,7 @@ public final class StringFunctions implements FunctionFamily {
         return new String(bytes, from, end - from, StandardCharsets.UTF_8);
     }
 
-    private static void letters(byte[] b, int from, int end, TextBuffer out, char first, char last) {
+    private static void letters(byte[] b, int from, int end, ByteSink out, char first, char last) {
         for (int i = from; i < end; i++) {
             out.put(b[i] >= first && b[i] <= last ? b[i] ^ 0x20 : b[i]);
         }
@@ -256,7 +256,7 @@ public final class StringFunctions implements FunctionFamily {
             return Kernels.strings(n, (row, out) -> {
                 for (int i = 1; i < in.length; i++) {
                     if (i > 1) {
-                        out.putUtf8(separator);
+                        out.put(separator);
                     }
                     out.put(in[i].bytes(), in[i].start(row), in[i].length(row));
                 }
@@ -281,7 +281,7 @@ public final class StringFunctions implements FunctionFamily {
                     String text = in.string(row);
                     int size = text.codePointCount(0, text.length());
                     long[] range = range(offset.at(row), most, size);
-                    out.putUtf8(text.substring(text.offsetByCodePoints(0, (int) range[0]), text.offsetByCodePoints(0,
+                    out.put(text.substring(text.offsetByCodePoints(0, (int) range[0]), text.offsetByCodePoints(0,
                             (int) range[1])));
                 } else {
                     long[] range = range(offset.at(row), most, in.length(row));
@@ -399,7 +399,7 @@ public final class StringFunctions implements FunctionFamily {
             StringInput[] in = texts(c, a, columns);
             return Kernels.strings(n, (row, out) -> {
                 for (BracePattern.Part part : parts) {
-                    out.putUtf8(part.text());
+                    out.put(part.text());
                     if (part.argument() >= 0) {
                         StringInput value = in[part.argument() + 1];
                         out.put(value.bytes(), value.start(row), value.length(row));

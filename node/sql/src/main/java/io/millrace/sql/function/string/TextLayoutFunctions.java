@@ -8,11 +8,11 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.conversion.ConversionFunctions;
-import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
@@ -47,11 +47,11 @@ public final class TextLayoutFunctions implements FunctionFamily {
                 text.appendCodePoint(inWord ? Character.toLowerCase(letter) : Character.toUpperCase(letter));
                 inWord = Character.isLetterOrDigit(letter);
             }
-            out.putUtf8(text.toString());
+            out.put(text.toString());
         }));
     }
 
-    private static void capitalized(byte[] bytes, int from, int end, TextBuffer out) {
+    private static void capitalized(byte[] bytes, int from, int end, ByteSink out) {
         boolean inWord = false;
         for (int i = from; i < end; i++) {
             int b = bytes[i];
@@ -83,9 +83,9 @@ public final class TextLayoutFunctions implements FunctionFamily {
                 double part = (in[0].at(row) - in[1].at(row)) / (in[2].at(row) - in[1].at(row));
                 boolean none = Double.isNaN(part) || in[0].at(row) <= in[1].at(row);
                 long eighths = none ? 0 : (long) (Math.clamp(part, 0.0, 1.0) * most * 8);
-                out.putUtf8("█".repeat((int) eighths / 8));
+                out.put("█".repeat((int) eighths / 8));
                 if (eighths % 8 > 0) {
-                    out.putUtf8(PARTS_OF_BLOCK.substring((int) eighths % 8 - 1, (int) eighths % 8));
+                    out.put(PARTS_OF_BLOCK.substring((int) eighths % 8 - 1, (int) eighths % 8));
                 }
             });
         });

@@ -5,8 +5,8 @@ import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
-import io.millrace.sql.text.TextBuffer;
 import io.millrace.values.column.StringInput;
+import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
@@ -165,7 +165,7 @@ public final class UrlFunctions implements FunctionFamily {
         return slash < 0 ? "" : url.substring(slash);
     }
 
-    private static void decode(byte[] b, int from, int end, TextBuffer out, boolean form) {
+    private static void decode(byte[] b, int from, int end, ByteSink out, boolean form) {
         for (int i = from; i < end; i++) {
             int high = b[i] == '%' && i + 2 < end ? Character.digit(b[i + 1], 16) : -1;
             int low = high >= 0 ? Character.digit(b[i + 2], 16) : -1;
@@ -178,7 +178,7 @@ public final class UrlFunctions implements FunctionFamily {
         }
     }
 
-    private static void encode(byte[] b, int from, int end, TextBuffer out) {
+    private static void encode(byte[] b, int from, int end, ByteSink out) {
         for (int i = from; i < end; i++) {
             boolean plain = b[i] >= 'a' && b[i] <= 'z' || b[i] >= 'A' && b[i] <= 'Z' || b[i] >= '0' && b[i] <= '9'
                     || b[i] == '-'

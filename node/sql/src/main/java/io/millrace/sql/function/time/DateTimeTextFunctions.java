@@ -9,7 +9,6 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.conversion.ConversionFunctions;
-import io.millrace.sql.text.TextBuffer;
 import io.millrace.sql.time.TimeNames;
 import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.calendar.Ticks;
@@ -21,6 +20,7 @@ import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.NullableType;
@@ -113,7 +113,7 @@ public final class DateTimeTextFunctions implements FunctionFamily {
     }
 
     private interface DayText {
-        void put(long day, TextBuffer out);
+        void put(long day, ByteSink out);
     }
 
     private static Resolved name(String function, List<Argument> a, int index, FunctionContext c, DayText text) {
@@ -136,13 +136,13 @@ public final class DateTimeTextFunctions implements FunctionFamily {
                 name("dateName", a, 1, c, (day, out) -> out.put(TimeNames.DAYS.get(CivilDate.dayOfWeek(day) - 1)));
             case "month" ->
                 name("dateName", a, 1, c, (day, out) -> out.put(TimeNames.MONTHS.get(CivilDate.of(day).month() - 1)));
-            case "year" -> name("dateName", a, 1, c, (day, out) -> out.putLong(CivilDate.of(day).year(), true));
-            case "day" -> name("dateName", a, 1, c, (day, out) -> out.putLong(CivilDate.of(day).day(), true));
+            case "year" -> name("dateName", a, 1, c, (day, out) -> out.putLong(CivilDate.of(day).year()));
+            case "day" -> name("dateName", a, 1, c, (day, out) -> out.putLong(CivilDate.of(day).day()));
             case "quarter" ->
-                name("dateName", a, 1, c, (day, out) -> out.putLong((CivilDate.of(day).month() + 2) / 3, true));
+                name("dateName", a, 1, c, (day, out) -> out.putLong((CivilDate.of(day).month() + 2) / 3));
             case "dayofyear" ->
-                name("dateName", a, 1, c, (day, out) -> out.putLong(CivilDate.of(day).dayOfYear(), true));
-            case "week" -> name("dateName", a, 1, c, (day, out) -> out.putLong(TimeFunctions.isoWeek(day), true));
+                name("dateName", a, 1, c, (day, out) -> out.putLong(CivilDate.of(day).dayOfYear()));
+            case "week" -> name("dateName", a, 1, c, (day, out) -> out.putLong(TimeFunctions.isoWeek(day)));
             default -> throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     part + " isn't a valid date part in function dateName");
         };
@@ -185,7 +185,7 @@ public final class DateTimeTextFunctions implements FunctionFamily {
         });
     }
 
-    private static void put(String pattern, TextBuffer out, long day, int second, long fraction, int digits,
+    private static void put(String pattern, ByteSink out, long day, int second, long fraction, int digits,
             int offset) {
         CivilDate d = CivilDate.of(day);
         int hour = second / 3600;
@@ -193,7 +193,7 @@ public final class DateTimeTextFunctions implements FunctionFamily {
         for (int i = 0; i < pattern.length(); i++) {
             char ch = pattern.charAt(i);
             if (ch != '%' || i + 1 == pattern.length()) {
-                out.putUtf8(String.valueOf(ch));
+                out.put(String.valueOf(ch));
                 continue;
             }
             switch (pattern.charAt(++i)) {
@@ -203,7 +203,7 @@ public final class DateTimeTextFunctions implements FunctionFamily {
                 case 'm' -> out.putPadded(d.month(), 2);
                 case 'c' -> out.putPadded(d.month(), 2);
                 case 'd' -> out.putPadded(d.day(), 2);
-                case 'e' -> out.putLong(d.day(), true);
+                case 'e' -> out.putLong(d.day());
                 case 'H', 'k' -> out.putPadded(hour, 2);
                 case 'I', 'h', 'l' -> out.putPadded((hour + 11) % 12 + 1L, 2);
                 case 'i' -> out.putPadded(minute, 2);
@@ -228,12 +228,12 @@ public final class DateTimeTextFunctions implements FunctionFamily {
                 case 'r' -> put("%I:%i %p", out, day, second, fraction, digits, offset);
                 case 'p' -> out.put(hour < 12 ? "AM" : "PM");
                 case 'j' -> out.putPadded(d.dayOfYear(), 3);
-                case 'u' -> out.putLong(CivilDate.dayOfWeek(day), true);
-                case 'w' -> out.putLong(CivilDate.dayOfWeek(day) % 7, true);
+                case 'u' -> out.putLong(CivilDate.dayOfWeek(day));
+                case 'w' -> out.putLong(CivilDate.dayOfWeek(day) % 7);
                 case 'V' -> out.putPadded(TimeFunctions.isoWeek(day), 2);
                 case 'G' -> out.putPadded(TimeFunctions.isoYear(day), 4);
                 case 'g' -> out.putPadded(TimeFunctions.isoYear(day) % 100, 2);
-                case 'Q' -> out.putLong((d.month() + 2) / 3, true);
+                case 'Q' -> out.putLong((d.month() + 2) / 3);
                 case 'z' -> {
                     out.put(offset < 0 ? '-' : '+');
                     out.putPadded(Math.abs(offset) / 3600, 2);

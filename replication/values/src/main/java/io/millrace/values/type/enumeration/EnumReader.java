@@ -7,6 +7,7 @@ import io.millrace.values.error.NearestNames;
 import io.millrace.values.text.FieldText;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.Integers;
+import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.JsonText;
 import io.millrace.values.text.ParseFailure;
@@ -146,8 +147,18 @@ final class EnumReader extends ValueReader {
                 : field(context.field.csv(b, p, end));
     }
 
-    @Override
-    public int binary(byte[] b, int p, int end) {
+    /** A string must be a name, never the number of an entry. */
+@Override
+public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
+boolean isQuotedNumber = kind == JsonKind.STRING && Integers.isInteger(b, from, endExclusive) && type.entryOf(new String(b, from, endExclusive - from, StandardCharsets.UTF_8)) == null;
+if (kind == JsonKind.NUMBER) {
+return Integers.isInteger(b, from, endExclusive) && number(b, from, endExclusive) == endExclusive;
+}
+return kind == JsonKind.STRING && !isQuotedNumber && super.extract(kind, b, from, endExclusive);
+}
+
+@Override
+public int binary(byte[] b, int p, int end) {
         value((int) littleEndian(b, p, end, type.widthBytes()), p);
         return p + type.widthBytes();
     }

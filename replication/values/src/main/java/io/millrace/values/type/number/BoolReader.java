@@ -3,6 +3,7 @@ package io.millrace.values.type.number;
 import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
@@ -12,8 +13,11 @@ import java.util.Locale;
 
 /** Bool: {@code true}, {@code false}, 1, 0; in plain text and in quotes also the words people write for them. */
 final class BoolReader extends ValueReader {
+private final ExtractedInteger extracted;
+
     BoolReader(ReadContext context, ColumnBuilder to) {
         super(context, to);
+this.extracted = new ExtractedInteger(context, NumberType.UINT8);
     }
 
     @Override
@@ -76,7 +80,16 @@ final class BoolReader extends ValueReader {
     }
 
     @Override
-    public int binary(byte[] b, int p, int end) {
+public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
+if (!extracted.read(kind, b, from, endExclusive)) {
+return false;
+}
+Append.bits(to, extracted.value() == 0 ? 0 : 1);
+return true;
+}
+
+@Override
+public int binary(byte[] b, int p, int end) {
         return append(littleEndian(b, p, end, 1) == 0 ? 0 : 1, p + 1);
     }
 

@@ -4,6 +4,7 @@ import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.Integers;
+import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
@@ -15,6 +16,7 @@ import io.millrace.values.text.ValueReader;
  * {@code 3.0}, as programs write whole numbers that they keep as floating-point ones.
  */
 final class IntegerReader extends ValueReader {
+private final ExtractedInteger extracted;
     private final NumberType type;
     private final boolean bools;
     private final IntegerRange range;
@@ -24,6 +26,7 @@ final class IntegerReader extends ValueReader {
 
     IntegerReader(ReadContext context, ColumnBuilder to, NumberType type) {
         super(context, to);
+this.extracted = new ExtractedInteger(context, type);
         this.type = type;
         this.range = new IntegerRange(type, type.text(), context.settings);
         this.max = range.max();
@@ -176,7 +179,16 @@ final class IntegerReader extends ValueReader {
     }
 
     @Override
-    public int binary(byte[] b, int p, int end) {
+public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
+if (!extracted.read(kind, b, from, endExclusive)) {
+return false;
+}
+Append.bits(to, extracted.value());
+return true;
+}
+
+@Override
+public int binary(byte[] b, int p, int end) {
         Append.bits(to, littleEndian(b, p, end, type.widthBytes()));
         return p + type.widthBytes();
     }

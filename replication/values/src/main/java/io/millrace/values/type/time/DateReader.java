@@ -5,6 +5,7 @@ import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.Integers;
+import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
@@ -177,8 +178,14 @@ final class DateReader extends ValueReader {
         return true;
     }
 
-    @Override
-    public int binary(byte[] b, int p, int end) {
+    /** Only a string, and a time of day is not cut off. */
+@Override
+public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
+return kind == JsonKind.STRING && endExclusive - from <= SHORTEST && super.extract(kind, b, from, endExclusive);
+}
+
+@Override
+public int binary(byte[] b, int p, int end) {
         int width = wide ? 4 : 2;
         Append.bits(to, littleEndian(b, p, end, width));
         return p + width;

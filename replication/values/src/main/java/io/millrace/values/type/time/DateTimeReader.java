@@ -5,11 +5,13 @@ import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.FieldText;
 import io.millrace.values.text.Integers;
+import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
 import io.millrace.values.type.DataType;
+import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 
@@ -123,8 +125,38 @@ final class DateTimeReader extends ValueReader {
         return precision < 0;
     }
 
-    @Override
-    public int binary(byte[] b, int p, int end) {
+    /** An integer counts ticks; a number with a fraction counts seconds. */
+@Override
+public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
+if (kind != JsonKind.NUMBER) {
+return kind == JsonKind.STRING && super.extract(kind, b, from, endExclusive);
+}
+boolean isInteger = Integers.isInteger(b, from, endExclusive);
+if (precision < 0 && (!isInteger || b[from] == '-')) {
+return false;
+}
+if (isInteger) {
+number(b, from, endExclusive);
+return true;
+}
+return fractionalSeconds(new String(b, from, endExclusive - from, StandardCharsets.ISO_8859_1));
+}
+
+private boolean fractionalSeconds(String number) {
+try {
+double ticks = Double.parseDouble(number) * (double) Integers.powerOfTen(precision);
+boolean fits = Math.abs(ticks) < 0x1p63;
+if (fits) {
+Append.bits(to, (long) ticks);
+}
+return fits;
+} catch (NumberFormatException e) {
+return false; // such as 1.2.3
+}
+}
+
+@Override
+public int binary(byte[] b, int p, int end) {
         int width = precision < 0 ? 4 : 8;
         Append.bits(to, littleEndian(b, p, end, width));
         return p + width;
