@@ -7,9 +7,8 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.Utf8;
 import io.millrace.values.text.ValueWriter;
 import io.millrace.values.type.DataType;
-import io.millrace.values.type.LowCardinalityType;
-import io.millrace.values.type.NullableType;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.NumberType;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +32,7 @@ final class PrettyCells {
         this.numeric = new boolean[schema.size()];
         this.writers = new ValueWriter[schema.size()];
         for (int i = 0; i < numeric.length; i++) {
-            DataType plain = plain(schema.field(i).type());
+            DataType plain = TypeTraits.plain(schema.field(i).type());
             numeric[i] = plain instanceof NumberType || plain instanceof DecimalType;
             writers[i] = schema.field(i).type().newWriter(settings);
         }
@@ -46,16 +45,8 @@ final class PrettyCells {
         return color.equals("1") || color.equals("true");
     }
 
-    private static DataType plain(DataType type) {
-        return switch (type) {
-            case NullableType n -> n.inner();
-            case LowCardinalityType lc -> plain(lc.inner());
-            default -> type;
-        };
-    }
-
     static boolean isRightAligned(DataType type) {
-        return plain(type).isRightAligned();
+        return TypeTraits.plain(type).isRightAligned();
     }
 
     boolean isNumeric(int field) {

@@ -3,6 +3,7 @@ package io.millrace.server.cli;
 import io.millrace.server.access.PasswordSource;
 import io.millrace.sql.parser.SqlScript;
 import io.millrace.sql.settings.ServerVersion;
+import io.millrace.sql.syntax.SqlText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,7 +78,7 @@ public final class SqlClient {
         boolean terminal = in.equals(System.in) && out.equals(System.out) && PasswordSource.terminal() != null;
         try (SqlConnection connection = new SqlConnection(options, password(options, terminal))) {
             if (options.database() != null) {
-                String use = "USE `" + options.database().replace("\\", "\\\\").replace("`", "\\`") + "`";
+                String use = "USE " + SqlText.quotedIdentifier(options.database());
                 connection.execute(() -> BodyPublishers.ofString(use), "TabSeparated", out);
             }
             if (terminal && options.statement() == null && options.file() == null) {

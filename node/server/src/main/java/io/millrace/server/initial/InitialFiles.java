@@ -2,6 +2,7 @@ package io.millrace.server.initial;
 
 import io.millrace.server.config.ConfigException;
 import io.millrace.sql.parser.SqlScript;
+import io.millrace.sql.syntax.SqlText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,7 @@ public final class InitialFiles {
         List<InitialStatement> statements = new ArrayList<>();
         String database = environment.getOrDefault(DATABASE, "");
         if (!database.isEmpty() && !environment.getOrDefault("MILLRACE_CONTAINER", "").isEmpty()) {
-            String quoted = "`" + database.replace("\\", "\\\\").replace("`", "\\`") + "`";
+            String quoted = SqlText.quotedIdentifier(database);
             statements.add(new InitialStatement(DATABASE, 1, "CREATE DATABASE IF NOT EXISTS " + quoted));
         }
         if (directory != null) {

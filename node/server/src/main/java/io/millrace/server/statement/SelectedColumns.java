@@ -8,10 +8,9 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
-import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.Schema;
-import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.TypeTraits;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,8 +41,8 @@ final class SelectedColumns {
             Field field = target.field(i);
             DataType type = field.type();
             nullMeansDefault[i] = nullAsDefault && i < source.size() && source.field(i).type().isNullable()
-                    && !type.isNullable() && !(type instanceof ArrayType);
-            DataType inner = type instanceof LowCardinalityType lc ? lc.inner() : type;
+                    && !type.isNullable() && TypeTraits.plain(type).canBeNullable();
+            DataType inner = TypeTraits.plain(type);
             wide.add(nullMeansDefault[i] ? new Field(field.name(), new NullableType(inner)) : field);
             narrow.add(nullMeansDefault[i] ? new Field(field.name(), inner) : field);
         }

@@ -1,5 +1,6 @@
 package io.millrace.server.system;
 
+import io.millrace.values.column.Append;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.ByteColumnBuilder;
 import io.millrace.values.column.Column;
@@ -14,6 +15,7 @@ import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.ShortColumnBuilder;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.TupleColumnBuilder;
+import io.millrace.values.text.Integers;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.array.ArrayType;
@@ -104,10 +106,8 @@ final class RowSink {
             }
             case DoubleColumnBuilder b -> b.append(((Number) value).doubleValue());
             case FloatColumnBuilder b -> b.append(((Number) value).floatValue());
-            case ByteColumnBuilder b -> b.append((byte) whole(type, value));
-            case ShortColumnBuilder b -> b.append((short) whole(type, value));
-            case IntColumnBuilder b -> b.append((int) whole(type, value));
-            case LongColumnBuilder b -> b.append(whole(type, value));
+            case ByteColumnBuilder _,ShortColumnBuilder _,IntColumnBuilder _,LongColumnBuilder _ ->
+                Append.bits(builder, whole(type, value));
         }
     }
 
@@ -128,10 +128,7 @@ final class RowSink {
     }
 
     private static long ticks(Instant t, int precision) {
-        long perSecond = 1;
-        for (int i = 0; i < precision; i++) {
-            perSecond *= 10;
-        }
+        long perSecond = Integers.powerOfTen(precision);
         return t.getEpochSecond() * perSecond + t.getNano() / (1_000_000_000 / perSecond);
     }
 }

@@ -142,8 +142,6 @@ final class ExpressionBinder {
         }
     }
 
-    
-
     /** The one value of a subquery; NULL when it has no rows. */
     private Bound scalar(Expression.Subquery s) {
         PlannedQuery planned = analyzer.plan(s.query(), scope);

@@ -17,62 +17,62 @@ import java.util.List;
  * type reads each plain value. Used by one thread.
  */
 public final class JsonReader {
-private final boolean isNullable;
-private final List<JsonReader> inner;
-private final ValueText values;
-private final ByteSink text = new ByteSink(64);
+    private final boolean isNullable;
+    private final List<JsonReader> inner;
+    private final ValueText values;
+    private final ByteSink text = new ByteSink(64);
 
-public JsonReader(DataType type, ZoneId serverZone) {
-DataType plain = TypeTraits.plain(type);
-this.isNullable = type.isNullable();
-this.inner = plain.innerTypes().stream().map(t -> new JsonReader(t, serverZone)).toList();
-this.values = new ValueText(plain, FormatSettings.defaults(serverZone), true);
-}
+    public JsonReader(DataType type, ZoneId serverZone) {
+        DataType plain = TypeTraits.plain(type);
+        this.isNullable = type.isNullable();
+        this.inner = plain.innerTypes().stream().map(t -> new JsonReader(t, serverZone)).toList();
+        this.values = new ValueText(plain, FormatSettings.defaults(serverZone), true);
+    }
 
-/** Appends one row: the cursor's current value, or the default. Tells whether the value fitted. The cursor may move. */
-public boolean read(JsonCursor cursor, ColumnBuilder out) {
-JsonKind kind = JsonKind.of(cursor.kind());
-if (kind != JsonKind.NULL && append(kind, cursor, out)) {
-return true;
-}
-out.appendDefault();
-return kind == JsonKind.NULL && isNullable;
-}
+    /** Appends one row: the cursor's current value, or the default. Tells whether the value fitted. The cursor may move. */
+    public boolean read(JsonCursor cursor, ColumnBuilder out) {
+        JsonKind kind = JsonKind.of(cursor.kind());
+        if (kind != JsonKind.NULL && append(kind, cursor, out)) {
+            return true;
+        }
+        out.appendDefault();
+        return kind == JsonKind.NULL && isNullable;
+    }
 
-private boolean append(JsonKind kind, JsonCursor cursor, ColumnBuilder out) {
-if (out instanceof NullableColumnBuilder nullable) {
-boolean fits = append(kind, cursor, nullable.values());
-if (fits) {
-nullable.endValue();
-}
-return fits;
-}
-if (out instanceof ArrayColumnBuilder array) {
-return kind == JsonKind.ARRAY && array(cursor, array);
-}
-if (kind == JsonKind.NUMBER || kind == JsonKind.BOOLEAN) {
-return values.tryExtract(kind, cursor.bytes(), cursor.valueFrom(), cursor.valueEnd(), out);
-}
-text.clear();
-if (kind == JsonKind.STRING) {
-cursor.string(text);
-} else {
-cursor.minified(text);
-}
-return values.tryExtract(kind, text.array(), 0, text.length(), out);
-}
+    private boolean append(JsonKind kind, JsonCursor cursor, ColumnBuilder out) {
+        if (out instanceof NullableColumnBuilder nullable) {
+            boolean fits = append(kind, cursor, nullable.values());
+            if (fits) {
+                nullable.endValue();
+            }
+            return fits;
+        }
+        if (out instanceof ArrayColumnBuilder array) {
+            return kind == JsonKind.ARRAY && array(cursor, array);
+        }
+        if (kind == JsonKind.NUMBER || kind == JsonKind.BOOLEAN) {
+            return values.tryExtract(kind, cursor.bytes(), cursor.valueFrom(), cursor.valueEnd(), out);
+        }
+        text.clear();
+        if (kind == JsonKind.STRING) {
+            cursor.string(text);
+        } else {
+            cursor.minified(text);
+        }
+        return values.tryExtract(kind, text.array(), 0, text.length(), out);
+    }
 
-private boolean array(JsonCursor cursor, ArrayColumnBuilder out) {
-boolean[] anyFits = new boolean[1];
-int count = cursor.forEach((nameFrom, nameEnd, start, stop) -> {
-cursor.enter(start, stop);
-anyFits[0] |= inner.getFirst().read(cursor, out.elements());
-});
-if (count > 0 && !anyFits[0]) {
-out.truncate(out.rowCount());
-return false;
-}
-out.endRow();
-return true;
-}
+    private boolean array(JsonCursor cursor, ArrayColumnBuilder out) {
+        boolean[] anyFits = new boolean[1];
+        int count = cursor.forEach((nameFrom, nameEnd, start, stop) -> {
+            cursor.enter(start, stop);
+            anyFits[0] |= inner.getFirst().read(cursor, out.elements());
+        });
+        if (count > 0 && !anyFits[0]) {
+            out.truncate(out.rowCount());
+            return false;
+        }
+        out.endRow();
+        return true;
+    }
 }

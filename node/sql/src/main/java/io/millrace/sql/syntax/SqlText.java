@@ -5,8 +5,10 @@ import io.millrace.sql.syntax.Literal.FloatLiteral;
 import io.millrace.sql.syntax.Literal.IntegerLiteral;
 import io.millrace.sql.syntax.Literal.NullLiteral;
 import io.millrace.sql.syntax.Literal.StringLiteral;
-import java.math.BigDecimal;
-import java.util.HexFormat;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FloatText;
+import io.millrace.values.text.Integers;
+import io.millrace.values.text.TextEscapes;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -24,10 +26,6 @@ public final class SqlText {
             "where", "prewhere", "having", "union", "join", "on", "using", "and", "or", "not", "case", "when", "then",
             "else", "in", "like", "ilike", "between", "is", "as", "true", "false", "inf", "nan", "with", "into",
             "except", "intersect");
-
-    /** The decimal point stands within the digits between these powers of ten; beyond them there is an exponent. */
-    private static final int MIN_PLAIN_EXPONENT = -6;
-    private static final int MAX_PLAIN_EXPONENT = 21;
 
     private SqlText() {}
 
@@ -108,32 +106,14 @@ public final class SqlText {
 
     /** A float with a point or an exponent, so that it reads as a float again: {@code 1000.}, {@code 1e-7}. */
     private static String number(double value) {
-        if (Double.isNaN(value)) {
-            return "nan";
-        }
-        if (Double.isInfinite(value)) {
-            return value > 0 ? "inf" : "-inf";
-        }
-        if (value == 0) {
-            return 1 / value > 0 ? "0." : "-0.";
-        }
-        BigDecimal decimal = new BigDecimal(Double.toString(value)).stripTrailingZeros();
-        String sign = decimal.signum() < 0 ? "-" : "";
-        String digits = decimal.unscaledValue().abs().toString();
-        int exponent = digits.length() - decimal.scale() - 1;
-        if (exponent < MIN_PLAIN_EXPONENT || exponent >= MAX_PLAIN_EXPONENT) {
-            String fraction = digits.length() == 1 ? "" : "." + digits.substring(1);
-            return sign + digits.charAt(0) + fraction + "e" + exponent;
-        }
-        String plain = decimal.toPlainString();
-        return plain.indexOf('.') < 0 ? plain + "." : plain;
+        ByteSink out = new ByteSink(32);
+        FloatText.write(value, out);
+        return out.copyString() + (Integers.isInteger(out.array(), 0, out.length()) ? "." : "");
     }
 
     /** {@code 'it\'s'}. */
     public static String string(String value) {
-        StringBuilder out = new StringBuilder(value.length() + 2).append('\'');
-        escape(value, '\'', out);
-        return out.append('\'').toString();
+        return TextEscapes.quote(value);
     }
 
     /** The name, quoted if it cannot stand bare. */
@@ -145,9 +125,7 @@ public final class SqlText {
 
     /** {@code `name`}. */
     public static String quotedIdentifier(String name) {
-        StringBuilder out = new StringBuilder(name.length() + 2).append('`');
-        escape(name, '`', out);
-        return out.append('`').toString();
+        return TextEscapes.quote(name, '`');
     }
 
     /** The name of a column, of which a dot is part: {@code n.a} is written {@code n.a}. */
@@ -168,29 +146,4 @@ public final class SqlText {
                 : identifier(name.database()) + "." + identifier(name.name());
     }
 
-    private static void escape(String value, char quote, StringBuilder out) {
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            switch (c) {
-                case '\b' -> out.append("\\b");
-                case '\f' -> out.append("\\f");
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                case '\0' -> out.append("\\0");
-                case '\\' -> out.append("\\\\");
-                default -> {
-                    if (c == quote) {
-                        out.append('\\').append(c);
-                    } else if (Character.isLowSurrogate(c)
-                            && (i == 0 || !Character.isHighSurrogate(value.charAt(i - 1)))) {
-                        // A byte that is no UTF-8: see ByteText.
-                        out.append("\\x").append(HexFormat.of().toHexDigits((byte) c));
-                    } else {
-                        out.append(c);
-                    }
-                }
-            }
-        }
-    }
 }

@@ -4,6 +4,7 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.NullableColumn;
+import io.millrace.values.text.Integers;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.time.DateTime64Type;
@@ -53,10 +54,7 @@ public final class ClockChanges {
     }
 
     private static Optional<Column> widened(LongColumn ticks, int precision) {
-        long unit = 1;
-        for (int i = 0; i < precision; i++) {
-            unit *= 10;
-        }
+        long unit = Integers.powerOfTen(precision);
         long least = ticks.valueAt(0);
         long greatest = ticks.valueAt(1);
         if (least < 0 || greatest > MAX_DATE_TIME * unit) {

@@ -154,18 +154,14 @@ public final class PartitionIds {
         return text.toString();
     }
 
-    private static DataType plain(DataType type) {
-        return type instanceof LowCardinalityType lc ? lc.inner() : type;
-    }
-
     /** Whether ClickHouse holds the value as a whole number. */
     private static boolean isWhole(DataType type) {
-        return TypeTraits.isLongBacked(plain(type)) && !(type instanceof DecimalType)
+        return TypeTraits.isLongBacked(TypeTraits.withoutLowCardinality(type)) && !(type instanceof DecimalType)
                 && !(type instanceof DateTime64Type);
     }
 
     private static String wholeText(DataType type, Column column, int row) {
-        DataType plain = plain(type);
+        DataType plain = TypeTraits.withoutLowCardinality(type);
         long value = whole(plain, column, row);
         if (plain == DateType.DATE) {
             return LocalDate.ofEpochDay(value).format(DateTimeFormatter.BASIC_ISO_DATE);
@@ -189,7 +185,7 @@ public final class PartitionIds {
     private static String hash(List<DataType> types, List<Column> columns, int row) {
         ByteWriter out = new ByteWriter(64);
         for (int i = 0; i < types.size(); i++) {
-            field(plain(types.get(i)), columns.get(i), row, out);
+            field(TypeTraits.withoutLowCardinality(types.get(i)), columns.get(i), row, out);
         }
         return HexFormat.of().formatHex(SipHash128.hash(out.bytes(), out.length()));
     }

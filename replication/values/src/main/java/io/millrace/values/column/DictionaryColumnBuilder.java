@@ -322,32 +322,24 @@ public final class DictionaryColumnBuilder implements ColumnBuilder {
         }
     }
 
+    /** Also takes the rows of a plain or nullable column of the entries' shape. */
     @Override
     public void appendFrom(Column source, int row) {
-        if (source instanceof ConstColumn c) {
-            appendFrom(c.single(), 0);
-            return;
-        }
-        DictionaryColumn d = (DictionaryColumn) source;
-        if (d.isNull(row)) {
+        if (source.isNull(row)) {
             appendNull();
             return;
         }
-        int entry = d.codeAt(row);
-        switch (d.dictionary()) {
-            case StringColumn s -> append(s.bytes(), s.startAt(entry), s.lengthAt(entry));
-            case FixedBytesColumn f -> append(f.bytes(), f.startAt(entry), f.width());
-            case ByteColumn b -> appendBits(b.valueAt(entry));
-            case ShortColumn s -> appendBits(s.valueAt(entry));
-            case IntColumn i -> appendBits(i.valueAt(entry));
-            case LongColumn l -> appendBits(l.valueAt(entry));
-            case FloatColumn f -> appendBits(Float.floatToRawIntBits(f.valueAt(entry)));
-            case DoubleColumn f -> appendBits(Double.doubleToRawLongBits(f.valueAt(entry)));
-            case DictionaryColumn x -> throw new IllegalStateException("nested dictionary");
-            case NullableColumn x -> throw new IllegalStateException("nullable dictionary");
-            case ArrayColumn x -> throw new IllegalStateException("array in dictionary");
-            case TupleColumn x -> throw new IllegalStateException("tuple in dictionary");
-            case ConstColumn x -> throw new IllegalStateException("constant dictionary");
+        switch (source) {
+            case DictionaryColumn d -> appendFrom(d.dictionary(), d.codeAt(row));
+            case StringColumn s -> append(s.bytes(), s.startAt(row), s.lengthAt(row));
+            case FixedBytesColumn f -> append(f.bytes(), f.startAt(row), f.width());
+            case ByteColumn _,ShortColumn _,IntColumn _,LongColumn _ -> appendBits(Cells.integer(source, row, true));
+            case FloatColumn f -> appendBits(Float.floatToRawIntBits(f.valueAt(row)));
+            case DoubleColumn f -> appendBits(Double.doubleToRawLongBits(f.valueAt(row)));
+            case NullableColumn n -> appendFrom(n.values(), row);
+            case ConstColumn c -> appendFrom(c.single(), 0);
+            case ArrayColumn _,TupleColumn _ ->
+                throw new IllegalStateException(source.getClass().getSimpleName() + " in a dictionary");
         }
     }
 

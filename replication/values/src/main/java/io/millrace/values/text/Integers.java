@@ -53,16 +53,16 @@ public final class Integers {
     }
 
     /** Whether the range is digits, perhaps after one sign. */
-public static boolean isInteger(byte[] b, int from, int endExclusive) {
-int first = from < endExclusive && (b[from] == '-' || b[from] == '+') ? from + 1 : from;
-int p = first;
-while (p < endExclusive && JsonScan.isDigit(b[p])) {
-p++;
-}
-return p > first && p == endExclusive;
-}
+    public static boolean isInteger(byte[] b, int from, int endExclusive) {
+        int first = from < endExclusive && (b[from] == '-' || b[from] == '+') ? from + 1 : from;
+        int p = first;
+        while (p < endExclusive && JsonScan.isDigit(b[p])) {
+            p++;
+        }
+        return p > first && p == endExclusive;
+    }
 
-/** The number between two positions that {@link #read} gave, wrapping. */
+    /** The number between two positions that {@link #read} gave, wrapping. */
     public static long sum(byte[] b, int from, int endExclusive) {
         long v = 0;
         boolean negative = false;

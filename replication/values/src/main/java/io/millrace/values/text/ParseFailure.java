@@ -81,21 +81,6 @@ public final class ParseFailure extends RuntimeException {
 
     /** As inside a quoted literal. */
     public static String escaped(String text) {
-        StringBuilder out = new StringBuilder(text.length());
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '\n' -> out.append("\\n");
-                case '\t' -> out.append("\\t");
-                case '\r' -> out.append("\\r");
-                case '\b' -> out.append("\\b");
-                case '\f' -> out.append("\\f");
-                case '\0' -> out.append("\\0");
-                case '\\' -> out.append("\\\\");
-                case '\'' -> out.append("\\'");
-                default -> out.append(c);
-            }
-        }
-        return out.toString();
+        return TextEscapes.escaped(text, '\'');
     }
 }

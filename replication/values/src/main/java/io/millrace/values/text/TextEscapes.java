@@ -1,6 +1,7 @@
 package io.millrace.values.text;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 
 /** Strings in the notations of the text formats. */
 public final class TextEscapes {
@@ -139,21 +140,28 @@ public final class TextEscapes {
 
     /** A string as a single-quoted ClickHouse literal. */
     public static String quote(String value) {
-        StringBuilder out = new StringBuilder(value.length() + 2).append('\'');
+        return quote(value, '\'');
+    }
+
+    /** Between two {@code quote} characters: a literal, or a name in backquotes. */
+    public static String quote(String value, char quote) {
+        return quote + escaped(value, quote) + quote;
+    }
+
+    /** What stands between the quotes. A lone low surrogate stands for a byte that is not UTF-8, and is written as that byte. */
+    static String escaped(String value, char quote) {
+        StringBuilder out = new StringBuilder(value.length());
         for (int i = 0; i < value.length(); i++) {
             char c = value.charAt(i);
-            switch (c) {
-                case '\'' -> out.append("\\'");
-                case '\\' -> out.append("\\\\");
-                case '\n' -> out.append("\\n");
-                case '\t' -> out.append("\\t");
-                case '\r' -> out.append("\\r");
-                case '\b' -> out.append("\\b");
-                case '\f' -> out.append("\\f");
-                case '\0' -> out.append("\\0");
-                default -> out.append(c);
+            int escape = c == quote ? c : c == '\'' || c >= 0x80 ? 0 : escape((byte) c);
+            if (escape != 0) {
+                out.append('\\').append((char) escape);
+            } else if (Character.isLowSurrogate(c) && (i == 0 || !Character.isHighSurrogate(value.charAt(i - 1)))) {
+                out.append("\\x").append(HexFormat.of().toHexDigits((byte) c));
+            } else {
+                out.append(c);
             }
         }
-        return out.append('\'').toString();
+        return out.toString();
     }
 }

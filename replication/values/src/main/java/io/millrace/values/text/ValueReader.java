@@ -81,12 +81,12 @@ public abstract class ValueReader {
      *
      * @return false, with nothing appended, if the value does not fit; a {@link ParseFailure} means the same
      */
-public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
-whole(b, from, endExclusive);
-return true;
-}
+    public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
+        whole(b, from, endExclusive);
+        return true;
+    }
 
-/** Whether a failing CAST names the type. */
+    /** Whether a failing CAST names the type. */
     public boolean saysType() {
         return false;
     }

@@ -99,27 +99,27 @@ public final class ValueText {
     }
 
     /** As {@link #tryParse}, but other bytes may follow the value. */
-public boolean tryParseStart(byte[] text, int from, int endExclusive, ColumnBuilder to) {
-int before = to.rowCount();
-try {
-bind(to, false).bare(text, from, endExclusive);
-return true;
-} catch (ParseFailure e) {
-to.truncate(before);
-return false;
-}
-}
+    public boolean tryParseStart(byte[] text, int from, int endExclusive, ColumnBuilder to) {
+        int before = to.rowCount();
+        try {
+            bind(to, false).bare(text, from, endExclusive);
+            return true;
+        } catch (ParseFailure e) {
+            to.truncate(before);
+            return false;
+        }
+    }
 
-/** As {@link #tryParse}, by the rules of JSONExtract: see {@link ValueReader#extract}. */
-public boolean tryExtract(JsonKind kind, byte[] text, int from, int endExclusive, ColumnBuilder to) {
-int before = to.rowCount();
-try {
-return bind(to, false).extract(kind, text, from, endExclusive);
-} catch (ParseFailure e) {
-to.truncate(before);
-return false;
-}
-}
+    /** As {@link #tryParse}, by the rules of JSONExtract: see {@link ValueReader#extract}. */
+    public boolean tryExtract(JsonKind kind, byte[] text, int from, int endExclusive, ColumnBuilder to) {
+        int before = to.rowCount();
+        try {
+            return bind(to, false).extract(kind, text, from, endExclusive);
+        } catch (ParseFailure e) {
+            to.truncate(before);
+            return false;
+        }
+    }
 
     /**
      * The text that a field of a tab-separated file means: without its backslash escapes. A tab or line feed as it is belongs to it.

@@ -108,17 +108,17 @@ final class ServerFunctions implements FunctionFamily {
                 throw Signatures.illegal("UUIDNumToString", a, 0);
             }
             return new Resolved(StringType.STRING, (columns, n) -> {
-StringInput in = StringInput.of(columns[0]);
-ValueText text = new ValueText(UuidType.UUID, FormatSettings.defaults(c.serverZone()));
-byte[] swapped = new byte[16];
-Column uuid = new FixedBytesColumn(swapped, 16, 0, 1);
-return Kernels.strings(n, (row, out) -> {
-for (int i = 0; i < 16; i++) {
-swapped[i] = in.bytes()[in.start(row) + (i < 8 ? 7 - i : 23 - i)];
-}
-text.write(uuid, 0, out);
-});
-});
+                StringInput in = StringInput.of(columns[0]);
+                ValueText text = new ValueText(UuidType.UUID, FormatSettings.defaults(c.serverZone()));
+                byte[] swapped = new byte[16];
+                Column uuid = new FixedBytesColumn(swapped, 16, 0, 1);
+                return Kernels.strings(n, (row, out) -> {
+                    for (int i = 0; i < 16; i++) {
+                        swapped[i] = in.bytes()[in.start(row) + (i < 8 ? 7 - i : 23 - i)];
+                    }
+                    text.write(uuid, 0, out);
+                });
+            });
         });
         r.add("randomPrintableASCII", (a, c) -> {
             long length = Signatures.constantInteger("randomPrintableASCII", a, 0);

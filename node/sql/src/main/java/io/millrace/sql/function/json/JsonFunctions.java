@@ -61,8 +61,8 @@ public final class JsonFunctions implements FunctionFamily {
             Signatures.count("JSONExtract", a, 2, Integer.MAX_VALUE);
             DataType type = DataTypes.parse(Signatures.constantString("JSONExtract", a, a.size() - 1));
             return extract("JSONExtract", a.subList(0, a.size() - 1), type, true, c);
-});
-r.add("JSONExtractRaw", (a, c) -> strings("JSONExtractRaw", a, JsonCursor::minified));
+        });
+        r.add("JSONExtractRaw", (a, c) -> strings("JSONExtractRaw", a, JsonCursor::minified));
         r.add("JSONExtractArrayRaw", (a, c) -> arrays("JSONExtractArrayRaw", a, '['));
         r.add("JSONExtractKeys", (a, c) -> keys("JSONExtractKeys", a));
         r.add("JSONHas", (a, c) -> answer("JSONHas", a, NumberType.UINT8, cursor -> 1));
@@ -157,23 +157,26 @@ r.add("JSONExtractRaw", (a, c) -> strings("JSONExtractRaw", a, JsonCursor::minif
     }
 
     /** {@code true}, or an integer other than 0. */
-private static long truth(JsonCursor cursor) {
-if (JsonKind.of(cursor.kind()) != JsonKind.NUMBER) {
-return cursor.kind() == 't' ? 1 : 0;
-}
-return Integers.isInteger(cursor.bytes(), cursor.valueFrom(), cursor.valueEnd()) && Integers.sum(cursor.bytes(), cursor.valueFrom(), cursor.valueEnd()) != 0 ? 1 : 0;
-}
+    private static long truth(JsonCursor cursor) {
+        if (JsonKind.of(cursor.kind()) != JsonKind.NUMBER) {
+            return cursor.kind() == 't' ? 1 : 0;
+        }
+        return Integers.isInteger(cursor.bytes(), cursor.valueFrom(), cursor.valueEnd())
+                && Integers.sum(cursor.bytes(), cursor.valueFrom(), cursor.valueEnd()) != 0 ? 1 : 0;
+    }
 
-private static Resolved extract(String name, List<Argument> a, DataType type, boolean takesBooleans, FunctionContext c) {
-checkPath(name, a, 1);
-return new Resolved(type, (columns, n) -> {
-StringInput json = StringInput.of(columns[0]);
-Path path = new Path(a, columns, 1);
+    private static Resolved extract(String name, List<Argument> a, DataType type, boolean takesBooleans,
+            FunctionContext c) {
+        checkPath(name, a, 1);
+        return new Resolved(type, (columns, n) -> {
+            StringInput json = StringInput.of(columns[0]);
+            Path path = new Path(a, columns, 1);
             JsonCursor cursor = new JsonCursor();
             JsonReader reader = new JsonReader(type, c.serverZone());
             ColumnBuilder out = type.newBuilder(n);
             for (int i = 0; i < n; i++) {
-                if (cursor.open(json.bytes(), json.start(i), json.end(i)) && path.follow(cursor, i, 1) && (takesBooleans || JsonKind.of(cursor.kind()) != JsonKind.BOOLEAN)) {
+                if (cursor.open(json.bytes(), json.start(i), json.end(i)) && path.follow(cursor, i, 1)
+                        && (takesBooleans || JsonKind.of(cursor.kind()) != JsonKind.BOOLEAN)) {
                     reader.read(cursor, out);
                 } else {
                     out.appendDefault();

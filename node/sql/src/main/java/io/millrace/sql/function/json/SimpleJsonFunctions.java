@@ -35,9 +35,9 @@ public final class SimpleJsonFunctions implements FunctionFamily {
         numbers(r, "ExtractBool", NumberType.UINT8, (b, from, end) -> end - from >= 4 && b[from] == 't'
                 && b[from + 1] == 'r' && b[from + 2] == 'u' && b[from + 3] == 'e' ? 1 : 0);
         values(r, "ExtractInt", NumberType.INT64);
-values(r, "ExtractUInt", NumberType.UINT64);
-values(r, "ExtractFloat", NumberType.FLOAT64);
-texts(r, "ExtractString", SimpleJsonFunctions::string);
+        values(r, "ExtractUInt", NumberType.UINT64);
+        values(r, "ExtractFloat", NumberType.FLOAT64);
+        texts(r, "ExtractString", SimpleJsonFunctions::string);
         texts(r, "ExtractRaw", SimpleJsonFunctions::raw);
     }
 
@@ -97,22 +97,23 @@ texts(r, "ExtractString", SimpleJsonFunctions::string);
     }
 
     private static void values(FunctionRegistry.Registration r, String suffix, DataType type) {
-add(r, suffix, (name, a) -> {
-byte[] key = key(name, a);
-return new Resolved(type, (columns, n) -> {
-StringInput in = StringInput.of(columns[0]);
-ValueText text = new ValueText(type, FormatSettings.defaults(ZoneOffset.UTC), true);
-ColumnBuilder out = type.newBuilder(n);
-for (int row = 0; row < n; row++) {
-int at = after(in, row, key);
-if (at < 0 || !text.tryParseStart(in.bytes(), unquoted(in.bytes(), at, in.end(row)), in.end(row), out)) {
-out.appendDefault();
-}
-}
-return out.build();
-});
-});
-}
+        add(r, suffix, (name, a) -> {
+            byte[] key = key(name, a);
+            return new Resolved(type, (columns, n) -> {
+                StringInput in = StringInput.of(columns[0]);
+                ValueText text = new ValueText(type, FormatSettings.defaults(ZoneOffset.UTC), true);
+                ColumnBuilder out = type.newBuilder(n);
+                for (int row = 0; row < n; row++) {
+                    int at = after(in, row, key);
+                    if (at < 0 || !text.tryParseStart(in.bytes(), unquoted(in.bytes(), at, in.end(row)), in.end(row),
+                            out)) {
+                        out.appendDefault();
+                    }
+                }
+                return out.build();
+            });
+        });
+    }
 
     private static void string(byte[] b, int from, int end, ByteSink out) {
         int stop = from + 1;

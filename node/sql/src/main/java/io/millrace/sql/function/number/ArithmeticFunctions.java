@@ -6,7 +6,7 @@ import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
-import io.millrace.values.calendar.Ticks;
+import io.millrace.values.text.Integers;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
@@ -81,7 +81,7 @@ public final class ArithmeticFunctions implements FunctionFamily {
     private static Resolved timeShift(DataType type, List<Argument> a, int sign) {
         boolean timeFirst = TimeType.isTime(a.getFirst().type());
         long unit = type instanceof DateTime64Type t
-                ? Ticks.perSecond(t.precision())
+                ? Integers.powerOfTen(t.precision())
                 : 1;
         return longs(type, a, timeFirst ? (x, y) -> x + sign * y * unit : (x, y) -> x * unit + y);
     }
@@ -96,8 +96,8 @@ public final class ArithmeticFunctions implements FunctionFamily {
                 return longs(new DecimalType(18, p), a, (x, y) -> x - y);
             }
             int most = Math.max(p, q);
-            long up = Ticks.perSecond(most - p);
-            long upOther = Ticks.perSecond(most - q);
+            long up = Integers.powerOfTen(most - p);
+            long upOther = Integers.powerOfTen(most - q);
             if (left instanceof DateTime64Type && right instanceof DateTimeType
                     || left instanceof DateTimeType && right instanceof DateTime64Type
                     || left instanceof DateTime64Type && right instanceof DateTime64Type) {

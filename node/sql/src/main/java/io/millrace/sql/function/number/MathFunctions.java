@@ -7,10 +7,10 @@ import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
-import io.millrace.values.calendar.Ticks;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.WideIntegers;
+import io.millrace.values.text.Integers;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
@@ -168,7 +168,7 @@ public final class MathFunctions implements FunctionFamily {
             if (scale >= 0) {
                 return new Resolved(number, (columns, n) -> columns[0]);
             }
-            long unit = Ticks.perSecond(Math.min(18, -scale));
+            long unit = Integers.powerOfTen(-Math.max(-18, scale));
             return new Resolved(number, (columns, n) -> {
                 LongInput in = LongInput.of(columns[0], number);
                 return Kernels.longs(number, n, row -> roundLong(in.at(row), unit, mode));

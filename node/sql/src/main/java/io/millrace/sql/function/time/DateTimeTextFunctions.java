@@ -11,7 +11,6 @@ import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.sql.time.TimeNames;
 import io.millrace.values.calendar.CivilDate;
-import io.millrace.values.calendar.Ticks;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.IntColumnBuilder;
@@ -21,6 +20,7 @@ import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.Integers;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.NullableType;
@@ -82,7 +82,7 @@ public final class DateTimeTextFunctions implements FunctionFamily {
         DataType plain = wide ? new DateTime64Type(digits, given) : new DateTimeType(given);
         DataType type = failure == OnFailure.NULL ? new NullableType(plain) : plain;
         ZoneId zone = given == null ? c.serverZone() : given;
-        long perSecond = Ticks.perSecond(digits);
+        long perSecond = Integers.powerOfTen(digits);
         return new Resolved(type, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             BestEffort parser = BestEffort.in(zone, us, InstantSource.fixed(c.now()));
@@ -165,7 +165,7 @@ public final class DateTimeTextFunctions implements FunctionFamily {
         ZoneId zone = given == null ? TimeFunctions.zone(from, c) : given;
         boolean date = from == DateType.DATE || from == DateType.DATE32;
         int digits = from instanceof DateTime64Type t ? t.precision() : 0;
-        long ticks = Ticks.perSecond(digits);
+        long ticks = Integers.powerOfTen(digits);
         return new Resolved(StringType.STRING, (columns, n) -> {
             LongInput in = LongInput.of(columns[0], from);
             ZoneClock same = new ZoneClock(zone);
@@ -212,8 +212,8 @@ public final class DateTimeTextFunctions implements FunctionFamily {
                 case 'W' -> out.put(TimeNames.DAYS.get(CivilDate.dayOfWeek(day) - 1));
                 case 'a' -> out.put(TimeNames.DAYS.get(CivilDate.dayOfWeek(day) - 1).substring(0, 3));
                 case 's', 'S' -> out.putPadded(second % 60, 2);
-                case 'f' -> out.putPadded(digits <= 6 ? fraction * Ticks.perSecond(6 - digits)
-                        : fraction / Ticks.perSecond(digits - 6),
+                case 'f' -> out.putPadded(digits <= 6 ? fraction * Integers.powerOfTen(6 - digits)
+                        : fraction / Integers.powerOfTen(digits - 6),
                         6);
                 case 'F' -> put("%Y-%m-%d", out, day, second, fraction, digits, offset);
                 case 'D' -> {

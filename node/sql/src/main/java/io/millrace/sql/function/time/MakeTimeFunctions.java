@@ -9,11 +9,11 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.values.calendar.CivilDate;
-import io.millrace.values.calendar.Ticks;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.Integers;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.decimal.DecimalType;
@@ -118,7 +118,7 @@ public final class MakeTimeFunctions implements FunctionFamily {
         }
         ZoneId given = ConversionFunctions.zone("makeDateTime64", a, 8);
         DataType type = new DateTime64Type((int) precision, given);
-        long ticks = Ticks.perSecond((int) precision);
+        long ticks = Integers.powerOfTen((int) precision);
         return new Resolved(type, (columns, n) -> {
             int[][] parts = new int[6][];
             for (int i = 0; i < 6; i++) {

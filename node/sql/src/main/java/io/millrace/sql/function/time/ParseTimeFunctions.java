@@ -9,12 +9,12 @@ import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.sql.time.TimePattern;
-import io.millrace.values.calendar.Ticks;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.Integers;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.NullableType;
@@ -71,7 +71,7 @@ public final class ParseTimeFunctions implements FunctionFamily {
         syntax.compile(name, pattern); // a wrong pattern is refused without any text, too
         DataType plain = fractions ? new DateTime64Type(MICROSECONDS, zone) : new DateTimeType(zone);
         DataType type = failure == OnFailure.NULL ? new NullableType(plain) : plain;
-        long ticks = fractions ? Ticks.perSecond(MICROSECONDS) : 1;
+        long ticks = fractions ? Integers.powerOfTen(MICROSECONDS) : 1;
         return new Resolved(type, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             TimePattern parser = syntax.compile(name, pattern);

@@ -12,12 +12,12 @@ import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.sql.function.number.ArithmeticFunctions;
 import io.millrace.sql.time.Weeks;
 import io.millrace.values.calendar.CivilDate;
-import io.millrace.values.calendar.Ticks;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.Integers;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
@@ -84,7 +84,7 @@ public final class TimeFunctions implements FunctionFamily {
             Signatures.count("toMillisecond", a, 1, 2);
             time("toMillisecond", a, 0);
             DataType type = a.getFirst().type();
-            long ticks = type instanceof DateTime64Type t ? Ticks.perSecond(t.precision()) : 1;
+            long ticks = type instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
             return ArithmeticFunctions.longs(NumberType.UINT16, a.subList(0, 1),
                     (x, y) -> Math.floorMod(x, ticks) * 1000
                             / ticks);
@@ -137,7 +137,7 @@ public final class TimeFunctions implements FunctionFamily {
         if (!(from instanceof DateTimeType) && !(from instanceof DateTime64Type)) {
             throw Signatures.illegal("timeZoneOffset", a, 0);
         }
-        long ticks = from instanceof DateTime64Type t ? Ticks.perSecond(t.precision()) : 1;
+        long ticks = from instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
         return new Resolved(NumberType.INT32, (columns, n) -> {
             ZoneClock clock = new ZoneClock(zone(from, c));
             LongInput in = LongInput.of(columns[0], from);
@@ -176,7 +176,7 @@ public final class TimeFunctions implements FunctionFamily {
             return Kernels.longs(result, n, row -> part.of(in.at(row), 0));
         }
         ZoneClock clock = new ZoneClock(zone);
-        long ticks = type instanceof DateTime64Type t ? Ticks.perSecond(t.precision()) : 1;
+        long ticks = type instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
         return Kernels.longs(result, n, row -> {
             long local = clock.toWall(ticks == 1 ? in.at(row) : Math.floorDiv(in.at(row), ticks));
             return part.of(Math.floorDiv(local, 86_400L), (int) Math.floorMod(local, 86_400L));
@@ -212,7 +212,7 @@ public final class TimeFunctions implements FunctionFamily {
         int precision = ConversionFunctions.precision("now64", a, 0);
         DataType type = new DateTime64Type(precision, ConversionFunctions.zone("now64", a, 1));
         Instant now = c.now();
-        long perSecond = Ticks.perSecond(precision);
+        long perSecond = Integers.powerOfTen(precision);
         return Kernels.constantLong(type,
                 now.getEpochSecond() * perSecond + now.getNano() / (1_000_000_000L / perSecond));
     }
@@ -284,8 +284,8 @@ public final class TimeFunctions implements FunctionFamily {
         if (!(a.getFirst().type() instanceof DateTime64Type t)) {
             throw Signatures.illegal(name, a, 0);
         }
-        long up = Ticks.perSecond(Math.max(0, precision - t.precision()));
-        long down = Ticks.perSecond(Math.max(0, t.precision() - precision));
+        long up = Integers.powerOfTen(Math.max(0, precision - t.precision()));
+        long down = Integers.powerOfTen(Math.max(0, t.precision() - precision));
         return ArithmeticFunctions.longs(NumberType.INT64, a, (x, y) -> x * up / down);
     }
 

@@ -11,11 +11,11 @@ import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.sql.function.number.ArithmeticFunctions;
 import io.millrace.values.calendar.CivilDate;
-import io.millrace.values.calendar.Ticks;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.Integers;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.time.DateTime64Type;
@@ -127,7 +127,7 @@ public final class TimeRoundFunctions implements FunctionFamily {
             LongInput in = LongInput.of(column, from);
             return Kernels.longs(type, n, row -> clock.startOfDay(in.at(row)));
         }
-        long ticks = from instanceof DateTime64Type t ? Ticks.perSecond(t.precision()) : 1;
+        long ticks = from instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
         LongInput in = LongInput.of(column, from);
         return Kernels.longs(type, n, row -> {
             long second = Math.floorDiv(in.at(row), ticks);
@@ -144,8 +144,8 @@ public final class TimeRoundFunctions implements FunctionFamily {
                 throw Signatures.illegal(name, a, 0);
             }
             DataType type = new DateTime64Type(Math.max(t.precision(), digits), t.zone());
-            long up = Ticks.perSecond(Math.max(0, digits - t.precision()));
-            long cut = Ticks.perSecond(Math.max(0, t.precision() - digits));
+            long up = Integers.powerOfTen(Math.max(0, digits - t.precision()));
+            long cut = Integers.powerOfTen(Math.max(0, t.precision() - digits));
             return ArithmeticFunctions.longs(type, a.subList(0, 1), (x, y) -> Math.floorDiv(x * up, cut) * cut);
         });
     }
@@ -209,8 +209,8 @@ public final class TimeRoundFunctions implements FunctionFamily {
                 }
                 int digits = unit == TimeUnit.MILLISECOND ? 3 : unit == TimeUnit.MICROSECOND ? 6 : 9;
                 DataType type = new DateTime64Type(Math.max(digits, t.precision()), kept);
-                long up = Ticks.perSecond(Math.max(0, digits - t.precision()));
-                long cut = Ticks.perSecond(Math.max(0, t.precision() - digits)) * count;
+                long up = Integers.powerOfTen(Math.max(0, digits - t.precision()));
+                long cut = Integers.powerOfTen(Math.max(0, t.precision() - digits)) * count;
                 yield ArithmeticFunctions.longs(type, List.of(time), (x, y) -> Math.floorDiv(x * up, cut) * cut);
             }
         };
@@ -228,7 +228,7 @@ public final class TimeRoundFunctions implements FunctionFamily {
 
     /** Minutes and seconds are counted from the epoch, whatever the zone. */
     private static Column sinceEpoch(Column column, DataType from, DataType type, int n, long seconds) {
-        long ticks = from instanceof DateTime64Type t ? Ticks.perSecond(t.precision()) : 1;
+        long ticks = from instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
         LongInput in = LongInput.of(column, from);
         return Kernels.longs(type, n, row -> Math.floorDiv(Math.floorDiv(in.at(row), ticks), seconds) * seconds);
     }

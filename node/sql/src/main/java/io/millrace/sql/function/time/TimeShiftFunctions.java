@@ -10,10 +10,10 @@ import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.values.calendar.CivilDate;
-import io.millrace.values.calendar.Ticks;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
+import io.millrace.values.text.Integers;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
@@ -107,8 +107,8 @@ public final class TimeShiftFunctions implements FunctionFamily {
             return unit.isCalendar() ? (v, n) -> CivilDate.of(v).plusMonths(n * unit.months()).epochDay()
                     : (v, n) -> v + n * (unit.nanos() / TimeUnit.DAY.nanos());
         }
-        long fromTicks = from instanceof DateTime64Type t ? Ticks.perSecond(t.precision()) : 1;
-        long ticks = type instanceof DateTime64Type t ? Ticks.perSecond(t.precision()) : 1;
+        long fromTicks = from instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
+        long ticks = type instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
         if (date) {
             return (v, n) -> clock.startOfDay(v) * ticks + units(n, unit, ticks);
         }

@@ -148,17 +148,18 @@ final class EnumReader extends ValueReader {
     }
 
     /** A string must be a name, never the number of an entry. */
-@Override
-public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
-boolean isQuotedNumber = kind == JsonKind.STRING && Integers.isInteger(b, from, endExclusive) && type.entryOf(new String(b, from, endExclusive - from, StandardCharsets.UTF_8)) == null;
-if (kind == JsonKind.NUMBER) {
-return Integers.isInteger(b, from, endExclusive) && number(b, from, endExclusive) == endExclusive;
-}
-return kind == JsonKind.STRING && !isQuotedNumber && super.extract(kind, b, from, endExclusive);
-}
+    @Override
+    public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
+        boolean isQuotedNumber = kind == JsonKind.STRING && Integers.isInteger(b, from, endExclusive)
+                && type.entryOf(new String(b, from, endExclusive - from, StandardCharsets.UTF_8)) == null;
+        if (kind == JsonKind.NUMBER) {
+            return Integers.isInteger(b, from, endExclusive) && number(b, from, endExclusive) == endExclusive;
+        }
+        return kind == JsonKind.STRING && !isQuotedNumber && super.extract(kind, b, from, endExclusive);
+    }
 
-@Override
-public int binary(byte[] b, int p, int end) {
+    @Override
+    public int binary(byte[] b, int p, int end) {
         value((int) littleEndian(b, p, end, type.widthBytes()), p);
         return p + type.widthBytes();
     }

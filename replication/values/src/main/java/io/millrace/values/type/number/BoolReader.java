@@ -13,11 +13,11 @@ import java.util.Locale;
 
 /** Bool: {@code true}, {@code false}, 1, 0; in plain text and in quotes also the words people write for them. */
 final class BoolReader extends ValueReader {
-private final ExtractedInteger extracted;
+    private final ExtractedInteger extracted;
 
     BoolReader(ReadContext context, ColumnBuilder to) {
         super(context, to);
-this.extracted = new ExtractedInteger(context, NumberType.UINT8);
+        this.extracted = new ExtractedInteger(context, NumberType.UINT8);
     }
 
     @Override
@@ -80,16 +80,16 @@ this.extracted = new ExtractedInteger(context, NumberType.UINT8);
     }
 
     @Override
-public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
-if (!extracted.read(kind, b, from, endExclusive)) {
-return false;
-}
-Append.bits(to, extracted.value() == 0 ? 0 : 1);
-return true;
-}
+    public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
+        if (!extracted.read(kind, b, from, endExclusive)) {
+            return false;
+        }
+        Append.bits(to, extracted.value() == 0 ? 0 : 1);
+        return true;
+    }
 
-@Override
-public int binary(byte[] b, int p, int end) {
+    @Override
+    public int binary(byte[] b, int p, int end) {
         return append(littleEndian(b, p, end, 1) == 0 ? 0 : 1, p + 1);
     }
 

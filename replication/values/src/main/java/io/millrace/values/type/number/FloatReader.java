@@ -196,25 +196,26 @@ final class FloatReader extends ValueReader {
     }
 
     @Override
-public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
-if (kind == JsonKind.BOOLEAN) {
-append(b[from] == 't' ? 1 : 0);
-return true;
-}
-// Most other texts are turned away here, without the cost of a failure.
-boolean mayBeNumber = from < endExclusive && (b[from] <= '9' || matches(b, from, endExclusive, "inf") || matches(b, from, endExclusive, "nan"));
-if (!mayBeNumber) {
-return false;
-}
-boolean isWhole = bare(b, from, endExclusive) == endExclusive;
-if (!isWhole) {
-to.truncate(to.rowCount() - 1);
-}
-return isWhole;
-}
+    public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
+        if (kind == JsonKind.BOOLEAN) {
+            append(b[from] == 't' ? 1 : 0);
+            return true;
+        }
+        // Most other texts are turned away here, without the cost of a failure.
+        boolean mayBeNumber = from < endExclusive
+                && (b[from] <= '9' || matches(b, from, endExclusive, "inf") || matches(b, from, endExclusive, "nan"));
+        if (!mayBeNumber) {
+            return false;
+        }
+        boolean isWhole = bare(b, from, endExclusive) == endExclusive;
+        if (!isWhole) {
+            to.truncate(to.rowCount() - 1);
+        }
+        return isWhole;
+    }
 
-@Override
-public int binary(byte[] b, int p, int end) {
+    @Override
+    public int binary(byte[] b, int p, int end) {
         if (type == NumberType.FLOAT32) {
             Append.floating(to, Float.intBitsToFloat((int) littleEndian(b, p, end, 4)));
             return p + 4;

@@ -54,10 +54,11 @@ public final class IntegerRange {
     }
 
     boolean holds(double value) {
-return value >= (type.isSigned() ? -1.0 - (double) max : 0) && value < (isLongUnsigned ? 0x1p64 : (double) max + 1.0);
-}
+        return value >= (type.isSigned() ? -1.0 - (double) max : 0)
+                && value < (isLongUnsigned ? 0x1p64 : (double) max + 1.0);
+    }
 
-boolean holds(byte[] b, int from, int endExclusive, long wrapped, boolean isNegative) {
+    boolean holds(byte[] b, int from, int endExclusive, long wrapped, boolean isNegative) {
         int first = from;
         while (first < endExclusive && (b[first] == '0' || !JsonScan.isDigit(b[first]))) {
             first++;

@@ -16,7 +16,7 @@ import io.millrace.values.text.ValueReader;
  * {@code 3.0}, as programs write whole numbers that they keep as floating-point ones.
  */
 final class IntegerReader extends ValueReader {
-private final ExtractedInteger extracted;
+    private final ExtractedInteger extracted;
     private final NumberType type;
     private final boolean bools;
     private final IntegerRange range;
@@ -26,7 +26,7 @@ private final ExtractedInteger extracted;
 
     IntegerReader(ReadContext context, ColumnBuilder to, NumberType type) {
         super(context, to);
-this.extracted = new ExtractedInteger(context, type);
+        this.extracted = new ExtractedInteger(context, type);
         this.type = type;
         this.range = new IntegerRange(type, type.text(), context.settings);
         this.max = range.max();
@@ -179,16 +179,16 @@ this.extracted = new ExtractedInteger(context, type);
     }
 
     @Override
-public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
-if (!extracted.read(kind, b, from, endExclusive)) {
-return false;
-}
-Append.bits(to, extracted.value());
-return true;
-}
+    public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
+        if (!extracted.read(kind, b, from, endExclusive)) {
+            return false;
+        }
+        Append.bits(to, extracted.value());
+        return true;
+    }
 
-@Override
-public int binary(byte[] b, int p, int end) {
+    @Override
+    public int binary(byte[] b, int p, int end) {
         Append.bits(to, littleEndian(b, p, end, type.widthBytes()));
         return p + type.widthBytes();
     }

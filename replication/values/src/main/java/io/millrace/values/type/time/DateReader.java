@@ -179,13 +179,13 @@ final class DateReader extends ValueReader {
     }
 
     /** Only a string, and a time of day is not cut off. */
-@Override
-public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
-return kind == JsonKind.STRING && endExclusive - from <= SHORTEST && super.extract(kind, b, from, endExclusive);
-}
+    @Override
+    public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
+        return kind == JsonKind.STRING && endExclusive - from <= SHORTEST && super.extract(kind, b, from, endExclusive);
+    }
 
-@Override
-public int binary(byte[] b, int p, int end) {
+    @Override
+    public int binary(byte[] b, int p, int end) {
         int width = wide ? 4 : 2;
         Append.bits(to, littleEndian(b, p, end, width));
         return p + width;

@@ -126,37 +126,37 @@ final class DateTimeReader extends ValueReader {
     }
 
     /** An integer counts ticks; a number with a fraction counts seconds. */
-@Override
-public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
-if (kind != JsonKind.NUMBER) {
-return kind == JsonKind.STRING && super.extract(kind, b, from, endExclusive);
-}
-boolean isInteger = Integers.isInteger(b, from, endExclusive);
-if (precision < 0 && (!isInteger || b[from] == '-')) {
-return false;
-}
-if (isInteger) {
-number(b, from, endExclusive);
-return true;
-}
-return fractionalSeconds(new String(b, from, endExclusive - from, StandardCharsets.ISO_8859_1));
-}
+    @Override
+    public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
+        if (kind != JsonKind.NUMBER) {
+            return kind == JsonKind.STRING && super.extract(kind, b, from, endExclusive);
+        }
+        boolean isInteger = Integers.isInteger(b, from, endExclusive);
+        if (precision < 0 && (!isInteger || b[from] == '-')) {
+            return false;
+        }
+        if (isInteger) {
+            number(b, from, endExclusive);
+            return true;
+        }
+        return fractionalSeconds(new String(b, from, endExclusive - from, StandardCharsets.ISO_8859_1));
+    }
 
-private boolean fractionalSeconds(String number) {
-try {
-double ticks = Double.parseDouble(number) * (double) Integers.powerOfTen(precision);
-boolean fits = Math.abs(ticks) < 0x1p63;
-if (fits) {
-Append.bits(to, (long) ticks);
-}
-return fits;
-} catch (NumberFormatException e) {
-return false; // such as 1.2.3
-}
-}
+    private boolean fractionalSeconds(String number) {
+        try {
+            double ticks = Double.parseDouble(number) * (double) Integers.powerOfTen(precision);
+            boolean fits = Math.abs(ticks) < 0x1p63;
+            if (fits) {
+                Append.bits(to, (long) ticks);
+            }
+            return fits;
+        } catch (NumberFormatException e) {
+            return false; // such as 1.2.3
+        }
+    }
 
-@Override
-public int binary(byte[] b, int p, int end) {
+    @Override
+    public int binary(byte[] b, int p, int end) {
         int width = precision < 0 ? 4 : 8;
         Append.bits(to, littleEndian(b, p, end, width));
         return p + width;

@@ -1,7 +1,7 @@
 package io.millrace.values.type.time;
 
-import io.millrace.values.calendar.Ticks;
 import io.millrace.values.calendar.ZoneClock;
+import io.millrace.values.text.Integers;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
@@ -64,7 +64,7 @@ final class TimeCasts {
     }
 
     private static Conversion between(DataType from, DataType to, ZoneId serverZone) {
-        long fromTicks = from instanceof DateTime64Type t ? Ticks.perSecond(t.precision()) : 1;
+        long fromTicks = from instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
         boolean fromDate = from == DateType.DATE || from == DateType.DATE32;
         ZoneId fromZone = zoneOf(from, serverZone);
         ZoneId toZone = zoneOf(to, serverZone);
@@ -84,7 +84,7 @@ final class TimeCasts {
                         : v -> Math.clamp(Math.floorDiv(v, fromTicks), 0L, MAX_SECONDS);
             });
         }
-        long toTicks = Ticks.perSecond(((DateTime64Type) to).precision());
+        long toTicks = Integers.powerOfTen(((DateTime64Type) to).precision());
         if (fromDate) {
             return longs(from, to, () -> {
                 ZoneClock clock = new ZoneClock(toZone);
@@ -115,13 +115,13 @@ final class TimeCasts {
         if (to instanceof DateTimeType) {
             return () -> v -> v < 0 ? unsigned ? MAX_SECONDS : 0 : Math.min(v, MAX_SECONDS);
         }
-        long ticks = Ticks.perSecond(((DateTime64Type) to).precision());
+        long ticks = Integers.powerOfTen(((DateTime64Type) to).precision());
         return () -> v -> Math.clamp(v, -2208988800L, 10413791999L) * ticks;
     }
 
     private static Conversion fromFloat(DataType from, DataType to, ZoneId serverZone) {
         if (to instanceof DateTime64Type t) {
-            double ticks = Ticks.perSecond(t.precision());
+            double ticks = Integers.powerOfTen(t.precision());
             return column -> {
                 DoubleInput in = DoubleInput.of(column, from);
                 long[] out = new long[column.rowCount()];
@@ -144,7 +144,7 @@ final class TimeCasts {
     }
 
     private static Conversion toNumber(DataType from, NumberType to) {
-        long ticks = from instanceof DateTime64Type t ? Ticks.perSecond(t.precision()) : 1;
+        long ticks = from instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
         if (to.isFloating()) {
             return column -> {
                 LongInput in = LongInput.of(column, from);
