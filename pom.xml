@@ -42,7 +42,6 @@
     <antlr.version>4.13.2</antlr.version>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
-    <avro.version>1.12.2</avro.version>
     <commons-io.version>2.20.0</commons-io.version>
     <curator.version>5.9.0</curator.version>
     <bcrypt.version>0.10.2</bcrypt.version>
@@ -56,12 +55,10 @@
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <kafka.version>4.3.1</kafka.version>
-    <kotlin.version>2.3.20</kotlin.version>
     <kubernetes-client.version>27.0.1</kubernetes-client.version>
     <logback.version>1.5.38</logback.version>
     <lz4.version>1.10.2</lz4.version>
     <metrics.version>4.1.12.1</metrics.version>
-    <msgpack.version>0.9.12</msgpack.version>
     <netty.version>4.2.18.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -69,7 +66,6 @@
     <slf4j.version>2.0.17</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <snappy.version>1.1.10.7</snappy.version>
-    <wire.version>7.1.2</wire.version>
     <zookeeper.version>3.9.5</zookeeper.version>
     <!-- The last of the servers without persistent watches; for tests. -->
     <zookeeper.older.version>3.5.10</zookeeper.older.version>
@@ -141,6 +137,12 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
+        <artifactId>millrace-coordination</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
         <artifactId>millrace-values</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -157,6 +159,12 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
+        <artifactId>millrace-storage</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
         <artifactId>millrace-formats</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -164,6 +172,12 @@
         <groupId>io.millrace</groupId>
         <artifactId>millrace-ingest</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-ingest</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
@@ -196,16 +210,6 @@
       <dependency>
         <groupId>org.apache.curator</groupId>
         <artifactId>curator-framework</artifactId>
-        <version>${curator.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.curator</groupId>
-        <artifactId>curator-recipes</artifactId>
-        <version>${curator.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.curator</groupId>
-        <artifactId>curator-x-discovery</artifactId>
         <version>${curator.version}</version>
       </dependency>
       <dependency>
@@ -275,36 +279,8 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <dependency>
-        <groupId>org.apache.avro</groupId>
-        <artifactId>avro</artifactId>
-        <version>${avro.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.squareup.wire</groupId>
-        <artifactId>wire-schema-jvm</artifactId>
-        <version>${wire.version}</version>
-        <exclusions>
-          <!-- Only Wire's code generators use it; reading .proto files at run time does not. -->
-          <exclusion>
-            <groupId>com.palantir.javapoet</groupId>
-            <artifactId>javapoet</artifactId>
-          </exclusion>
-        </exclusions>
-      </dependency>
-      <!-- Wire asks for 2.0.21 but runs kotlin-reflect 2.3.20, which needs its own version. -->
-      <dependency>
-        <groupId>org.jetbrains.kotlin</groupId>
-        <artifactId>kotlin-stdlib</artifactId>
-        <version>${kotlin.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.msgpack</groupId>
-        <artifactId>msgpack-core</artifactId>
-        <version>${msgpack.version}</version>
-      </dependency>
 
-      <!-- Not used here directly: the highest that Curator, gRPC, Wire and Avro ask for. -->
+      <!-- Not used here directly: the highest that Curator, gRPC, ZooKeeper and Kafka ask for. -->
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
@@ -537,12 +513,7 @@
                 <requirePluginVersions/>
                 <reactorModuleConvergence/>
                 <banDuplicatePomDependencyVersions/>
-                <requireUpperBoundDeps>
-                  <excludes>
-                    <!-- Avro asks for 2.0.18, a patch of the same API. -->
-                    <exclude>org.slf4j:slf4j-api</exclude>
-                  </excludes>
-                </requireUpperBoundDeps>
+                <requireUpperBoundDeps/>
                 <bannedDependencies>
                   <message>One way to log: slf4j-api, bound to Logback by whoever has a main method.</message>
                   <excludes>

@@ -15,7 +15,7 @@
   <dependencies>
     <dependency>
       <groupId>org.apache.curator</groupId>
-      <artifactId>curator-recipes</artifactId>
+      <artifactId>curator-framework</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
@@ -40,6 +40,24 @@
 
   <build>
     <plugins>
+      <!-- The simulated ZooKeeper, for the modules above. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <!-- Maven wants to resolve this jar even with -Dmaven.test.skip. -->
+              <skip>false</skip>
+              <includes>
+                <include>**/memory/**</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- A server from before persistent watches, for OlderZooKeeperIT. It runs as a process and never meets the class path. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
@@ -75,4 +93,33 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The benchmarks use the simulated ZooKeeper, so it is compiled even when the tests are not. -->
+    <profile>
+      <id>simulator-only</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skip>false</skip>
+              <testIncludes>
+                <testInclude>**/memory/*.java</testInclude>
+              </testIncludes>
+              <testExcludes>
+                <testExclude>**/*Test.java</testExclude>
+              </testExcludes>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

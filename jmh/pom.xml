@@ -32,6 +32,11 @@
       <groupId>org.openjdk.jmh</groupId>
       <artifactId>jmh-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-coordination</artifactId>
+      <type>test-jar</type>
+    </dependency>
   </dependencies>
 
   <build>
@@ -47,6 +52,13 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
+        <executions>
+          <!-- Later than usual: a build that stops at "compile" has no test jar of coordination. -->
+          <execution>
+            <id>default-compile</id>
+            <phase>process-test-sources</phase>
+          </execution>
+        </executions>
       </plugin>
       <!-- For java -cp "jmh/target/classes:$(cat jmh/target/classpath)" org.openjdk.jmh.Main -->
       <plugin>
