@@ -4,11 +4,13 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.hash.CityHash;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 import net.jpountz.lz4.LZ4Compressor;
 import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
@@ -77,12 +79,14 @@ final class NativeFrames {
             if (got < payload) {
                 throw cutOff(payload, got);
             }
-            CityHash128 actual = CityHash128.of(frame, 0, packedBytes);
-            CityHash128 expected = new CityHash128(header.getLong(0), header.getLong(8));
-            if (!actual.equals(expected)) {
+            long[] actual = CityHash.hash128(frame, 0, packedBytes);
+            long[] expected = {header.getLong(0), header.getLong(8)};
+            if (!Arrays.equals(actual, expected)) {
                 throw new UserException(ErrorCode.CHECKSUM_DOESNT_MATCH,
-                        "Checksum doesn't match: corrupted data in the request's body. Expected " + expected
-                                + ", actual " + actual + ", size of the compressed frame: " + packedBytes);
+                        "Checksum doesn't match: corrupted data in the request's body. Expected "
+                                + Arrays.toString(expected)
+                                + ", actual " + Arrays.toString(actual) + ", size of the compressed frame: "
+                                + packedBytes);
             }
             unpack(payload, plainBytes);
             position = 0;
@@ -186,8 +190,8 @@ final class NativeFrames {
             int packed = HEADER_BYTES + compressor.compress(plain, 0, length, frame, start, frame.length - start);
             ByteBuffer header = ByteBuffer.wrap(frame).order(ByteOrder.LITTLE_ENDIAN);
             header.put(CHECKSUM_BYTES, LZ4).putInt(CHECKSUM_BYTES + 1, packed).putInt(CHECKSUM_BYTES + 5, length);
-            CityHash128 hash = CityHash128.of(frame, CHECKSUM_BYTES, packed);
-            header.putLong(0, hash.low()).putLong(8, hash.high());
+            long[] hash = CityHash.hash128(frame, CHECKSUM_BYTES, packed);
+            header.putLong(0, hash[0]).putLong(8, hash[1]);
             out.write(frame, 0, CHECKSUM_BYTES + packed);
             length = 0;
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.github.luben.zstd.Zstd;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.hash.CityHash;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -80,8 +81,8 @@ final class NativeFramesTest {
         byte[] frame = new byte[25 + payload.length];
         ByteBuffer header = ByteBuffer.wrap(frame).order(ByteOrder.LITTLE_ENDIAN);
         header.put(16, (byte) method).putInt(17, 9 + payload.length).putInt(21, plainBytes).put(25, payload);
-        CityHash128 hash = CityHash128.of(frame, 16, 9 + payload.length);
-        header.putLong(0, hash.low()).putLong(8, hash.high());
+        long[] hash = CityHash.hash128(frame, 16, 9 + payload.length);
+        header.putLong(0, hash[0]).putLong(8, hash[1]);
         return frame;
     }
 

@@ -4,7 +4,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** CityHash64 of release 1.0.2, the one whose values ClickHouse's cityHash64 has; later releases differ. */
+/**
+ * CityHash of release 1.0.2, which ClickHouse uses; later releases give other values. After Geoff Pike and Jyrki Alakuijala's
+ * description of the algorithm.
+ */
 public final class CityHash {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -138,5 +141,91 @@ public final class CityHash {
             at += 64;
         }
         return combine(combine(v[0], w[0]) + mix(y) * K1 + z, combine(v[1], w[1]) + x);
+    }
+
+    /** The low and the high half of CityHash128, the checksum of ClickHouse's compressed frames. */
+    public static long[] hash128(byte[] s, int from, int length) {
+        if (length >= 16) {
+            return seeded(s, from + 16, length - 16, word(s, from) ^ K3, word(s, from + 8));
+        }
+        if (length >= 8) {
+            return seeded(s, from, 0, word(s, from) ^ length * K0, word(s, from + length - 8) ^ K1);
+        }
+        return seeded(s, from, length, K0, K1);
+    }
+
+    private static long[] seeded(byte[] s, int from, int length, long seedLow, long seedHigh) {
+        if (length < 128) {
+            return murmur(s, from, length, seedLow, seedHigh);
+        }
+        int at = from;
+        int left = length;
+        long x = seedLow;
+        long y = seedHigh;
+        long z = length * K1;
+        long[] v = new long[2];
+        long[] w = new long[2];
+        v[0] = Long.rotateRight(y ^ K1, 49) * K1 + word(s, at);
+        v[1] = Long.rotateRight(v[0], 42) * K1 + word(s, at + 8);
+        w[0] = Long.rotateRight(y + z, 35) * K1 + x;
+        w[1] = Long.rotateRight(x + word(s, at + 88), 53) * K1;
+        do {
+            for (int half = 0; half < 2; half++) {
+                x = Long.rotateRight(x + y + v[0] + word(s, at + 16), 37) * K1;
+                y = Long.rotateRight(y + v[1] + word(s, at + 48), 42) * K1;
+                x ^= w[1];
+                y ^= v[0];
+                z = Long.rotateRight(z ^ w[0], 33);
+                weak(s, at, v[1] * K1, x + w[0], v);
+                weak(s, at + 32, z + w[1], y, w);
+                long swap = z;
+                z = x;
+                x = swap;
+                at += 64;
+            }
+            left -= 128;
+        } while (left >= 128);
+        y += Long.rotateRight(w[0], 37) * K0 + z;
+        x += Long.rotateRight(v[0] + z, 49) * K0;
+        // The rest in chunks of 32 from the end; the first bytes of the last chunk were hashed before.
+        for (int done = 0; done < left;) {
+            done += 32;
+            int chunk = at + left - done;
+            y = Long.rotateRight(y - x, 42) * K0 + v[1];
+            w[0] += word(s, chunk + 16);
+            x = Long.rotateRight(x, 49) * K0 + w[0];
+            w[0] += v[0];
+            weak(s, chunk, v[0], v[1], v);
+        }
+        x = combine(x, v[0]);
+        y = combine(y, w[0]);
+        return new long[] {combine(x + v[1], w[1]) + y, combine(x + w[1], y + v[1])};
+    }
+
+    private static long[] murmur(byte[] s, int from, int length, long seedLow, long seedHigh) {
+        long a = seedLow;
+        long b = seedHigh;
+        long c;
+        long d;
+        if (length <= 16) {
+            a = mix(a * K1) * K1;
+            c = b * K1 + upTo16(s, from, length);
+            d = mix(a + (length >= 8 ? word(s, from) : c));
+        } else {
+            c = combine(word(s, from + length - 8) + K1, a);
+            d = combine(b + length, c + word(s, from + length - 16));
+            a += d;
+            int at = from;
+            for (int left = length - 16; left > 0; left -= 16) {
+                a = (a ^ mix(word(s, at) * K1) * K1) * K1;
+                b ^= a;
+                c = (c ^ mix(word(s, at + 8) * K1) * K1) * K1;
+                d ^= c;
+                at += 16;
+            }
+        }
+        a = combine(a, c);
+        b = combine(d, b);
+        return new long[] {a ^ b, combine(b, a)};
     }
 }

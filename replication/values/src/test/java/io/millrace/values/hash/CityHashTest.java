@@ -1,4 +1,4 @@
-package io.millrace.server.http;
+package io.millrace.values.hash;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class CityHash128Test {
+final class CityHashTest {
 
     /** Values that ClickHouse's Java client computes for bytes {@code i * 31 + 7}. One length per branch. */
     @ParameterizedTest
@@ -20,14 +20,14 @@ final class CityHash128Test {
         for (int i = 0; i < length; i++) {
             bytes[i + 2] = (byte) (i * 31 + 7);
         }
-        assertThat(CityHash128.of(bytes, 2, length))
-                .isEqualTo(new CityHash128(Long.parseUnsignedLong(low, 16), Long.parseUnsignedLong(high, 16)));
+        assertThat(CityHash.hash128(bytes, 2, length))
+                .containsExactly(Long.parseUnsignedLong(low, 16), Long.parseUnsignedLong(high, 16));
     }
 
     @Test
     void agreesWithWhatClientsAcceptOnTheWire() {
         byte[] bytes = "hello world, this is city".getBytes(StandardCharsets.UTF_8);
-        assertThat(CityHash128.of(bytes, 0, bytes.length))
-                .isEqualTo(new CityHash128(0x1314d79779351ab0L, 0xe029452c0ca07a76L));
+        assertThat(CityHash.hash128(bytes, 0, bytes.length))
+                .containsExactly(0x1314d79779351ab0L, 0xe029452c0ca07a76L);
     }
 }
