@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Blocks of the simulated tables: made, and judged when they are read. */
-final class Rows {
+public final class Rows {
     private static final byte[] TOPIC = Tables.TOPIC.getBytes(StandardCharsets.UTF_8);
 
     private Rows() {}

@@ -4,7 +4,7 @@ import io.millrace.jmh.workload.Workload;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.CatalogMachine;
 import io.millrace.server.catalog.Completion;
-import io.millrace.server.table.TableWriter;
+import io.millrace.server.table.insert.TableWriter;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.parser.SqlParser;

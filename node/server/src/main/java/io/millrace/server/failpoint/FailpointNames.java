@@ -4,7 +4,7 @@ import io.millrace.coordination.commit.CommitFailpoints;
 import io.millrace.coordination.fence.FenceFailpoints;
 import io.millrace.ingest.consume.ConsumerFailpoints;
 import io.millrace.server.ddl.DdlFailpoints;
-import io.millrace.server.table.ProduceFailpoints;
+import io.millrace.server.table.kafka.ProduceFailpoints;
 import io.millrace.storage.replica.ReplicaFailpoints;
 import io.millrace.storage.store.OpenFailpoints;
 import io.millrace.storage.store.PrepareFailpoints;

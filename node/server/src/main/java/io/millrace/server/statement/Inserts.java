@@ -11,7 +11,7 @@ import io.millrace.server.query.EffectiveSettings;
 import io.millrace.server.query.QueryProgress;
 import io.millrace.server.query.QueryResult;
 import io.millrace.server.table.LiveTables;
-import io.millrace.server.table.TableWriter;
+import io.millrace.server.table.insert.TableWriter;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.settings.KnownSettings;

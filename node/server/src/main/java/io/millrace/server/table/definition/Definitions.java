@@ -1,0 +1,53 @@
+package io.millrace.server.table.definition;
+
+import io.millrace.server.catalog.CatalogColumn;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.values.type.Field;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Catalog entries in the words of the SQL engine. Pure. */
+public final class Definitions {
+    private Definitions() {}
+
+    public static TableDefinition of(TableEntry table, List<Field> virtualColumns, List<Expression> sortingKey,
+            List<Expression> primaryKey, List<Expression> partitionKey) {
+        @Nullable
+        Expression partition = switch (partitionKey.size()) {
+            case 0 -> null;
+            case 1 -> partitionKey.getFirst();
+            default -> new Expression.TupleExpression(partitionKey);
+        };
+        return new TableDefinition(table.database(), table.name().name(), table.uuid(), table.engineName(),
+                columns(table),
+                // A column of the table's own goes first.
+                virtualColumns.stream().filter(v -> table.column(v.name()).isEmpty()).toList(), sortingKey, primaryKey,
+                partition);
+    }
+
+    public static TableDefinition of(TableEntry table, List<Field> virtualColumns) {
+        return of(table, virtualColumns, List.of(), List.of(), List.of());
+    }
+
+    private static List<ColumnDefinition> columns(TableEntry table) {
+        AliasColumns aliases = new AliasColumns(table);
+        return table.columns().stream().map(column -> column(column, aliases.expressionOf(column))).toList();
+    }
+
+    private static ColumnDefinition column(CatalogColumn column, @Nullable Expression expression) {
+        DdlStatement.ColumnDefinition written = column.written();
+        ColumnDefinition.Kind kind = switch (written.defaultKind()) {
+            case null -> ColumnDefinition.Kind.PLAIN;
+            case DEFAULT -> ColumnDefinition.Kind.DEFAULT;
+            case MATERIALIZED -> ColumnDefinition.Kind.MATERIALIZED;
+            case ALIAS -> ColumnDefinition.Kind.ALIAS;
+            case EPHEMERAL -> ColumnDefinition.Kind.EPHEMERAL;
+        };
+        String comment = written.comment() == null ? "" : written.comment();
+        return new ColumnDefinition(column.name(), column.type(), kind, expression, comment);
+    }
+}

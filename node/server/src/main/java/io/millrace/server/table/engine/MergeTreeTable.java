@@ -1,0 +1,167 @@
+package io.millrace.server.table.engine;
+
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.table.mergetree.AddedColumns;
+import io.millrace.server.table.mergetree.MergeTreeDefinition;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanPredicate;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
+import io.millrace.storage.part.ManifestColumn;
+import io.millrace.storage.part.TableColumn;
+import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.table.GranulePruner;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.ReadRequest;
+import io.millrace.storage.table.TableScan;
+import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.column.Column;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A table of parts.
+ *
+ * @param added values of columns that parts are too old to have
+ */
+public record MergeTreeTable(TableEntry entry, MergeTreeDefinition meaning, TableDefinition definition, TableReplica replica,
+        AddedColumns added) implements LiveTable {
+
+    @Override
+    public TableSource source() {
+        return new Source();
+    }
+
+    private final class Source implements TableSource {
+        @Override
+        public TableDefinition definition() {
+            return definition;
+        }
+
+        @Override
+        public Optional<Long> exactRowCount() {
+            return Optional.of(replica.storage().rowCount());
+        }
+
+        @Override
+        public BlockStream scan(ScanRequest request, QueryContext context) {
+            if (request.isFinal()) {
+                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "FINAL is not supported");
+            }
+            TableLayout layout = meaning.layout();
+            GranulePruner pruner = request.predicate().map(p -> pruner(p, layout)).orElse(GranulePruner.NONE);
+            PartSnapshot snapshot = replica.storage().snapshot();
+            try {
+                List<TableColumn> columns = added.withRequired(request.columns(), snapshot.parts())
+                        .stream()
+                        .map(name -> Objects.requireNonNull(layout.column(name), name))
+                        .toList();
+                return new Stream(snapshot,
+                        snapshot.scan(
+                                new ReadRequest(columns, pruner, added.constants())),
+                        request.columns(), added, context);
+            } catch (RuntimeException | Error e) {
+                snapshot.close();
+                throw e;
+            }
+        }
+    }
+
+    private static GranulePruner pruner(ScanPredicate predicate, TableLayout layout) {
+        List<TableColumn> looked = layout.columns()
+                .stream()
+                .filter(c -> predicate.columns().contains(c.name()))
+                .toList();
+        return new GranulePruner() {
+            @Override
+            public boolean mayMatch(VisiblePart part) {
+                return true;
+            }
+
+            @Override
+            public boolean mayMatch(VisiblePart part, int granule) {
+                Map<String, Column> ranges = new HashMap<>();
+                for (TableColumn column : looked) {
+                    Column range = range(part, column, granule);
+                    if (range != null) {
+                        ranges.put(column.name(), range);
+                    }
+                }
+                return predicate.mayMatch(ranges);
+            }
+        };
+    }
+
+    /** Least and greatest value of a granule as two rows, or null when they are not known. */
+    private static @Nullable Column range(VisiblePart part, TableColumn column, int granule) {
+        ManifestColumn known = part.manifest().column(column.id());
+        if (known == null || known.min() == null || known.max() == null || !known.type().equals(column.type())) {
+            return null;
+        }
+        var builder = column.type().newBuilder(2);
+        builder.appendFrom(known.min(), granule);
+        builder.appendFrom(known.max(), granule);
+        return builder.build();
+    }
+
+    /** Owned by the query's thread. */
+    private static final class Stream implements BlockStream {
+        private final PartSnapshot snapshot;
+        private final TableScan scan;
+        private final List<String> wanted;
+        private final AddedColumns added;
+        private final Schema schema;
+        private final QueryContext context;
+        private boolean isClosed;
+
+        Stream(PartSnapshot snapshot, TableScan scan, List<String> wanted, AddedColumns added, QueryContext context) {
+            this.snapshot = snapshot;
+            this.scan = scan;
+            this.wanted = wanted;
+            this.added = added;
+            this.schema = new Schema(scan.schema().fields().subList(0, wanted.size()));
+            this.context = context;
+        }
+
+        @Override
+        public Schema schema() {
+            return schema;
+        }
+
+        @Override
+        public @Nullable Block next() {
+            context.checkRunning();
+            Block block = scan.next();
+            if (block != null) {
+                context.addRead(block.rowCount(), block.sizeBytes());
+                return added.complete(block, scan.part().manifest(), wanted);
+            }
+            return null;
+        }
+
+        @Override
+        public void close() {
+            if (!isClosed) {
+                isClosed = true;
+                snapshot.close();
+            }
+        }
+    }
+
+    /** Names of stored columns, in order. */
+    List<String> storedColumns() {
+        return new ArrayList<>(meaning.layout().columns().stream().map(TableColumn::name).toList());
+    }
+}

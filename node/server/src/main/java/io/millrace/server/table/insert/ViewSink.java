@@ -1,0 +1,85 @@
+package io.millrace.server.table.insert;
+
+import io.millrace.coordination.commit.CommitOutcome;
+import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.meter.Histogram;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.SourceBlock;
+import io.millrace.ingest.block.UncommittedBlock;
+import io.millrace.storage.replica.BlockInserter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Where the blocks of one Kafka table go: the views that are attached when a block is complete. Any thread. */
+public final class ViewSink implements BlockSink {
+    private final String table;
+    private final Supplier<InsertPlan> plans;
+    private final BlockInserter inserter;
+    private final long maxPartitions;
+    private final Ticker ticker;
+    private final Histogram views;
+
+    /**
+     * @param plans the plan of the newest catalog; throws what is wrong with it
+     * @param views how long the queries of all views take for a block
+     */
+    public ViewSink(String table, Supplier<InsertPlan> plans, BlockInserter inserter, long maxPartitions, Ticker ticker,
+            Histogram views) {
+        this.table = table;
+        this.plans = plans;
+        this.inserter = inserter;
+        this.maxPartitions = maxPartitions;
+        this.ticker = ticker;
+        this.views = views;
+    }
+
+    @Override
+    public Set<String> requiredColumns() {
+        return plans.get().columnsOfViews();
+    }
+
+    @Override
+    public UncommittedBlock prepare(SourceBlock source) {
+        InsertPlan plan = plans.get();
+        if (plan.views().isEmpty()) {
+            // The last view was dropped while the block was being filled: its rows must stay in Kafka.
+            throw new RetriableException("no materialized view reads from " + table);
+        }
+        Set<String> missing = new java.util.HashSet<>(plan.columnsOfViews());
+        source.block().schema().fields().forEach(field -> missing.remove(field.name()));
+        if (!missing.isEmpty()) {
+            throw new IllegalStateException(
+                    "a view was added that reads " + missing + "; the block is read again with them");
+        }
+        List<InsertPlan.Routed> routed = new ArrayList<>();
+        if (source.block().rowCount() > 0) {
+            long startNs = ticker.nanoTime();
+            plan.pass(source.block(), routed::add);
+            views.record(ticker.nanoTime() - startNs);
+        }
+        // No block hash: the ledger's version lets each range in once, and a range read again after a seek is wanted again.
+        RoutedInsert insert = RoutedInsert.prepare(source.token(), routed, source.ranges(),
+                r -> Optional.empty(), maxPartitions, inserter);
+        return new UncommittedBlock() {
+            @Override
+            public CommitOutcome commit(List<LedgerAdvance> advances) {
+                return insert.commit(advances);
+            }
+
+            @Override
+            public boolean keepsRows() {
+                return insert.keepsRows();
+            }
+
+            @Override
+            public void close() {
+                insert.close();
+            }
+        };
+    }
+}

@@ -1,0 +1,130 @@
+package io.millrace.server.table.kafka;
+
+import io.millrace.ingest.consume.KafkaTableReader;
+import io.millrace.ingest.produce.KafkaInsert;
+import io.millrace.ingest.produce.KafkaTableProducer;
+import io.millrace.ingest.settings.KafkaClientConfig;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.table.definition.TableServices;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.values.column.Column;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What statements do with the topic of one Kafka table: write rows to it, read from it without moving the group. The producer's
+ * client is made at the first INSERT. Any thread; closed with the table.
+ */
+public final class KafkaAccess implements AutoCloseable {
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
+
+    private final String table;
+    private final KafkaTableSettings settings;
+    private final KafkaClientConfig config;
+    /** What the clients were told, with what certificates' files had then. */
+    private final List<Object> told;
+    private final Schema columns;
+    private final TableServices services;
+    private final KafkaTableProducer producer;
+
+    public KafkaAccess(TableEntry entry, KafkaTableSettings settings, Schema columns, TableServices services) {
+        this.table = entry.name().toString();
+        this.settings = settings;
+        this.config = new KafkaClientConfig(services.kafka().get(), settings);
+        this.told = told(config);
+        this.columns = columns;
+        this.services = services;
+        this.producer = new KafkaTableProducer(settings, config, columns, services.formats(),
+                "millrace-" + services.node() + "-" + table);
+    }
+
+    public KafkaClientConfig config() {
+        return config;
+    }
+
+    /** Whether clients that are made now would be told something else, such as another password. */
+    public boolean isOutdated() {
+        return !told.equals(told(new KafkaClientConfig(services.kafka().get(), settings)));
+    }
+
+    private static List<Object> told(KafkaClientConfig config) {
+        try {
+            return List.of(config.consumer(), config.producer());
+        } catch (UserException e) {
+            return List.of(e.describe()); // told again, and louder, when a client is made
+        } catch (UncheckedIOException e) {
+            return List.of(String.valueOf(e.getMessage())); // likewise: a certificate's file may be there by then
+        }
+    }
+
+    /** What the clients would refuse only when they are made. @throws io.millrace.values.error.UserException with the reason */
+    public void check() {
+        config.check();
+        producer.check();
+    }
+
+    /** The columns that messages have. */
+    public Schema columns() {
+        return columns;
+    }
+
+    /** Returns when the brokers have all rows. @throws io.millrace.values.error.UserException when they do not take them */
+    public void produce(Block rows) {
+        services.failpoints().reach(ProduceFailpoints.BEFORE_PRODUCE);
+        KafkaInsert insert = producer.begin();
+        insert.write(rows);
+        services.failpoints().reach(ProduceFailpoints.BEFORE_FLUSH);
+        insert.finish();
+        services.failpoints().reach(ProduceFailpoints.AFTER_PRODUCE);
+    }
+
+    /** The rows from where the group stands to where the topics end now. */
+    public BlockStream select(ScanRequest request, QueryContext context) {
+        KafkaTableReader reader = KafkaTableReader.open(settings, config, table, columns, Set.copyOf(request.columns()),
+                services.formats(), services.ledgers(), ANSWER_TIMEOUT);
+        List<Field> wanted = new ArrayList<>();
+        for (String name : request.columns()) {
+            wanted.add(reader.schema().field(reader.schema().indexOf(name)));
+        }
+        Schema schema = new Schema(wanted);
+        return new BlockStream() {
+            @Override
+            public Schema schema() {
+                return schema;
+            }
+
+            @Override
+            public @Nullable Block next() {
+                context.checkRunning();
+                Block block = reader.next();
+                if (block == null) {
+                    return null;
+                }
+                context.addRead(block.rowCount(), block.sizeBytes());
+                List<Column> picked = request.columns().stream().map(block::column).toList();
+                return new Block(schema, picked, block.rowCount());
+            }
+
+            @Override
+            public void close() {
+                reader.close();
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        producer.close();
+    }
+}

@@ -1,0 +1,72 @@
+package io.millrace.server.table.mergetree;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.part.SortKey;
+import io.millrace.storage.table.InsertRows;
+import io.millrace.storage.table.PartitionIds;
+import io.millrace.storage.table.RowPartitions;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.tuple.TupleType;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Computes key and table partitions of rows for one MergeTree table. Immutable; any thread. */
+public final class MergeTreeRows {
+    private final MergeTreeDefinition meaning;
+    private final CompiledExpressions sorting;
+    private final CompiledExpressions partition;
+
+    /** @throws UserException when a key expression is wrong for the table's columns */
+    public MergeTreeRows(MergeTreeDefinition meaning, Supplier<QueryContext> contexts) {
+        this.meaning = meaning;
+        Schema schema = meaning.layout().schema();
+        this.sorting = CompiledExpressions.compile(meaning.sortingKey(), schema, contexts);
+        this.partition = CompiledExpressions.compile(meaning.partitionKey(), schema, contexts);
+        for (Field key : sorting.fields()) {
+            if (key.type().isNullable() && !meaning.allowsNullableKey()) {
+                throw new UserException(ErrorCode.ILLEGAL_COLUMN,
+                        "Sorting key contains nullable columns, but merge tree setting"
+                                + " `allow_nullable_key` is disabled: " + key.name());
+            }
+        }
+        sorting.fields().forEach(MergeTreeRows::requireStorable);
+        partition.fields().forEach(MergeTreeRows::requireStorable);
+    }
+
+    private static void requireStorable(Field key) {
+        if (TypeTraits.contains(key.type(), TupleType.class::isInstance)) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "Not supported: a tuple as a value of a table's key: " + key.name());
+        }
+    }
+
+    /** @param maxPartitions table partitions that one block may touch; 0 is no limit */
+    public InsertRows of(Block stored, List<SourceRange> ranges, long maxPartitions) {
+        List<Field> keys = sorting.fields();
+        SortKey key = keys.isEmpty()
+                ? SortKey.NONE
+                : new SortKey(meaning.layout().sortingKey(), types(keys), sorting.apply(stored), meaning.descending());
+        List<Field> parts = partition.fields();
+        RowPartitions partitions = parts.isEmpty()
+                ? RowPartitions.single(PartitionIds.ALL)
+                : PartitionIds.assign(types(parts), partition.applyOrConstant(stored), stored.rowCount());
+        if (maxPartitions > 0 && partitions.ids().size() > maxPartitions) {
+            throw new UserException(ErrorCode.TOO_MANY_PARTS, "Too many partitions for single INSERT block (more than "
+                    + maxPartitions + "): " + partitions.ids().size() + ". The limit is the setting"
+                    + " 'max_partitions_per_insert_block'; a large number of partitions is a common misconception");
+        }
+        return new InsertRows(stored, partitions, key, ranges);
+    }
+
+    private static List<DataType> types(List<Field> fields) {
+        return fields.stream().map(Field::type).toList();
+    }
+}

@@ -1,0 +1,91 @@
+package io.millrace.server.table.insert;
+
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.table.definition.Definitions;
+import io.millrace.server.table.engine.LiveTable;
+import io.millrace.server.table.engine.MemoryTable;
+import io.millrace.server.table.engine.PlainTable;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.LongColumn;
+import io.millrace.values.column.LongColumnBuilder;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.number.NumberType;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/** The tables of a catalog, live without a node; blocks of UInt64 columns. */
+public final class TableFixture implements TableResolver {
+    public static final ZoneId ZONE = ZoneOffset.UTC;
+    public static final Supplier<QueryContext> CONTEXTS = () -> QueryContext.builder().serverZone(ZONE).build();
+
+    private final Catalog catalog;
+    private final Map<UUID, LiveTable> tables = new HashMap<>();
+
+    TableFixture(Catalog catalog) {
+        this.catalog = catalog;
+    }
+
+    LiveTable live(TableEntry entry) {
+        return tables.computeIfAbsent(entry.uuid(), id -> switch (entry.kind()) {
+            case MEMORY -> new MemoryTable(entry, Definitions.of(entry, List.of()), new MemoryTable.Rows());
+            case KAFKA ->
+                new PlainTable(entry, Definitions.of(entry, List.of(new Field("_offset", NumberType.UINT64))));
+            case MERGE_TREE, NULL, VIEW, MATERIALIZED_VIEW -> new PlainTable(entry, Definitions.of(entry, List.of()));
+            case UNREADABLE -> throw new IllegalStateException("unreadable: " + entry);
+        });
+    }
+
+    InsertPlan plan(String table) {
+        return new InsertPlanner(catalog, this::live, this, ZONE, CONTEXTS)
+                .plan(catalog.require(QualifiedName.of("default", table)));
+    }
+
+    @Override
+    public Optional<TableSource> table(String database, String name) {
+        return catalog.attached(QualifiedName.of(database, name)).map(entry -> live(entry).source());
+    }
+
+    @Override
+    public boolean databaseExists(String database) {
+        return catalog.database(database).isPresent();
+    }
+
+    /** One row. */
+    public static Block row(Map<String, Long> values) {
+        List<Field> fields = new ArrayList<>();
+        List<Column> columns = new ArrayList<>();
+        values.forEach((name, value) -> {
+            fields.add(new Field(name, NumberType.UINT64));
+            columns.add(column(value));
+        });
+        return new Block(new Schema(fields), columns, 1);
+    }
+
+    static Column column(long... values) {
+        LongColumnBuilder builder = new LongColumnBuilder(values.length);
+        for (long value : values) {
+            builder.append(value);
+        }
+        return builder.build();
+    }
+
+    /** A value of a UInt64 column. */
+    static long value(Block block, String column, int row) {
+        Column full = block.column(column).gather(new int[] {row}, 1);
+        return ((LongColumn) full).valueAt(0);
+    }
+}
