@@ -42,13 +42,9 @@ final class Alteration {
     }
 
     private static TableEntry addColumn(TableEntry table, AlterAction.AddColumn a) {
-        if (table.kind() != TableKind.MERGE_TREE && table.kind() != TableKind.NULL
-                && table.kind() != TableKind.MEMORY) {
+        if (!table.kind().has(TableKind.Feature.ADD_COLUMN)) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Alter of type 'ADD_COLUMN' is not supported by storage "
                     + table.engineName() + "; drop and create table " + table.name() + " instead");
-        }
-        if (table.kind() == TableKind.MEMORY) {
-            throw unsupported("ADD COLUMN of a Memory table");
         }
         String name = a.column().name();
         if (table.column(name).isPresent()) {

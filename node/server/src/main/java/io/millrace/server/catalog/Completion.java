@@ -131,7 +131,9 @@ public final class Completion {
     /** A table without ENGINE is a MergeTree, and one without a key is not sorted. */
     private static DdlStatement.Storage complete(DdlStatement.Storage s) {
         DdlStatement.Engine engine = s.engine() == null ? new DdlStatement.Engine("MergeTree", null) : s.engine();
-        boolean isMergeTree = engine.name().endsWith("MergeTree");
+        boolean isMergeTree = EngineName.find(engine.name())
+                .filter(name -> name.kind().has(TableKind.Feature.PARTS))
+                .isPresent();
         boolean hasOldSyntax = engine.argumentList().size() >= 3;
         DdlStatement.Key key = s.orderBy() != null || !isMergeTree || hasOldSyntax ? s.orderBy()
                 : s.primaryKey() != null ? s.primaryKey() : DdlStatement.Key.NONE;

@@ -28,7 +28,7 @@ final class TableEntries {
 
     static final Comparator<TableEntry> VIEWS_FIRST = Comparator
             .comparingInt((TableEntry t) -> t.kind() == TableKind.MATERIALIZED_VIEW ? 0
-                    : t.kind() == TableKind.KAFKA ? 1 : 2);
+                    : t.kind().has(TableKind.Feature.STREAM) ? 1 : 2);
 
     private TableEntries() {}
 
@@ -91,14 +91,7 @@ final class TableEntries {
         if (engine == null) {
             throw new UserException(ErrorCode.ENGINE_REQUIRED, "Table " + s.name() + " needs an ENGINE clause");
         }
-        TableKind kind = switch (engine.name()) {
-            case "MergeTree", "ReplicatedMergeTree" -> TableKind.MERGE_TREE;
-            case "Kafka" -> TableKind.KAFKA;
-            case "Null" -> TableKind.NULL;
-            case "Memory" -> TableKind.MEMORY;
-            default -> throw new UserException(ErrorCode.UNKNOWN_STORAGE, "Unknown table engine " + engine.name()
-                    + ". Engines here are MergeTree, ReplicatedMergeTree, Kafka, Null, Memory");
-        };
+        TableKind kind = EngineName.require(engine.name()).kind();
         if (s.definition().columns().isEmpty()) {
             throw new UserException(ErrorCode.INCORRECT_QUERY,
                     "Incorrect CREATE query: required list of column descriptions or AS section or SELECT.");

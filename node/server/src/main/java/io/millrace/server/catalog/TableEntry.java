@@ -89,7 +89,7 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
             case VIEW -> "View";
             case MATERIALIZED_VIEW -> "MaterializedView";
             case UNREADABLE -> "Unreadable";
-            case MERGE_TREE, MEMORY, NULL, KAFKA -> engine().orElseThrow().name();
+            default -> engine().orElseThrow().name();
         };
     }
 

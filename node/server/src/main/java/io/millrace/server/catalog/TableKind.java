@@ -1,21 +1,46 @@
 package io.millrace.server.catalog;
 
+import java.util.Set;
+
 /** What a table is, and so what reads and writes of it mean. */
 public enum TableKind {
     /** Parts in the store, replicated through the table's log. */
-    MERGE_TREE,
+    MERGE_TREE(Feature.PARTS, Feature.SETTINGS, Feature.ADD_COLUMN),
     /** Rows in this node's memory. */
     MEMORY,
     /** Keeps nothing; views of it get every block. */
-    NULL,
+    NULL(Feature.ADD_COLUMN),
     /** A Kafka topic: read by consumers, written by a producer. */
-    KAFKA,
+    KAFKA(Feature.STREAM, Feature.SETTINGS),
     /** A stored query. */
     VIEW,
     /** A stored query that runs over every block inserted into its source, into a target. */
     MATERIALIZED_VIEW,
     /** Stored by a version that knew more than this one. It can be dropped, and is kept as it is until then. */
     UNREADABLE;
+
+    /** What code outside an engine asks about, so that it need not list kinds. */
+    public enum Feature {
+        /** Has sorting and partition keys, and keeps parts in a replica. */
+        PARTS,
+        /** Its views see the rows that are consumed, not those that are inserted. Its columns have no defaults. */
+        STREAM,
+        /** Takes a SETTINGS clause. */
+        SETTINGS,
+        /** Supports ALTER TABLE … ADD COLUMN. */
+        ADD_COLUMN
+    }
+
+    @SuppressWarnings("ImmutableEnumChecker") // Set.of is immutable
+    private final Set<Feature> features;
+
+    TableKind(Feature... features) {
+        this.features = Set.of(features);
+    }
+
+    public boolean has(Feature feature) {
+        return features.contains(feature);
+    }
 
     public boolean isView() {
         return this == VIEW || this == MATERIALIZED_VIEW;

@@ -53,14 +53,14 @@ final class TableRules {
         refuse(!storage.ttl().isEmpty(), "TTL", s.name());
         for (DdlStatement.ColumnDefinition column : s.definition().columns()) {
             boolean isComputed = column.defaultKind() != null && column.defaultKind() != DdlStatement.DefaultKind.ALIAS;
-            if (kind == TableKind.KAFKA && isComputed) {
+            if (kind.has(TableKind.Feature.STREAM) && isComputed) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS,
                         "KafkaEngine doesn't support DEFAULT/MATERIALIZED/EPHEMERAL expressions for columns. See column "
                                 + column.name());
             }
         }
         boolean hasKey = storage.orderBy() != null || storage.primaryKey() != null;
-        if (kind == TableKind.MERGE_TREE) {
+        if (kind.has(TableKind.Feature.PARTS)) {
             if (!hasKey && engine.argumentList().size() < 3) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS,
                         "You must provide an ORDER BY or PRIMARY KEY expression in the table definition. If you don't want this"
@@ -71,7 +71,7 @@ final class TableRules {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Engine " + engine.name()
                     + " doesn't support PARTITION_BY, PRIMARY_KEY, ORDER_BY or SAMPLE_BY clauses");
         }
-        if ((kind == TableKind.NULL || kind == TableKind.MEMORY) && !storage.settings().isEmpty()) {
+        if (!kind.has(TableKind.Feature.SETTINGS) && !storage.settings().isEmpty()) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Engine " + engine.name()
                     + " doesn't support SETTINGS clause here: " + storage.settings().getFirst().name());
         }

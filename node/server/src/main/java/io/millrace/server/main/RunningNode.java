@@ -13,6 +13,7 @@ import io.millrace.server.system.NodeFacts;
 import io.millrace.server.table.LiveTables;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
 import io.millrace.storage.replica.Fetch;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.replica.TableReplica;
@@ -40,7 +41,7 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
     public Optional<TableDefinition> definition(TableEntry table) {
         return reasonNotUsable(table).isPresent()
                 ? Optional.empty()
-                : tables.find(table.uuid()).map(live -> live.source().definition());
+                : tables.find(table.uuid()).map(TableSource::definition);
     }
 
     @Override
@@ -94,9 +95,9 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
 
     @Override
     public Optional<RowsAndBytes> size(TableEntry table) {
-        if (table.kind() == TableKind.MEMORY) {
+        if (!table.kind().has(TableKind.Feature.PARTS)) {
             return tables.find(table.uuid())
-                    .flatMap(live -> live.source().exactRowCount())
+                    .flatMap(TableSource::exactRowCount)
                     .map(rows -> new RowsAndBytes(rows, 0));
         }
         return replicas.find(table.uuid()).map(replica -> {

@@ -18,6 +18,7 @@ import io.millrace.server.rpc.QueueEntryView;
 import io.millrace.server.rpc.ReplicaView;
 import io.millrace.server.table.Consumption;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.TableSource;
 import io.millrace.storage.replica.Fetch;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
@@ -142,7 +143,7 @@ final class RunningNodeAdmin implements AdminSource {
         Optional<TableReplica> replica = node.replicas().find(table.uuid());
         Optional<Size> size = replica.map(RunningNodeAdmin::size);
         Optional<Long> rows = size.map(Size::rowCount)
-                .or(() -> node.tables().find(table.uuid()).flatMap(live -> live.source().exactRowCount()));
+                .or(() -> node.tables().find(table.uuid()).flatMap(TableSource::exactRowCount));
         return new TableView(table.database(), table.name().name(), table.engineName(), table.uuid().toString(),
                 replica.map(r -> r.path().path()), table.schemaVersion(), table.isDetached(), optional(rows),
                 optional(size.map(Size::partCount)), optional(size.map(Size::sizeBytes)));

@@ -1,7 +1,11 @@
 package io.millrace.server.system;
 
+import io.millrace.server.catalog.EngineName;
+import io.millrace.server.catalog.TableKind;
 import io.millrace.sql.settings.KnownSetting;
 import io.millrace.sql.settings.KnownSettings;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** {@code system.settings}, {@code macros}, {@code build_options}, {@code table_engines} and {@code one}. */
 final class ServerTables {
@@ -55,13 +59,15 @@ final class ServerTables {
                 supports_replication UInt8
                 supports_deduplication UInt8
                 """, (sink, scan) -> {
-            sink.row("Kafka", 1, 0, 0, 0);
-            sink.row("MaterializedView", 0, 0, 0, 0);
-            sink.row("Memory", 0, 0, 0, 0);
-            sink.row("MergeTree", 1, 1, 1, 1);
-            sink.row("Null", 0, 0, 0, 0);
-            sink.row("ReplicatedMergeTree", 1, 1, 1, 1);
-            sink.row("View", 0, 0, 0, 0);
+            Map<String, TableKind> kinds = new TreeMap<>(
+                    Map.of("View", TableKind.VIEW, "MaterializedView", TableKind.MATERIALIZED_VIEW));
+            for (EngineName name : EngineName.values()) {
+                kinds.put(name.text(), name.kind());
+            }
+            kinds.forEach((name, kind) -> {
+                int parts = kind.has(TableKind.Feature.PARTS) ? 1 : 0;
+                sink.row(name, kind.has(TableKind.Feature.SETTINGS) ? 1 : 0, parts, parts, parts);
+            });
         });
     }
 

@@ -114,7 +114,7 @@ public final class ShownStatements {
                 .stream()
                 .map(setting -> SecretText.isSecret(setting.name()) ? new Setting(setting.name(), HIDDEN) : setting)
                 .toList());
-        boolean isMergeTree = kind == TableKind.MERGE_TREE;
+        boolean isMergeTree = kind.has(TableKind.Feature.PARTS);
         if (isMergeTree && settings.stream().noneMatch(setting -> setting.name().equals(GRANULARITY))) {
             settings.add(new Setting(GRANULARITY, new Literal.IntegerLiteral(BigInteger.valueOf(8192))));
         }

@@ -1,26 +1,20 @@
 package io.millrace.server.table;
 
 import io.millrace.coordination.meter.BlockStage;
-import io.millrace.coordination.thread.Threads;
-import io.millrace.ingest.block.BlockSink;
-import io.millrace.ingest.block.SourceBlock;
-import io.millrace.ingest.block.UncommittedBlock;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.KafkaTableConsumer;
-import io.millrace.ingest.consume.Tuning;
 import io.millrace.ingest.source.Departure;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.TableServices;
-import io.millrace.server.table.engine.KafkaTable;
-import io.millrace.server.table.engine.LiveTable;
+import io.millrace.server.table.engine.KafkaEngine;
+import io.millrace.server.table.engine.TableEngine;
 import io.millrace.server.table.insert.InsertPlan;
 import io.millrace.server.table.insert.ViewSink;
 import io.millrace.server.table.kafka.KafkaSettingNames;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +23,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +47,7 @@ public final class Consumption implements AutoCloseable {
     }
 
     /** Starts and stops consumers so that they fit the catalog. */
-    void follow(Catalog next, Map<UUID, LiveTable> tables) {
+    void follow(Catalog next, Map<UUID, TableEngine> tables) {
         catalog = next;
         for (Running r : List.copyOf(running.values())) {
             boolean isWanted = next.attached(r.entry().name()).filter(t -> t.equals(r.entry())).isPresent()
@@ -63,16 +56,16 @@ public final class Consumption implements AutoCloseable {
                 stop(r.entry().uuid());
             }
         }
-        for (LiveTable table : tables.values()) {
-            if (table instanceof KafkaTable kafka && !running.containsKey(table.entry().uuid())
+        for (TableEngine table : tables.values()) {
+            if (table instanceof KafkaEngine kafka && !running.containsKey(table.entry().uuid())
                     && next.viewsOf(kafka.entry().name()).findAny().isPresent()) {
                 start(kafka);
             }
         }
     }
 
-    private void start(KafkaTable table) {
-        KafkaTableConsumer consumer = consumer(table, services,
+    private void start(KafkaEngine table) {
+        KafkaTableConsumer consumer = table.newConsumer(
                 new ViewSink(table.entry().name().toString(), () -> planOf(table.entry()), services.inserter(),
                         services.maxPartitions(), services.ticker(), BlockStage.VIEWS.in(services.meters())));
         if (!table.access().config().withoutEffect().isEmpty()) {
@@ -93,36 +86,6 @@ public final class Consumption implements AutoCloseable {
     /** The plan of the newest catalog: a view may have come or gone since the consumer started. */
     private InsertPlan planOf(TableEntry entry) {
         return plans.apply(catalog.attached(entry.name()).orElse(entry));
-    }
-
-    private static KafkaTableConsumer consumer(KafkaTable table, TableServices services,
-            BlockSink sink) {
-        TableEntry entry = table.entry();
-        return new KafkaTableConsumer(
-                new KafkaTableConsumer.Identity(services.node(), services.processId(), entry.database(),
-                        entry.name().name(),
-                        table.access().columns()),
-                table.settings(), table.access().config(), sink,
-                new KafkaTableConsumer.Environment(services.ledgers(), services.formats(), Tuning.DEFAULT,
-                        Threads.PLATFORM, services.ticker(),
-                        InstantSource.system(), RandomGenerator.getDefault(), services.failpoints(),
-                        services.meters()));
-    }
-
-    /** Everything that would go wrong at the start of consumption. @throws UserException */
-    static void check(KafkaTable table, TableServices services) {
-        table.access().check();
-        consumer(table, services, new BlockSink() {
-            @Override
-            public Set<String> requiredColumns() {
-                return Set.of();
-            }
-
-            @Override
-            public UncommittedBlock prepare(SourceBlock block) {
-                throw new IllegalStateException("never started");
-            }
-        }).close();
     }
 
     void stop(UUID table) {

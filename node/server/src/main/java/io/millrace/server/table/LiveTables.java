@@ -1,6 +1,5 @@
 package io.millrace.server.table;
 
-import io.millrace.coordination.table.TablePath;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.source.Departure;
 import io.millrace.server.catalog.Catalog;
@@ -12,14 +11,11 @@ import io.millrace.server.catalog.ViewSources;
 import io.millrace.server.ddl.TableHost;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.definition.TableServices;
-import io.millrace.server.table.engine.KafkaTable;
-import io.millrace.server.table.engine.LiveTable;
-import io.millrace.server.table.engine.MergeTreeTable;
-import io.millrace.server.table.engine.TableOpener;
+import io.millrace.server.table.engine.KafkaEngine;
+import io.millrace.server.table.engine.TableEngine;
 import io.millrace.server.table.insert.InsertPlan;
 import io.millrace.server.table.insert.InsertPlanner;
 import io.millrace.server.table.insert.TableWriter;
-import io.millrace.server.table.mergetree.MergeTreeDefinition;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
@@ -40,6 +36,7 @@ import io.millrace.values.type.Schema;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -56,10 +53,9 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     private static final Logger LOG = LoggerFactory.getLogger(LiveTables.class);
 
     private final TableServices services;
-    private final Map<UUID, LiveTable> tables = new ConcurrentHashMap<>();
+    private final Map<UUID, TableEngine> tables = new ConcurrentHashMap<>();
     /** Why attached tables do not run. */
     private final Map<UUID, UserException> failures = new ConcurrentHashMap<>();
-    private final TableOpener opener;
     private final Consumption consumption;
     private volatile Catalog catalog = Catalog.EMPTY;
     private volatile @Nullable SystemTables systemTables;
@@ -68,7 +64,6 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     public LiveTables(TableServices services) {
         this.services = services;
-        this.opener = new TableOpener(services, this);
         this.consumption = new Consumption(services, this::planOf);
     }
 
@@ -106,16 +101,11 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     @Override
     public void check(Catalog before, CatalogStep step) {
-        CatalogCheck after = new CatalogCheck(before, step.next(), tables, services, opener, this);
         for (Effect effect : step.effects()) {
             switch (effect) {
-                case Effect.Appeared e -> {
-                    after.check(e.table());
-                    if (before.entry(e.table().name()).filter(t -> t.uuid().equals(e.table().uuid())).isEmpty()) {
-                        after.checkKeys(e.table());
-                    }
-                }
-                case Effect.Altered e -> after.check(e.after());
+                case Effect.Appeared e -> checkTable(e.table(), step.next(),
+                        before.entry(e.table().name()).filter(t -> t.uuid().equals(e.table().uuid())).isEmpty());
+                case Effect.Altered e -> checkTable(e.after(), step.next(), false);
                 case Effect.Detached e -> {
                     // always possible
                 }
@@ -127,6 +117,20 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
                 }
             }
         }
+    }
+
+    private void checkTable(TableEntry entry, Catalog after, boolean isNew) {
+        engineOf(entry).check(after, isNew);
+        // A materialized view must fit its source and its target, which may be made by the same statement.
+        ViewSources.of(entry)
+                .ifPresent(
+                        source -> new InsertPlanner(after, this::engineOf, this, services.zone(), services.contexts())
+                                .plan(after.require(source)));
+    }
+
+    /** A new engine, not open. */
+    private TableEngine engineOf(TableEntry entry) {
+        return TableEngine.of(entry, services, this);
     }
 
     @Override
@@ -161,14 +165,14 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     @Override
     public void followConfiguration() {
-        for (LiveTable table : List.copyOf(tables.values())) {
-            if (table instanceof KafkaTable kafka) {
+        for (TableEngine table : List.copyOf(tables.values())) {
+            if (table instanceof KafkaEngine kafka) {
                 try {
-                    if (kafka.access().isOutdated() && opener.open(kafka.entry(), kafka) instanceof KafkaTable next) {
-                        Consumption.check(next, services);
+                    if (kafka.access().isOutdated()) {
+                        KafkaEngine next = kafka.checkedCopy();
                         consumption.stop(kafka.entry().uuid(), Departure.RETURN);
                         tables.put(kafka.entry().uuid(), next);
-                        closeAccess(kafka);
+                        kafka.close();
                         LOG.info("{} connects to Kafka as the configuration says now", kafka.entry().name());
                     }
                 } catch (UserException e) {
@@ -183,7 +187,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     private void follow(Effect effect) {
         switch (effect) {
             case Effect.Appeared e -> open(e.table());
-            case Effect.Detached e -> close(e.table());
+            case Effect.Detached e -> detach(e.table());
             case Effect.Dropped e -> drop(e.table());
             case Effect.Altered e -> alter(e.after());
             case Effect.Renamed e -> alter(e.after());
@@ -193,59 +197,45 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     private void open(TableEntry entry) {
         failures.remove(entry.uuid());
         try {
-            tables.put(entry.uuid(), opener.open(entry, null));
+            TableEngine table = engineOf(entry);
+            table.open(null);
+            tables.put(entry.uuid(), table);
         } catch (UserException e) {
             failures.put(entry.uuid(), e);
             throw e;
         }
     }
 
-    private void close(TableEntry entry) {
-        if (entry.kind() == TableKind.KAFKA) {
-            consumption.stop(entry.uuid());
-        }
-        LiveTable table = tables.remove(entry.uuid());
-        closeAccess(table);
-        if (table instanceof MergeTreeTable) {
-            services.replicas().close(entry.uuid());
+    private void detach(TableEntry entry) {
+        consumption.stop(entry.uuid());
+        TableEngine table = tables.remove(entry.uuid());
+        if (table != null) {
+            table.detach();
         }
     }
 
     private void drop(TableEntry entry) {
-        if (entry.kind() == TableKind.KAFKA) {
-            consumption.stop(entry.uuid());
-        }
-        closeAccess(tables.remove(entry.uuid()));
+        consumption.stop(entry.uuid());
+        TableEngine table = tables.remove(entry.uuid());
         failures.remove(entry.uuid());
-        if (entry.kind() == TableKind.MERGE_TREE || entry.kind() == TableKind.UNREADABLE) {
-            services.replicas()
-                    .drop(entry.uuid(), MergeTreeDefinition.path(entry, services.macros()).orElseGet(() -> {
-                        LOG.warn("It cannot be told where {} is in ZooKeeper, so what it has there stays",
-                                entry.name());
-                        return TablePath.of(entry.uuid(), services.macros().shard());
-                    }));
-        }
-    }
-
-    private static void closeAccess(@Nullable LiveTable table) {
-        if (table instanceof KafkaTable kafka) {
-            kafka.access().close();
-        }
+        Objects.requireNonNullElseGet(table, () -> engineOf(entry)).drop();
     }
 
     private void alter(TableEntry after) {
-        LiveTable before = tables.get(after.uuid());
+        TableEngine before = tables.get(after.uuid());
         if (before != null) {
-            tables.put(after.uuid(), opener.open(after, before));
-            closeAccess(before);
+            TableEngine table = engineOf(after);
+            table.open(before);
+            tables.put(after.uuid(), table);
+            before.close();
         }
     }
 
     // ------------------------------------------------------------------------------------------------ what others ask
 
     /** The table behind an attached entry. @throws UserException why it cannot run here */
-    private LiveTable liveOf(TableEntry entry) {
-        LiveTable table = tables.get(entry.uuid());
+    private TableEngine liveOf(TableEntry entry) {
+        TableEngine table = tables.get(entry.uuid());
         if (table == null) {
             entry.requireReadable();
             UserException failure = failures.get(entry.uuid());
@@ -256,7 +246,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     }
 
     /** The same for rows that go into it, which must not miss a view. */
-    private LiveTable writable(TableEntry entry) {
+    private TableEngine writable(TableEntry entry) {
         catalog.unreadableViewOf(entry.name()).ifPresent(view -> {
             throw new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + entry.name()
                     + " takes no rows on this node, since " + view.name() + " may have to see them. "
@@ -268,16 +258,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     /** Why an attached table cannot be used now; empty when it can. */
     public Optional<String> reason(TableEntry entry) {
         try {
-            TableSource source = liveOf(entry).source();
-            if (entry.kind() == TableKind.VIEW) {
-                source.definition();
-            } else if (entry.kind() == TableKind.MATERIALIZED_VIEW) {
-                catalog.require(entry.target().orElseThrow());
-                QualifiedName read = ViewSources.of(entry).orElseThrow();
-                if (!SystemTables.DATABASE.equals(read.database())) {
-                    catalog.require(read);
-                }
-            }
+            liveOf(entry).checkUsable(catalog);
             return Optional.empty();
         } catch (UserException e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -304,15 +285,12 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         if (entry.kind() == TableKind.MATERIALIZED_VIEW) {
             return definition(catalog.require(entry.target().orElseThrow()));
         }
-        return liveOf(entry).source().definition();
+        return liveOf(entry).rows().definition();
     }
 
-    public Optional<LiveTableView> find(UUID table) {
-        return Optional.ofNullable(tables.get(table)).map(t -> new LiveTableView(t.source()));
+    public Optional<TableSource> find(UUID table) {
+        return Optional.ofNullable(tables.get(table)).map(TableEngine::rows);
     }
-
-    /** A table as system tables see it. */
-    public record LiveTableView(TableSource source) {}
 
     public List<ConsumerStatus> consumers() {
         return consumption.status();
@@ -329,7 +307,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
             Optional<TableSource> own = system == null ? Optional.empty() : system.table(name);
             return own.isPresent() ? own : BuiltInTables.system(database, name);
         }
-        return catalog.attached(QualifiedName.of(database, name)).map(entry -> liveOf(entry).source());
+        return catalog.attached(QualifiedName.of(database, name)).map(entry -> liveOf(entry).rows());
     }
 
     /** The tables of database {@code system}, by name. */
@@ -365,6 +343,6 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     @Override
     public void close() {
         consumption.close();
-        tables.values().forEach(LiveTables::closeAccess);
+        tables.values().forEach(TableEngine::close);
     }
 }

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Random;
 
 /** A table with a column of every type, and blocks for it. */
-final class TableFixture {
+public final class TableFixture {
     static final Schema SCHEMA = schema();
     static final TableLayout LAYOUT = TableLayout.of(SCHEMA, List.of("c0", "c11"));
 

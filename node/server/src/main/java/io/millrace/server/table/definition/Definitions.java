@@ -2,11 +2,14 @@ package io.millrace.server.table.definition;
 
 import io.millrace.server.catalog.CatalogColumn;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -49,5 +52,22 @@ public final class Definitions {
         };
         String comment = written.comment() == null ? "" : written.comment();
         return new ColumnDefinition(column.name(), column.type(), kind, expression, comment);
+    }
+
+    /** @throws UserException when a default or an alias cannot be computed */
+    public static void checkColumns(TableDefinition definition, TableServices services) {
+        new TargetColumns(definition, services.zone(), services.contexts())
+                .complete(new Block(new Schema(List.of()), List.of(), 0), null);
+        for (ColumnDefinition column : definition.columns()) {
+            if (column.kind() == ColumnDefinition.Kind.ALIAS && column.expression() != null) {
+                Schema all = new Schema(definition.columns()
+                        .stream()
+                        .filter(c -> c.kind() != ColumnDefinition.Kind.ALIAS)
+                        .map(c -> new Field(c.name(), c.type()))
+                        .toList());
+                CompiledExpressions.compile(List.of(column.expression()), List.of(column.type()), all,
+                        services.contexts());
+            }
+        }
     }
 }

@@ -2,8 +2,7 @@ package io.millrace.server.table.insert;
 
 import io.millrace.formats.input.OmittedMask;
 import io.millrace.server.table.definition.TargetColumns;
-import io.millrace.server.table.engine.LiveTable;
-import io.millrace.server.table.mergetree.MergeTreeRows;
+import io.millrace.server.table.engine.TableEngine;
 import io.millrace.sql.execution.CompiledView;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param columns null for a Kafka table that is consumed: its block is complete
  */
-public record InsertPlan(LiveTable table, @Nullable TargetColumns columns, @Nullable MergeTreeRows rows, List<View> views) {
+public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, List<View> views) {
     public InsertPlan {
         views = List.copyOf(views);
     }

@@ -4,12 +4,11 @@ import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.table.definition.TargetColumns;
-import io.millrace.server.table.engine.LiveTable;
-import io.millrace.server.table.engine.MergeTreeTable;
-import io.millrace.server.table.mergetree.MergeTreeRows;
+import io.millrace.server.table.engine.TableEngine;
 import io.millrace.sql.execution.CompiledView;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -25,12 +24,12 @@ public final class InsertPlanner {
     private static final int MAX_DEPTH = 100;
 
     private final Catalog catalog;
-    private final Function<TableEntry, LiveTable> live;
+    private final Function<TableEntry, TableEngine> live;
     private final TableResolver resolver;
     private final ZoneId zone;
     private final Supplier<QueryContext> contexts;
 
-    public InsertPlanner(Catalog catalog, Function<TableEntry, LiveTable> live, TableResolver resolver, ZoneId zone,
+    public InsertPlanner(Catalog catalog, Function<TableEntry, TableEngine> live, TableResolver resolver, ZoneId zone,
             Supplier<QueryContext> contexts) {
         this.catalog = catalog;
         this.live = live;
@@ -53,29 +52,26 @@ public final class InsertPlanner {
             // An INSERT into a view goes into its target.
             return plan(catalog.require(table.target().orElseThrow()), depth + 1);
         }
-        LiveTable liveTable = live.apply(table);
-        TargetColumns columns = switch (table.kind()) {
-            case VIEW -> throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "Method write is not supported by storage View: " + table.name());
-            case KAFKA -> depth == 0 ? null : new TargetColumns(liveTable.source().definition(), zone, contexts);
-            default -> new TargetColumns(liveTable.source().definition(), zone, contexts);
-        };
-        MergeTreeRows rows = liveTable instanceof MergeTreeTable m ? new MergeTreeRows(m.meaning(), contexts) : null;
+        TableEngine engine = live.apply(table);
+        engine.checkWritable();
+        boolean isStream = table.kind().has(TableKind.Feature.STREAM);
+        TargetColumns columns = isStream && depth == 0 ? null : new TargetColumns(engine.describe(), zone, contexts);
         // Rows inserted into a Kafka table come back through the topic; its views run then.
-        boolean hasViews = table.kind() != TableKind.KAFKA || depth == 0;
+        boolean hasViews = !isStream || depth == 0;
         List<InsertPlan.View> views = hasViews
-                ? catalog.viewsOf(table.name()).map(view -> view(view, liveTable, depth)).toList()
+                ? catalog.viewsOf(table.name()).map(view -> view(view, engine, depth)).toList()
                 : List.of();
-        return new InsertPlan(liveTable, columns, rows, views);
+        return new InsertPlan(engine, columns, views);
     }
 
-    private InsertPlan.View view(TableEntry view, LiveTable source, int depth) {
+    private InsertPlan.View view(TableEntry view, TableEngine source, int depth) {
         QualifiedName targetName = view.target().orElseThrow();
-        CompiledView program = CompiledView.compile(view.query().orElseThrow(), source.source().definition(), resolver,
+        CompiledView program = CompiledView.compile(view.query().orElseThrow(), source.describe(), resolver,
                 contexts);
         InsertPlan target = plan(catalog.require(targetName), depth + 1);
+        TableDefinition targetDefinition = target.table().describe();
         for (Field field : program.schema().fields()) {
-            boolean isThere = target.table().source().definition().column(field.name()).isPresent();
+            boolean isThere = targetDefinition.column(field.name()).isPresent();
             if (!isThere) {
                 throw new UserException(ErrorCode.THERE_IS_NO_COLUMN, "SELECT query of " + view.name()
                         + " outputs column with name '" + field.name() + "', which is not found in the target table "

@@ -4,36 +4,30 @@ import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.server.table.engine.KafkaTable;
-import io.millrace.server.table.engine.MemoryTable;
-import io.millrace.server.table.engine.MergeTreeTable;
-import io.millrace.server.table.engine.PlainTable;
-import io.millrace.server.table.engine.ViewTable;
+import io.millrace.server.table.engine.TableWrite;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.InsertTarget;
 import io.millrace.storage.replica.PendingInsert;
-import io.millrace.storage.table.InsertRows;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /**
  * The rows of one block for all targets of a plan, prepared: parts written, nothing visible. Owned by the inserting thread.
  */
 final class RoutedInsert implements AutoCloseable {
     private final PendingInsert pending;
-    private final List<InsertPlan.Routed> memory;
-    private final List<InsertPlan.Routed> toKafka;
-    private boolean isProduced;
+    private final List<Runnable> afterCommit;
+    private final List<Runnable> beforeCommit;
+    private boolean isSent;
 
-    private RoutedInsert(PendingInsert pending, List<InsertPlan.Routed> memory, List<InsertPlan.Routed> toKafka) {
+    private RoutedInsert(PendingInsert pending, List<Runnable> afterCommit, List<Runnable> beforeCommit) {
         this.pending = pending;
-        this.memory = memory;
-        this.toKafka = toKafka;
+        this.afterCommit = afterCommit;
+        this.beforeCommit = beforeCommit;
     }
 
     /**
@@ -42,39 +36,35 @@ final class RoutedInsert implements AutoCloseable {
      * @param hashes what deduplicates rows that came by a view path; empty for none
      */
     static RoutedInsert prepare(String token, List<InsertPlan.Routed> routed, List<SourceRange> ranges,
-            Function<InsertPlan.Routed, Optional<BlockHash>> hashes, long maxPartitions, BlockInserter inserter) {
+            BiFunction<String, TableWrite.Parts, Optional<BlockHash>> hashes, long maxPartitions,
+            BlockInserter inserter) {
         List<InsertTarget> parts = new ArrayList<>();
-        List<InsertPlan.Routed> memory = new ArrayList<>();
-        List<InsertPlan.Routed> toKafka = new ArrayList<>();
+        List<Runnable> afterCommit = new ArrayList<>();
+        List<Runnable> beforeCommit = new ArrayList<>();
         for (InsertPlan.Routed r : routed) {
-            switch (r.plan().table()) {
-                case MergeTreeTable t -> {
-                    InsertRows rows = Objects.requireNonNull(r.plan().rows()).of(r.block(), ranges, maxPartitions);
-                    parts.add(new InsertTarget(t.replica(), rows, r.viewPath(), r.viewVersion(), hashes.apply(r)));
+            switch (r.plan().table().write(r.block(), ranges, maxPartitions)) {
+                case TableWrite.Parts write -> parts.add(new InsertTarget(write.replica(), write.rows(), r.viewPath(),
+                        r.viewVersion(), hashes.apply(r.viewPath(), write)));
+                case TableWrite.BeforeCommit write -> beforeCommit.add(write.send());
+                case TableWrite.AfterCommit write -> afterCommit.add(write.keep());
+                case TableWrite.None write -> {
+                    // Only its views see the rows.
                 }
-                case MemoryTable t -> memory.add(r);
-                case KafkaTable t -> toKafka.add(r);
-                case PlainTable t -> {
-                    // Null keeps nothing.
-                }
-                case ViewTable t -> throw new IllegalStateException("a view takes no rows: " + t.entry().name());
             }
         }
-        return new RoutedInsert(inserter.prepare(token, parts), memory, toKafka);
+        return new RoutedInsert(inserter.prepare(token, parts), afterCommit, beforeCommit);
     }
 
     /** Commits; may be called again after a RetriableException or UnknownOutcomeException. */
     CommitOutcome commit(List<LedgerAdvance> ledgers) {
-        if (!isProduced) {
-            for (InsertPlan.Routed r : toKafka) {
-                ((KafkaTable) r.plan().table()).access().produce(r.block());
-            }
-            isProduced = true;
+        if (!isSent) {
+            beforeCommit.forEach(Runnable::run);
+            isSent = true;
         }
         CommitOutcome outcome = pending.commit(ledgers);
         switch (outcome) {
             case CommitOutcome.Committed c ->
-                memory.forEach(r -> ((MemoryTable) r.plan().table()).rows().add(r.block()));
+                afterCommit.forEach(Runnable::run);
             case CommitOutcome.Duplicate d -> {
                 // The rows are there from before.
             }
@@ -93,7 +83,7 @@ final class RoutedInsert implements AutoCloseable {
 
     /** Whether the rows themselves stay in a table; parts and messages have copies. */
     boolean keepsRows() {
-        return !memory.isEmpty();
+        return !afterCommit.isEmpty();
     }
 
     @Override

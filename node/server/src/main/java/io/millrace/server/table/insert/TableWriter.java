@@ -8,8 +8,7 @@ import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.formats.input.OmittedMask;
-import io.millrace.server.table.engine.KafkaTable;
-import io.millrace.server.table.engine.MergeTreeTable;
+import io.millrace.server.catalog.TableKind;
 import io.millrace.storage.part.ContentHash;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.values.error.ErrorCode;
@@ -70,13 +69,14 @@ public final class TableWriter {
         String source = options.token().isEmpty() ? ContentHash.of(block).toString() : "token:" + options.token();
         long number = options.token().isEmpty() ? 0 : blockNumber;
         List<InsertPlan.Routed> routed = new ArrayList<>();
-        if (plan.table() instanceof KafkaTable) {
+        if (plan.table().entry().kind().has(TableKind.Feature.STREAM)) {
             routed.add(new InsertPlan.Routed(plan, block, "", 0));
         } else {
             plan.insert(block, omitted, routed::add);
         }
         try (RoutedInsert insert = RoutedInsert.prepare(UUID.randomUUID().toString(), routed, List.of(),
-                r -> hash(r, source, number), options.maxPartitions(), inserter)) {
+                (viewPath, write) -> hash(viewPath, write.isDeduplicating(), source, number), options.maxPartitions(),
+                inserter)) {
             commit(insert);
         }
         blockNumber++;
@@ -84,10 +84,9 @@ public final class TableWriter {
         bytes += block.sizeBytes();
     }
 
-    private Optional<BlockHash> hash(InsertPlan.Routed routed, String source, long number) {
-        boolean isDeduplicating = routed.plan().table() instanceof MergeTreeTable t && t.meaning().isDeduplicating();
+    private Optional<BlockHash> hash(String viewPath, boolean isDeduplicating, String source, long number) {
         boolean isWanted = options.deduplicate() && (isDeduplicating || !options.token().isEmpty());
-        return isWanted ? Optional.of(BlockHashes.ofInsert(source, number, routed.viewPath())) : Optional.empty();
+        return isWanted ? Optional.of(BlockHashes.ofInsert(source, number, viewPath)) : Optional.empty();
     }
 
     private void commit(RoutedInsert insert) {

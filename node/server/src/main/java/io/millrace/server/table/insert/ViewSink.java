@@ -10,6 +10,7 @@ import io.millrace.ingest.block.SourceBlock;
 import io.millrace.ingest.block.UncommittedBlock;
 import io.millrace.storage.replica.BlockInserter;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,7 +51,7 @@ public final class ViewSink implements BlockSink {
             // The last view was dropped while the block was being filled: its rows must stay in Kafka.
             throw new RetriableException("no materialized view reads from " + table);
         }
-        Set<String> missing = new java.util.HashSet<>(plan.columnsOfViews());
+        Set<String> missing = new HashSet<>(plan.columnsOfViews());
         source.block().schema().fields().forEach(field -> missing.remove(field.name()));
         if (!missing.isEmpty()) {
             throw new IllegalStateException(
@@ -64,7 +65,7 @@ public final class ViewSink implements BlockSink {
         }
         // No block hash: the ledger's version lets each range in once, and a range read again after a seek is wanted again.
         RoutedInsert insert = RoutedInsert.prepare(source.token(), routed, source.ranges(),
-                r -> Optional.empty(), maxPartitions, inserter);
+                (viewPath, write) -> Optional.empty(), maxPartitions, inserter);
         return new UncommittedBlock() {
             @Override
             public CommitOutcome commit(List<LedgerAdvance> advances) {

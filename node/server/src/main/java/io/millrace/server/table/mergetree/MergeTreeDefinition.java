@@ -32,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * @param allowsNullableKey whether the sorting key may be NULL
  * @param descending for each element of the sorting key, whether it is one with DESC
  */
-public record MergeTreeDefinition(TablePath path, String replica, List<Expression> sortingKey, List<Expression> primaryKey,
+public record MergeTreeDefinition(TablePath path, String replica, List<Expression> sortingKey,
+        List<Expression> primaryKey,
         List<Expression> partitionKey, TableLayout layout, boolean isDeduplicating, boolean allowsNullableKey,
         List<Boolean> descending) {
     public MergeTreeDefinition {

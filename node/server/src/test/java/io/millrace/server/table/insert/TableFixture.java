@@ -1,11 +1,14 @@
 package io.millrace.server.table.insert;
 
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
-import io.millrace.server.table.definition.Definitions;
-import io.millrace.server.table.engine.LiveTable;
-import io.millrace.server.table.engine.MemoryTable;
-import io.millrace.server.table.engine.PlainTable;
+import io.millrace.server.table.definition.Macros;
+import io.millrace.server.table.definition.TableServices;
+import io.millrace.server.table.engine.TableEngine;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
@@ -17,6 +20,7 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.number.NumberType;
+import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -32,21 +36,21 @@ public final class TableFixture implements TableResolver {
     public static final ZoneId ZONE = ZoneOffset.UTC;
     public static final Supplier<QueryContext> CONTEXTS = () -> QueryContext.builder().serverZone(ZONE).build();
 
+    /** Enough for engines that are not opened. */
+    private static final TableServices SERVICES = new TableServices("n1", "process", null, null, new Macros(Map.of()),
+            null, null, null,
+            new KafkaTableSettings.SessionDefaults(false, Duration.ofSeconds(1), Duration.ofSeconds(1), 1000, 1000),
+            100, ZONE, CONTEXTS, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE);
+
     private final Catalog catalog;
-    private final Map<UUID, LiveTable> tables = new HashMap<>();
+    private final Map<UUID, TableEngine> tables = new HashMap<>();
 
     TableFixture(Catalog catalog) {
         this.catalog = catalog;
     }
 
-    LiveTable live(TableEntry entry) {
-        return tables.computeIfAbsent(entry.uuid(), id -> switch (entry.kind()) {
-            case MEMORY -> new MemoryTable(entry, Definitions.of(entry, List.of()), new MemoryTable.Rows());
-            case KAFKA ->
-                new PlainTable(entry, Definitions.of(entry, List.of(new Field("_offset", NumberType.UINT64))));
-            case MERGE_TREE, NULL, VIEW, MATERIALIZED_VIEW -> new PlainTable(entry, Definitions.of(entry, List.of()));
-            case UNREADABLE -> throw new IllegalStateException("unreadable: " + entry);
-        });
+    TableEngine live(TableEntry entry) {
+        return tables.computeIfAbsent(entry.uuid(), id -> TableEngine.of(entry, SERVICES, this));
     }
 
     InsertPlan plan(String table) {
@@ -56,7 +60,7 @@ public final class TableFixture implements TableResolver {
 
     @Override
     public Optional<TableSource> table(String database, String name) {
-        return catalog.attached(QualifiedName.of(database, name)).map(entry -> live(entry).source());
+        return catalog.attached(QualifiedName.of(database, name)).map(entry -> live(entry).rows());
     }
 
     @Override

@@ -1,6 +1,10 @@
 package io.millrace.server.table.engine;
 
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.table.definition.Definitions;
+import io.millrace.server.table.definition.TableServices;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
@@ -12,17 +16,32 @@ import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Rows in this node's memory, gone with the process. */
-public record MemoryTable(TableEntry entry, TableDefinition definition, Rows rows) implements LiveTable {
+final class MemoryEngine implements TableEngine {
+    private final TableEntry entry;
+    private final TableServices services;
+    private volatile Rows kept = new Rows();
+
+    MemoryEngine(TableEntry entry, TableServices services) {
+        this.entry = entry;
+        this.services = services;
+    }
+
+    @Override
+    public TableEntry entry() {
+        return entry;
+    }
 
     /** The blocks inserted so far, an immutable list replaced by each insert. For any thread. */
-    public static final class Rows {
+    private static final class Rows {
         private volatile List<Block> blocks = List.of();
 
-        public synchronized void add(Block block) {
+        synchronized void add(Block block) {
             if (block.rowCount() > 0) {
-                blocks = java.util.stream.Stream.concat(blocks.stream(), java.util.stream.Stream.of(block)).toList();
+                blocks = Stream.concat(blocks.stream(), Stream.of(block)).toList();
             }
         }
 
@@ -32,7 +51,25 @@ public record MemoryTable(TableEntry entry, TableDefinition definition, Rows row
     }
 
     @Override
-    public TableSource source() {
+    public void check(Catalog after, boolean isNew) {
+        Definitions.checkColumns(describe(), services);
+    }
+
+    @Override
+    public void open(@Nullable TableEngine previous) {
+        if (previous instanceof MemoryEngine before) {
+            kept = before.kept;
+        }
+    }
+
+    @Override
+    public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
+        return new TableWrite.AfterCommit(() -> kept.add(rows));
+    }
+
+    @Override
+    public TableSource rows() {
+        TableDefinition definition = describe();
         return new TableSource() {
             @Override
             public TableDefinition definition() {
@@ -41,7 +78,7 @@ public record MemoryTable(TableEntry entry, TableDefinition definition, Rows row
 
             @Override
             public BlockStream scan(ScanRequest request, QueryContext context) {
-                List<Block> picked = rows.blocks().stream().map(block -> pick(block, request.columns())).toList();
+                List<Block> picked = kept.blocks().stream().map(block -> pick(block, request.columns())).toList();
                 picked.forEach(block -> context.addRead(block.rowCount(), block.sizeBytes()));
                 Schema schema = new Schema(request.columns()
                         .stream()
@@ -53,7 +90,7 @@ public record MemoryTable(TableEntry entry, TableDefinition definition, Rows row
 
             @Override
             public Optional<Long> exactRowCount() {
-                return Optional.of(rows.blocks().stream().mapToLong(Block::rowCount).sum());
+                return Optional.of(kept.blocks().stream().mapToLong(Block::rowCount).sum());
             }
         };
     }

@@ -1,8 +1,5 @@
-package io.millrace.server.table.engine;
+package io.millrace.server.table.mergetree;
 
-import io.millrace.server.catalog.TableEntry;
-import io.millrace.server.table.mergetree.AddedColumns;
-import io.millrace.server.table.mergetree.MergeTreeDefinition;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanPredicate;
@@ -23,7 +20,6 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,50 +28,37 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table of parts.
+ * The parts of a table as queries see them. Any thread.
  *
  * @param added values of columns that parts are too old to have
  */
-public record MergeTreeTable(TableEntry entry, MergeTreeDefinition meaning, TableDefinition definition, TableReplica replica,
-        AddedColumns added) implements LiveTable {
-
+public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition definition, TableReplica replica,
+        AddedColumns added) implements TableSource {
     @Override
-    public TableSource source() {
-        return new Source();
+    public Optional<Long> exactRowCount() {
+        return Optional.of(replica.storage().rowCount());
     }
 
-    private final class Source implements TableSource {
-        @Override
-        public TableDefinition definition() {
-            return definition;
+    @Override
+    public BlockStream scan(ScanRequest request, QueryContext context) {
+        if (request.isFinal()) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "FINAL is not supported");
         }
-
-        @Override
-        public Optional<Long> exactRowCount() {
-            return Optional.of(replica.storage().rowCount());
-        }
-
-        @Override
-        public BlockStream scan(ScanRequest request, QueryContext context) {
-            if (request.isFinal()) {
-                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "FINAL is not supported");
-            }
-            TableLayout layout = meaning.layout();
-            GranulePruner pruner = request.predicate().map(p -> pruner(p, layout)).orElse(GranulePruner.NONE);
-            PartSnapshot snapshot = replica.storage().snapshot();
-            try {
-                List<TableColumn> columns = added.withRequired(request.columns(), snapshot.parts())
-                        .stream()
-                        .map(name -> Objects.requireNonNull(layout.column(name), name))
-                        .toList();
-                return new Stream(snapshot,
-                        snapshot.scan(
-                                new ReadRequest(columns, pruner, added.constants())),
-                        request.columns(), added, context);
-            } catch (RuntimeException | Error e) {
-                snapshot.close();
-                throw e;
-            }
+        TableLayout layout = meaning.layout();
+        GranulePruner pruner = request.predicate().map(p -> pruner(p, layout)).orElse(GranulePruner.NONE);
+        PartSnapshot snapshot = replica.storage().snapshot();
+        try {
+            List<TableColumn> columns = added.withRequired(request.columns(), snapshot.parts())
+                    .stream()
+                    .map(name -> Objects.requireNonNull(layout.column(name), name))
+                    .toList();
+            return new Stream(snapshot,
+                    snapshot.scan(
+                            new ReadRequest(columns, pruner, added.constants())),
+                    request.columns(), added, context);
+        } catch (RuntimeException | Error e) {
+            snapshot.close();
+            throw e;
         }
     }
 
@@ -158,10 +141,5 @@ public record MergeTreeTable(TableEntry entry, MergeTreeDefinition meaning, Tabl
                 snapshot.close();
             }
         }
-    }
-
-    /** Names of stored columns, in order. */
-    List<String> storedColumns() {
-        return new ArrayList<>(meaning.layout().columns().stream().map(TableColumn::name).toList());
     }
 }

@@ -1,35 +1,76 @@
 package io.millrace.server.table.engine;
 
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.CatalogColumn;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.table.definition.Definitions;
+import io.millrace.server.table.definition.TableServices;
+import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
-/**
- * A stored query. Its columns are looked up when somebody asks, since the tables that it reads may come, go and change.
- *
- * @param describe the columns of a query, as it is now
- */
-public record ViewTable(TableEntry entry, Function<Query, TableDefinition> describe) implements LiveTable {
+/** A stored query. Its columns are looked up when somebody asks, since the tables that it reads may come, go and change. */
+record ViewEngine(TableEntry entry, TableServices services, TableResolver resolver) implements TableEngine {
     private static final String INNER = "_view";
 
     @Override
-    public TableSource source() {
+    public TableDefinition describe() {
+        Schema schema = SelectExecutor.describe(query(entry), services.contexts().get(), resolver);
+        TableDefinition shape = Definitions.of(entry, List.of());
+        return new TableDefinition(shape.database(), shape.name(), shape.uuid(), shape.engine(),
+                schema.fields().stream().map(f -> ColumnDefinition.plain(f.name(), f.type())).toList(), List.of(),
+                List.of(),
+                List.of(), null);
+    }
+
+    @Override
+    public void check(Catalog after, boolean isNew) {
+        describe();
+    }
+
+    @Override
+    public void checkUsable(Catalog catalog) {
+        describe();
+    }
+
+    @Override
+    public void checkWritable() {
+        throw notWritable();
+    }
+
+    @Override
+    public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
+        throw notWritable();
+    }
+
+    private UserException notWritable() {
+        return new UserException(ErrorCode.NOT_IMPLEMENTED,
+                "Method write is not supported by storage View: " + entry.name());
+    }
+
+    @Override
+    public TableSource rows() {
         return new TableSource() {
             @Override
             public TableDefinition definition() {
-                return describe.apply(query(entry));
+                return describe();
             }
 
             @Override
@@ -45,7 +86,7 @@ public record ViewTable(TableEntry entry, Function<Query, TableDefinition> descr
     }
 
     /** The query that reading the view runs: what was written, converted to the columns that were written. */
-    public static Query query(TableEntry view) {
+    private static Query query(TableEntry view) {
         Query written = view.query().orElseThrow();
         if (view.columns().isEmpty()) {
             return written;

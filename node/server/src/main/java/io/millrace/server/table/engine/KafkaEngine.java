@@ -1,0 +1,160 @@
+package io.millrace.server.table.engine;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.SourceBlock;
+import io.millrace.ingest.block.UncommittedBlock;
+import io.millrace.ingest.block.VirtualColumn;
+import io.millrace.ingest.consume.KafkaTableConsumer;
+import io.millrace.ingest.consume.Tuning;
+import io.millrace.ingest.settings.ErrorMode;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.table.definition.Definitions;
+import io.millrace.server.table.definition.TableServices;
+import io.millrace.server.table.kafka.KafkaAccess;
+import io.millrace.server.table.kafka.KafkaDefinition;
+import io.millrace.server.table.kafka.KafkaSettingNames;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A Kafka topic as a table. Its consumers are owned elsewhere, since they come and go with the views. */
+public final class KafkaEngine implements TableEngine {
+    private final TableEntry entry;
+    private final TableServices services;
+    private volatile @Nullable KafkaAccess access;
+
+    KafkaEngine(TableEntry entry, TableServices services) {
+        this.entry = entry;
+        this.services = services;
+    }
+
+    @Override
+    public TableEntry entry() {
+        return entry;
+    }
+
+    public KafkaTableSettings settings() {
+        return KafkaDefinition.of(entry, services.macros(), services.kafkaDefaults());
+    }
+
+    public KafkaAccess access() {
+        return Objects.requireNonNull(access, "not open");
+    }
+
+    @Override
+    public TableDefinition describe() {
+        return Definitions.of(entry, virtualColumns(settings().errorMode()));
+    }
+
+    private static List<Field> virtualColumns(ErrorMode mode) {
+        return Stream.of(VirtualColumn.values())
+                .filter(column -> mode == ErrorMode.STREAM
+                        || column != VirtualColumn.RAW_MESSAGE && column != VirtualColumn.ERROR)
+                .map(column -> new Field(column.columnName(), column.type()))
+                .toList();
+    }
+
+    @Override
+    public void check(Catalog after, boolean isNew) {
+        if (isNew) {
+            KafkaSettingNames.require(KafkaSettingNames.of(entry));
+        }
+        checkedCopy().close();
+    }
+
+    /** An open engine for the same table, under the present configuration. @throws UserException when it could not consume */
+    public KafkaEngine checkedCopy() {
+        KafkaEngine copy = new KafkaEngine(entry, services);
+        copy.open(null);
+        copy.access().check();
+        copy.newConsumer(new BlockSink() {
+            @Override
+            public Set<String> requiredColumns() {
+                return Set.of();
+            }
+
+            @Override
+            public UncommittedBlock prepare(SourceBlock block) {
+                throw new IllegalStateException("never started");
+            }
+        }).close();
+        return copy;
+    }
+
+    /** Not started yet; the caller stops it. */
+    public KafkaTableConsumer newConsumer(BlockSink sink) {
+        return new KafkaTableConsumer(
+                new KafkaTableConsumer.Identity(services.node(), services.processId(), entry.database(),
+                        entry.name().name(),
+                        access().columns()),
+                settings(), access().config(), sink,
+                new KafkaTableConsumer.Environment(services.ledgers(), services.formats(), Tuning.DEFAULT,
+                        Threads.PLATFORM, services.ticker(),
+                        InstantSource.system(), RandomGenerator.getDefault(), services.failpoints(),
+                        services.meters()));
+    }
+
+    @Override
+    public void open(@Nullable TableEngine previous) {
+        Schema columns = new Schema(describe().columns()
+                .stream()
+                .filter(c -> c.kind() == ColumnDefinition.Kind.PLAIN)
+                .map(c -> new Field(c.name(), c.type()))
+                .toList());
+        access = new KafkaAccess(entry, settings(), columns, services);
+    }
+
+    @Override
+    public TableSource rows() {
+        TableDefinition definition = describe();
+        return new TableSource() {
+            @Override
+            public TableDefinition definition() {
+                return definition;
+            }
+
+            @Override
+            public BlockStream scan(ScanRequest request, QueryContext context) {
+                if (!context.setting("stream_like_engine_allow_direct_select").orElse("0").equals("1")) {
+                    throw new UserException(ErrorCode.QUERY_NOT_ALLOWED,
+                            "Direct select is not allowed. To enable use setting"
+                                    + " `stream_like_engine_allow_direct_select`. Or create a materialized view that reads from "
+                                    + definition.fullName() + " into a table, and select from that one");
+                }
+                return access().select(request, context);
+            }
+        };
+    }
+
+    @Override
+    public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
+        return new TableWrite.BeforeCommit(() -> access().produce(rows));
+    }
+
+    @Override
+    public void close() {
+        KafkaAccess open = access;
+        if (open != null) {
+            open.close();
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.millrace.server.table.engine;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.catalog.ViewSources;
+import io.millrace.server.system.SystemTables;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.util.List;
+
+/** Reads as its target. Insert plans run its query, and send rows that are inserted into it to the target. */
+record MaterializedViewEngine(TableEntry entry) implements TableEngine {
+    @Override
+    public void check(Catalog after, boolean isNew) {
+        QualifiedName source = ViewSources.of(entry).orElseThrow();
+        if (!SystemTables.DATABASE.equals(source.database()) && after.attached(source).isEmpty()) {
+            throw new UserException(ErrorCode.UNKNOWN_TABLE,
+                    "Unknown table expression identifier '" + source + "' in scope "
+                            + SqlText.format(entry.query().orElseThrow()));
+        }
+    }
+
+    @Override
+    public void checkUsable(Catalog catalog) {
+        catalog.require(entry.target().orElseThrow());
+        QualifiedName source = ViewSources.of(entry).orElseThrow();
+        if (!SystemTables.DATABASE.equals(source.database())) {
+            catalog.require(source);
+        }
+    }
+
+    @Override
+    public TableSource rows() {
+        return new NoRows(describe(), entry.target().map(MaterializedViewEngine::all));
+    }
+
+    @Override
+    public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
+        throw new IllegalStateException("rows must go to the target of " + entry.name());
+    }
+
+    private static Query all(QualifiedName target) {
+        return new Query.Select(List.of(), false, List.of(new Expression.Asterisk(List.of(), List.of())),
+                FromItem.Table.of(target), null, null, null, null, List.of(), null, null,
+                null,
+                List.of());
+    }
+}

@@ -1,0 +1,162 @@
+package io.millrace.server.table.engine;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.table.definition.Definitions;
+import io.millrace.server.table.definition.TableServices;
+import io.millrace.server.table.mergetree.AddedColumns;
+import io.millrace.server.table.mergetree.MergeTreeDefinition;
+import io.millrace.server.table.mergetree.MergeTreeRows;
+import io.millrace.server.table.mergetree.MergeTreeSource;
+import io.millrace.sql.function.FunctionDefinition;
+import io.millrace.sql.function.Trait;
+import io.millrace.sql.function.builtin.BuiltInFunctions;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.storage.replica.ReplicaSpec;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The MergeTree family: sorted parts, replicated through the log of the table. */
+final class MergeTreeEngine implements TableEngine {
+    private static final Logger LOG = LoggerFactory.getLogger(MergeTreeEngine.class);
+
+    private final TableEntry entry;
+    private final TableServices services;
+    private volatile @Nullable MergeTreeSource source;
+    /** Compiled for the first insert, so that a table whose keys do not compile can still be read. */
+    private volatile @Nullable MergeTreeRows keys;
+
+    MergeTreeEngine(TableEntry entry, TableServices services) {
+        this.entry = entry;
+        this.services = services;
+    }
+
+    @Override
+    public TableEntry entry() {
+        return entry;
+    }
+
+    private MergeTreeDefinition meaning() {
+        return MergeTreeDefinition.of(entry, services.macros());
+    }
+
+    @Override
+    public TableDefinition describe() {
+        MergeTreeDefinition meaning = meaning();
+        return Definitions.of(entry, List.of(), meaning.sortingKey(), meaning.primaryKey(), meaning.partitionKey());
+    }
+
+    @Override
+    public void check(Catalog after, boolean isNew) {
+        MergeTreeDefinition meaning = meaning();
+        requireOwnPath(after, meaning);
+        TableDefinition definition = describe();
+        checkWritable();
+        Definitions.checkColumns(definition, services);
+        new AddedColumns(entry, meaning.layout(), services.contexts()); // as every node will make them
+        if (isNew) {
+            // The same row must have the same key and partition, always and everywhere.
+            meaning.partitionKey().forEach(key -> requireDeterministic(key, "Partition key"));
+            meaning.sortingKey().forEach(key -> requireDeterministic(key, "Sorting key"));
+        }
+    }
+
+    private static void requireDeterministic(Expression expression, String key) {
+        List<Expression> inner = switch (expression) {
+            case Expression.FunctionCall call -> {
+                FunctionDefinition function = BuiltInFunctions.registry().find(call.name());
+                if (function != null && (function.has(Trait.VOLATILE) || function.has(Trait.PER_QUERY))) {
+                    throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                            "Expression must be deterministic but it contains non-deterministic part `"
+                                    + SqlText.format(call) + "`: for " + key);
+                }
+                yield call.arguments();
+            }
+            case Expression.TupleExpression tuple -> tuple.elements();
+            case Expression.ArrayExpression array -> array.elements();
+            case Expression.Cast cast -> List.of(cast.value());
+            case Expression.Lambda lambda -> List.of(lambda.body());
+            default -> List.of(); // a column or a constant
+        };
+        inner.forEach(each -> requireDeterministic(each, key));
+    }
+
+    private void requireOwnPath(Catalog after, MergeTreeDefinition meaning) {
+        after.tables()
+                .filter(t -> !t.uuid().equals(entry.uuid()))
+                .filter(t -> MergeTreeDefinition.path(t, services.macros()).filter(meaning.path()::equals).isPresent())
+                .findFirst()
+                .ifPresent(other -> {
+                    throw new UserException(ErrorCode.REPLICA_ALREADY_EXISTS, "Path " + meaning.path()
+                            + " in ZooKeeper belongs to table " + other.name() + "; choose another one for "
+                            + entry.name());
+                });
+    }
+
+    @Override
+    public void open(@Nullable TableEngine previous) {
+        MergeTreeDefinition meaning = meaning();
+        TableReplica replica;
+        if (previous instanceof MergeTreeEngine before) {
+            replica = before.rows().replica();
+            replica.updateLayout(meaning.layout());
+        } else {
+            replica = services.replicas()
+                    .open(new ReplicaSpec(entry.uuid(), meaning.path(), meaning.replica(), meaning.layout(),
+                            SqlText.format(entry.create())));
+        }
+        source = new MergeTreeSource(meaning, describe(), replica,
+                new AddedColumns(entry, meaning.layout(), services.contexts()));
+    }
+
+    @Override
+    public MergeTreeSource rows() {
+        return Objects.requireNonNull(source, "not open");
+    }
+
+    @Override
+    public void checkWritable() {
+        compileKeys();
+    }
+
+    private MergeTreeRows compileKeys() {
+        MergeTreeRows compiled = keys;
+        if (compiled == null) {
+            compiled = new MergeTreeRows(meaning(), services.contexts());
+            keys = compiled;
+        }
+        return compiled;
+    }
+
+    @Override
+    public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
+        MergeTreeSource table = rows();
+        return new TableWrite.Parts(table.replica(), compileKeys().of(rows, ranges, maxPartitions),
+                table.meaning().isDeduplicating());
+    }
+
+    @Override
+    public void detach() {
+        services.replicas().close(entry.uuid());
+    }
+
+    @Override
+    public void drop() {
+        TablePath path = MergeTreeDefinition.path(entry, services.macros()).orElseGet(() -> {
+            LOG.warn("It cannot be told where {} is in ZooKeeper, so what it has there stays", entry.name());
+            return TablePath.of(entry.uuid(), services.macros().shard());
+        });
+        services.replicas().drop(entry.uuid(), path);
+    }
+}

@@ -1,0 +1,29 @@
+package io.millrace.server.table.engine;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.table.definition.Definitions;
+import io.millrace.server.table.definition.TableServices;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.type.Block;
+import java.util.List;
+import java.util.Optional;
+
+/** Keeps nothing; its views see every block. */
+record NullEngine(TableEntry entry, TableServices services) implements TableEngine {
+    @Override
+    public void check(Catalog after, boolean isNew) {
+        Definitions.checkColumns(describe(), services);
+    }
+
+    @Override
+    public TableSource rows() {
+        return new NoRows(describe(), Optional.empty());
+    }
+
+    @Override
+    public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
+        return new TableWrite.None();
+    }
+}

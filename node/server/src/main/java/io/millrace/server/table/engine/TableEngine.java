@@ -1,0 +1,88 @@
+package io.millrace.server.table.engine;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.table.definition.Definitions;
+import io.millrace.server.table.definition.TableServices;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What stands behind one catalog entry on this node. A new engine holds nothing: it can be described, checked and dropped. Reading
+ * and writing need {@link #open} first. When the entry changes, a new engine takes over from the old one.
+ *
+ * <p>The thread {@code ddl} opens, closes and drops. Any thread may read and write an open engine.
+ */
+public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullEngine, KafkaEngine, ViewEngine,
+        MaterializedViewEngine, UnreadableEngine {
+    /**
+     * Never fails, so that a table with a wrong definition can be dropped.
+     *
+     * @param resolver where views find their tables
+     */
+    static TableEngine of(TableEntry entry, TableServices services, TableResolver resolver) {
+        return switch (entry.kind()) {
+            case MERGE_TREE -> new MergeTreeEngine(entry, services);
+            case MEMORY -> new MemoryEngine(entry, services);
+            case NULL -> new NullEngine(entry, services);
+            case KAFKA -> new KafkaEngine(entry, services);
+            case VIEW -> new ViewEngine(entry, services, resolver);
+            case MATERIALIZED_VIEW -> new MaterializedViewEngine(entry);
+            case UNREADABLE -> new UnreadableEngine(entry, services);
+        };
+    }
+
+    TableEntry entry();
+
+    /** Columns and keys of the table. */
+    default TableDefinition describe() {
+        return Definitions.of(entry(), List.of());
+    }
+
+    /**
+     * Checks, before a statement is logged, that the table could run. Leaves nothing open.
+     *
+     * @param after the catalog as it will be
+     * @param isNew the table is created, not attached or altered; rules that older releases lacked hold for new tables only
+     */
+    void check(Catalog after, boolean isNew);
+
+    /** @param previous the open engine of the table's earlier entry, whose data this one takes over; null for none */
+    default void open(@Nullable TableEngine previous) {}
+
+    /** The table as queries see it. */
+    TableSource rows();
+
+    /** @throws UserException why the open table cannot be used under this catalog */
+    default void checkUsable(Catalog catalog) {}
+
+    /** @throws UserException why the table takes no rows; asked when an insert is planned */
+    default void checkWritable() {}
+
+    /**
+     * Says how rows get into the table. Changes nothing yet.
+     *
+     * @param ranges the Kafka messages that the rows were made of; empty for an INSERT
+     * @param maxPartitions table partitions that the rows may touch; 0 is no limit
+     */
+    TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions);
+
+    /** Releases what this object alone holds. What a following engine takes over stays open. */
+    default void close() {}
+
+    /** Stops the table on this node. Its stored data stay. */
+    default void detach() {
+        close();
+    }
+
+    /** Stops the table and deletes its data, whether it was open or not. */
+    default void drop() {
+        close();
+    }
+}

@@ -1,0 +1,23 @@
+package io.millrace.server.table.engine;
+
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.table.InsertRows;
+
+/** How the rows for one table take part in the commit of an insert. */
+public sealed interface TableWrite {
+    /**
+     * The rows become parts, committed together with those of all other tables.
+     *
+     * @param isDeduplicating whether the table drops blocks that it has seen
+     */
+    record Parts(TableReplica replica, InsertRows rows, boolean isDeduplicating) implements TableWrite {}
+
+    /** The rows are copied to another system before the commit: at least once. */
+    record BeforeCommit(Runnable send) implements TableWrite {}
+
+    /** The table keeps the block itself once the commit has succeeded: at most once. */
+    record AfterCommit(Runnable keep) implements TableWrite {}
+
+    /** The rows are not kept. */
+    record None() implements TableWrite {}
+}
