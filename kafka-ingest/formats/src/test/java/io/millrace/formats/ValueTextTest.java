@@ -4,15 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ConstColumn;
+import io.millrace.values.column.LongColumnBuilder;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.JsonKind;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.ValueText;
 import java.nio.charset.StandardCharsets;
+import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** CAST from String and back, against ClickHouse 26.7. */
@@ -69,4 +74,12 @@ final class ValueTextTest {
 
         assertThat(out.copyString()).isEqualTo("it's 'it\\'s' \"it's\" ᴺᵁᴸᴸNULLnull");
     }
+
+@ParameterizedTest
+@CsvSource({"1.005, 1005000000", "1700000000.123456789, 1700000000123456789", "1e-999999999, 0"})
+void secondsExtractedFromJsonKeepAllTheirDigits(String number, long nanos) {
+LongColumnBuilder out = new LongColumnBuilder(1);
+new ValueText(DataTypes.parse("DateTime64(9)"), FormatSettings.defaults(ZoneOffset.UTC)).tryExtract(JsonKind.NUMBER, number.getBytes(StandardCharsets.UTF_8), 0, number.length(), out);
+assertThat(out.build().valueAt(0)).isEqualTo(nanos);
+}
 }

@@ -11,6 +11,7 @@ import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
 import io.millrace.values.type.DataType;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
@@ -147,7 +148,8 @@ final class DateTimeReader extends ValueReader {
             double ticks = Double.parseDouble(number) * (double) Integers.powerOfTen(precision);
             boolean fits = Math.abs(ticks) < 0x1p63;
             if (fits) {
-                Append.bits(to, (long) ticks);
+                // Not from the double, which has lost digits: 1.005 would become 1.004.
+Append.bits(to, Math.abs(ticks) < 0.5 ? 0 : new BigDecimal(number).scaleByPowerOfTen(precision).longValue());
             }
             return fits;
         } catch (NumberFormatException e) {
