@@ -75,11 +75,12 @@ final class ValueTextTest {
         assertThat(out.copyString()).isEqualTo("it's 'it\\'s' \"it's\" ᴺᵁᴸᴸNULLnull");
     }
 
-@ParameterizedTest
-@CsvSource({"1.005, 1005000000", "1700000000.123456789, 1700000000123456789", "1e-999999999, 0"})
-void secondsExtractedFromJsonKeepAllTheirDigits(String number, long nanos) {
-LongColumnBuilder out = new LongColumnBuilder(1);
-new ValueText(DataTypes.parse("DateTime64(9)"), FormatSettings.defaults(ZoneOffset.UTC)).tryExtract(JsonKind.NUMBER, number.getBytes(StandardCharsets.UTF_8), 0, number.length(), out);
-assertThat(out.build().valueAt(0)).isEqualTo(nanos);
-}
+    @ParameterizedTest
+    @CsvSource({"1.005, 1005000000", "1700000000.123456789, 1700000000123456789", "1e-999999999, 0"})
+    void secondsExtractedFromJsonKeepAllTheirDigits(String number, long nanos) {
+        LongColumnBuilder out = new LongColumnBuilder(1);
+        new ValueText(DataTypes.parse("DateTime64(9)"), FormatSettings.defaults(ZoneOffset.UTC))
+                .tryExtract(JsonKind.NUMBER, number.getBytes(StandardCharsets.UTF_8), 0, number.length(), out);
+        assertThat(out.build().valueAt(0)).isEqualTo(nanos);
+    }
 }

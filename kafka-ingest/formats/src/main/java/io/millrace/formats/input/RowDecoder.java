@@ -13,6 +13,7 @@ public interface RowDecoder {
      * @return rows appended; zero for an empty message
      * @throws UserException the message is bad, with ClickHouse's code and text; rows before the bad one, and part of it, may
      *         have been appended: truncate {@code target} to its row count before the call
+     * @throws DecoderUnavailableException the message may be good, but cannot be decoded now; truncate in the same way
      */
     int decode(byte[] source, int from, int length, BlockBuilder target);
 

@@ -1,6 +1,7 @@
 package io.millrace.ingest.block;
 
 import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.input.RowDecoder;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.values.error.ErrorCode;
@@ -21,6 +22,7 @@ public record RecordDecoder(RowDecoder rows, int skipBytes) {
      *
      * @return rows appended, 0 for a tombstone, or {@link #TOO_SHORT}
      * @throws UserException the message is broken; nothing of it is left in {@code target}
+     * @throws DecoderUnavailableException the message must be tried again later; nothing of it is left in {@code target}
      */
     public int decode(Message message, BlockBuilder target) {
         if (!message.hasValue()) {
@@ -33,7 +35,7 @@ public record RecordDecoder(RowDecoder rows, int skipBytes) {
         int before = target.rowCount();
         try {
             return rows.decode(message.valueBytes(), message.valueAt() + skipBytes, length, target);
-        } catch (UserException e) {
+        } catch (UserException | DecoderUnavailableException e) {
             target.truncate(before);
             throw e;
         } catch (RuntimeException e) {

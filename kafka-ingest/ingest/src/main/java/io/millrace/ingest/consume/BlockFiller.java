@@ -1,6 +1,7 @@
 package io.millrace.ingest.consume;
 
 import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.ingest.block.PolledRecords;
 import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.block.SpareArrays;
@@ -167,6 +168,12 @@ final class BlockFiller {
                 if (!broken(message, partition, e)) {
                     return false;
                 }
+            } catch (DecoderUnavailableException e) {
+                String why = place(partition.topicPartition(), message) + " waits and will be tried again: "
+                        + e.getMessage();
+                log.record(why);
+                waitAtMessage(partition, PartitionPhase.DECODER_UNAVAILABLE, why);
+                return false;
             }
         }
         @Nullable
@@ -192,14 +199,22 @@ final class BlockFiller {
             return true;
         }
         log.record(named.describe());
-        partition.become(PartitionPhase.BROKEN_MESSAGE, "offset " + message.offset() + ": " + e.getMessage());
-        partition.sleepUntil(setup.inNs(partition.backoff().next()));
+        waitAtMessage(partition, PartitionPhase.BROKEN_MESSAGE, "offset " + message.offset() + ": " + e.getMessage());
         return false;
+    }
+
+    private void waitAtMessage(OwnedPartition partition, PartitionPhase phase, String why) {
+        partition.become(phase, why);
+        partition.sleepUntil(setup.inNs(partition.backoff().next()));
     }
 
     /** As ClickHouse names the message that broke its parser. */
     static UserException named(TopicPartition partition, Message message, UserException e) {
-        return new UserException(e.code(), e.getMessage() + ": while parsing Kafka message (topic: " + partition.topic()
-                + ", partition: " + partition.partition() + ", offset: " + message.offset() + ")", e);
+        return new UserException(e.code(), e.getMessage() + ": while parsing " + place(partition, message), e);
+    }
+
+    static String place(TopicPartition partition, Message message) {
+        return "Kafka message (topic: " + partition.topic() + ", partition: " + partition.partition() + ", offset: "
+                + message.offset() + ")";
     }
 }

@@ -118,8 +118,8 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         if (backingOff && nowNs - backOffUntilNs >= 0) {
             backingOff = false;
         }
-        for (OwnedPartition partition : assignment.inPhase(PartitionPhase.BROKEN_MESSAGE)) {
-            if (partition.isAwake(nowNs)) {
+        for (OwnedPartition partition : assignment.all()) {
+            if (partition.phase().waitsAtMessage() && partition.isAwake(nowNs)) {
                 partition.become(PartitionPhase.RUNNING, "trying offset " + partition.readOffset() + " again");
                 assignment.seek(partition);
             }

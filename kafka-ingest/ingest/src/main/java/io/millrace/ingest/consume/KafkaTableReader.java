@@ -3,6 +3,7 @@ package io.millrace.ingest.consume;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.ingest.block.PolledRecords;
 import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.block.VirtualColumn;
@@ -97,6 +98,12 @@ public final class KafkaTableReader implements AutoCloseable {
     public static KafkaTableReader open(KafkaTableSettings settings, KafkaClientConfig config, String table,
             Schema columns,
             Set<String> wanted, FormatSettings baseFormat, Ledgers ledgers, Duration timeout) {
+        return open(settings, config, table, columns, wanted,
+                KafkaTableConsumer.decoders(columns, settings, baseFormat).get(), ledgers, timeout);
+    }
+
+    static KafkaTableReader open(KafkaTableSettings settings, KafkaClientConfig config, String table, Schema columns,
+            Set<String> wanted, RecordDecoder decoder, Ledgers ledgers, Duration timeout) {
         Set<VirtualColumn> virtuals = EnumSet.noneOf(VirtualColumn.class);
         for (String name : wanted) {
             if (columns.indexOf(name) < 0) {
@@ -105,7 +112,6 @@ public final class KafkaTableReader implements AutoCloseable {
                         .ifPresent(virtuals::add);
             }
         }
-        RecordDecoder decoder = KafkaTableConsumer.decoders(columns, settings, baseFormat).get();
         Map<String, Object> properties = KafkaConnection.consumerProperties(config, "millrace-select-" + table,
                 settings.pollMaxBatch());
         if (!settings.group().isEmpty()) {
@@ -188,7 +194,7 @@ public final class KafkaTableReader implements AutoCloseable {
      * The next rows, in the order of topic partition and offset only within a topic partition.
      *
      * @return null at the end
-     * @throws UserException a message is broken, or no broker answers any more
+     * @throws UserException a message is broken or cannot be decoded now, or no broker answers any more
      */
     public @Nullable Block next() {
         BlockBuilder rows = new BlockBuilder(columns, 256);
@@ -267,6 +273,8 @@ public final class KafkaTableReader implements AutoCloseable {
             } else if (broken++ >= settings.skipBrokenMessages()) {
                 throw BlockFiller.named(partition, message, e);
             }
+        } catch (DecoderUnavailableException e) {
+            throw e.toUser(BlockFiller.place(partition, message));
         }
     }
 

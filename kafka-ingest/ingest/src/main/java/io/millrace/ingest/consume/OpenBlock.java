@@ -122,6 +122,7 @@ final class OpenBlock {
      * Adds a message.
      *
      * @throws UserException it is broken; the block is as before
+     * @throws DecoderUnavailableException it cannot be decoded now; the block is as before
      */
     void add(Message message, RecordDecoder decoder) {
         PartitionTally tally = entered();

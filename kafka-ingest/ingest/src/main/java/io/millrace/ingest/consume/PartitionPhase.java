@@ -11,6 +11,8 @@ public enum PartitionPhase {
     RUNNING,
     /** Waits at a message that cannot be parsed; tried again from time to time. */
     BROKEN_MESSAGE,
+    /** Waits at a message until the format has what it needs, such as a schema registry; tried again from time to time. */
+    DECODER_UNAVAILABLE,
     /** Someone else has taken the ledger while the group says it is ours; taken again after a pause. */
     FENCED,
     /** The next offset is not in the topic any more; the gap is being recorded. */
@@ -18,11 +20,15 @@ public enum PartitionPhase {
     /** As OFFSET_GAP, and {@code auto_offset_reset} forbids to pass over it: an operator must decide. */
     OFFSET_LOST;
 
+    boolean waitsAtMessage() {
+        return this == BROKEN_MESSAGE || this == DECODER_UNAVAILABLE;
+    }
+
     Set<PartitionPhase> next() {
         return switch (this) {
             case ACQUIRING -> EnumSet.of(RUNNING, OFFSET_LOST);
-            case RUNNING -> EnumSet.of(BROKEN_MESSAGE, FENCED, OFFSET_GAP, ACQUIRING);
-            case BROKEN_MESSAGE -> EnumSet.of(RUNNING, FENCED, ACQUIRING, OFFSET_GAP);
+            case RUNNING -> EnumSet.of(BROKEN_MESSAGE, DECODER_UNAVAILABLE, FENCED, OFFSET_GAP, ACQUIRING);
+            case BROKEN_MESSAGE, DECODER_UNAVAILABLE -> EnumSet.of(RUNNING, FENCED, ACQUIRING, OFFSET_GAP);
             case FENCED -> EnumSet.of(ACQUIRING);
             case OFFSET_GAP -> EnumSet.of(RUNNING, FENCED, OFFSET_LOST, ACQUIRING);
             case OFFSET_LOST -> EnumSet.of(RUNNING, FENCED);

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Three consumers of one group over four topic partitions, with virtual time: rebalances with and without notice, zombies that go
- * on, views that fail, commits whose connection is lost before, during and after, brokers that tell the topic's id at times only. In
- * the end every message is stored once.
+ * on, views that fail, commits whose connection is lost before, during and after, brokers that tell the topic's id at times only, a
+ * schema registry that is away, in each error mode. In the end every message is stored once.
  */
 final class ConsumerSimulationTest {
     private static final int PARTITIONS = 4;
@@ -51,6 +51,8 @@ final class ConsumerSimulationTest {
             produceSome(random);
             if (round < ROUNDS * 2 / 3) {
                 disturb(random);
+            } else {
+                nodes.forEach(node -> node.decoder.isAwayFor = _ -> false);
             }
             stepAll(random);
         }
@@ -63,6 +65,9 @@ final class ConsumerSimulationTest {
                 node.flush();
             });
         }
+        assertThat(nodes).as("seed %s", seed)
+                .anyMatch(node -> node.decoder.refusals > 0)
+                .allMatch(node -> node.log.status().counts().errorRows() == 0);
         Map<String, Integer> stored = world.store().offsets();
         assertThat(stored.keySet()).as("seed %s", seed).isEqualTo(produced);
         assertThat(stored).as("seed %s", seed).allSatisfy((offset, times) -> assertThat(times).isEqualTo(1));
@@ -77,7 +82,7 @@ final class ConsumerSimulationTest {
 
     private LoopFixture node(int i, Random random) {
         LoopFixture node = new LoopFixture(world, "node" + i, new BlockLimits(40, 1 << 20, Duration.ofSeconds(2)),
-                ErrorMode.DEFAULT, 0, ResetPolicy.EARLIEST, random);
+                i == 0 ? ErrorMode.STREAM : ErrorMode.DEFAULT, i == 1 ? 1000 : 0, ResetPolicy.EARLIEST, random);
         node.source.maxPerPartition = 7;
         node.isByHand = true;
         node.sink.beforePrepare = block -> {
@@ -142,6 +147,8 @@ final class ConsumerSimulationTest {
             case 3 -> world.zooKeeper().deliverDelayed();
             case 4 -> world.kafka().topicId = "id-1";
             case 5, 6 -> world.kafka().topicId = TopicIds.UNTOLD;
+            case 7 -> from.decoder.isAwayFor = _ -> random.nextInt(4) == 0;
+            case 8, 9 -> to.decoder.isAwayFor = _ -> false;
             default -> {
             }
         }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.formats.input.BlockBuilder;
+import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.produce.KafkaInsert;
 import io.millrace.ingest.produce.KafkaTableProducer;
 import io.millrace.ingest.settings.KafkaClientConfig;
@@ -194,11 +195,34 @@ final class KafkaMessagesIT extends BrokerFixture {
         assertThat(select(Map.of("kafka_handle_error_mode", SettingValue.string("stream")))).hasSize(6);
     }
 
+    @Test
+    void aDirectSelectFailsInEveryErrorModeWhileItsDecoderIsUnavailable() throws Exception {
+        broker.createTopic(topic, 1);
+        produce(1, 0, 1);
+        RegistryDecoder decoder = new RegistryDecoder();
+        decoder.isAwayFor = _ -> true;
+        for (KafkaTableSettings parsed : List.of(parsed(Map.of()),
+                parsed(Map.of("kafka_skip_broken_messages", SettingValue.number(1))),
+                parsed(Map.of("kafka_handle_error_mode", SettingValue.string("stream"))))) {
+            try (KafkaTableReader reader = KafkaTableReader.open(parsed,
+                    new KafkaClientConfig(KafkaSection.EMPTY, parsed), "queue", TestNode.SCHEMA, Set.of("id"),
+                    new RecordDecoder(decoder, 0), node.ledgers(), WAIT)) {
+                assertThatThrownBy(reader::next)
+                        .isInstanceOfSatisfying(UserException.class,
+                                e -> assertThat(e.code()).isEqualTo(ErrorCode.NETWORK_ERROR))
+                        .hasMessageContainingAll(topic, "offset: 0", RegistryDecoder.WHY);
+            }
+        }
+    }
+
+    private KafkaTableSettings parsed(Map<String, SettingValue> settings) {
+        return KafkaTableSettings.parse(List.of(SettingValue.string(broker.bootstrap()), SettingValue.string(topic),
+                SettingValue.string(group), SettingValue.string("JSONEachRow")), settings,
+                KafkaTableSettings.SessionDefaults.CLICKHOUSE);
+    }
+
     private List<String> select(Map<String, SettingValue> settings) {
-        KafkaTableSettings parsed = KafkaTableSettings.parse(
-                List.of(SettingValue.string(broker.bootstrap()), SettingValue.string(topic), SettingValue.string(group),
-                        SettingValue.string("JSONEachRow")),
-                settings, KafkaTableSettings.SessionDefaults.CLICKHOUSE);
+        KafkaTableSettings parsed = parsed(settings);
         List<String> found = new ArrayList<>();
         try (KafkaTableReader reader = KafkaTableReader.open(parsed, new KafkaClientConfig(KafkaSection.EMPTY, parsed),
                 "queue", TestNode.SCHEMA, Set.of("id", "_partition", "_offset"),

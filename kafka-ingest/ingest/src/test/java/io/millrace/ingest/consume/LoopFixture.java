@@ -10,16 +10,13 @@ import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.znode.Versioned;
-import io.millrace.formats.input.InputFormats;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.source.TopicIds;
-import io.millrace.values.text.FormatSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -55,6 +52,7 @@ final class LoopFixture {
     final CommitPipeline pipeline;
     final SeekRequests seeks = new SeekRequests();
     final PauseSwitch pauses = new PauseSwitch();
+    final RegistryDecoder decoder = new RegistryDecoder();
     final ConsumerLoop loop;
     /** Blocks handed over and not worked on yet, when commits are by hand. */
     final Deque<Runnable> commits = new ArrayDeque<>();
@@ -76,10 +74,9 @@ final class LoopFixture {
                 node + world.tokens().incrementAndGet(), Duration.ofSeconds(5));
         this.sink = new StoreSink(world.store(),
                 new Committer(znodes, fence, Duration.ofSeconds(2), Failpoints.NONE));
-        FormatSettings format = FormatSettings.defaults(ZoneOffset.UTC);
         ConsumerSetup setup = new ConsumerSetup("db", "queue", node, "group", List.of(TOPIC), TestNode.SCHEMA, mode,
                 skipBroken, limits, Duration.ofMillis(500), Duration.ofMillis(500), policy, TUNING,
-                () -> new RecordDecoder(InputFormats.decoder("JSONEachRow", TestNode.SCHEMA, format), 0), sink, ledgers,
+                () -> new RecordDecoder(decoder, 0), sink, ledgers,
                 topicIds, Threads.PLATFORM, world.ticker(), InstantSource.fixed(Instant.EPOCH), random,
                 Failpoints.NONE, pauses);
         this.log = new ConsumerLog("db", "queue", 0, "client", InstantSource.fixed(Instant.EPOCH));

@@ -149,7 +149,8 @@ final class DateTimeReader extends ValueReader {
             boolean fits = Math.abs(ticks) < 0x1p63;
             if (fits) {
                 // Not from the double, which has lost digits: 1.005 would become 1.004.
-Append.bits(to, Math.abs(ticks) < 0.5 ? 0 : new BigDecimal(number).scaleByPowerOfTen(precision).longValue());
+                Append.bits(to,
+                        Math.abs(ticks) < 0.5 ? 0 : new BigDecimal(number).scaleByPowerOfTen(precision).longValue());
             }
             return fits;
         } catch (NumberFormatException e) {

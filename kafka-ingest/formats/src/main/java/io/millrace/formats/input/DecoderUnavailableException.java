@@ -1,0 +1,26 @@
+package io.millrace.formats.input;
+
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * "Not now": something that a format needs, such as a schema registry, cannot be reached. This says nothing about the message, so it is
+ * no {@link UserException} and no error mode applies to it. The same bytes are decoded again later.
+ *
+ * <p>A format throws it instead of waiting, because its thread also reads other topic partitions.
+ */
+public final class DecoderUnavailableException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    /** @param message what is missing and why; users see it */
+    public DecoderUnavailableException(String message, @Nullable Throwable cause) {
+        super(message, cause);
+    }
+
+    /** The error of a statement, which cannot wait. {@code what} names the data. */
+    public UserException toUser(String what) {
+        return new UserException(ErrorCode.NETWORK_ERROR,
+                "Cannot decode " + what + " now: " + getMessage() + ". Try again later", this);
+    }
+}
