@@ -513,7 +513,12 @@
                 <requirePluginVersions/>
                 <reactorModuleConvergence/>
                 <banDuplicatePomDependencyVersions/>
-                <requireUpperBoundDeps/>
+                <requireUpperBoundDeps>
+                  <excludes>
+                    <!-- ArchUnit asks for 2.0.18, a patch of the same API. -->
+                    <exclude>org.slf4j:slf4j-api</exclude>
+                  </excludes>
+                </requireUpperBoundDeps>
                 <bannedDependencies>
                   <message>One way to log: slf4j-api, bound to Logback by whoever has a main method.</message>
                   <excludes>
