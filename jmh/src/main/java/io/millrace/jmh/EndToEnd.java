@@ -1,12 +1,13 @@
 package io.millrace.jmh;
 
-import io.millrace.deploy.cli.CommandLine;
+import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
-import io.millrace.jmh.measure.AlignedTable;
 import io.millrace.jmh.measure.Distribution;
 import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
+import io.millrace.server.terminal.CommandLine;
+import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ public final class EndToEnd {
     private EndToEnd() {}
 
     public static void main(String[] args) {
-        int status = CommandLine.run("./jmh/end-to-end", EndToEndOptions.FLAGS, EndToEndOptions.VALUED, args,
+        int status = Tool.run("./jmh/end-to-end", EndToEndOptions.FLAGS, EndToEndOptions.VALUED, args,
                 System.out, System.err, EndToEnd::run);
         System.exit(status);
     }
@@ -56,7 +57,7 @@ public final class EndToEnd {
         } else {
             Files.writeString(file, json + "\n");
         }
-        return CommandLine.OK;
+        return Tool.OK;
     }
 
     private static LocalCluster cluster(EndToEndOptions options, Path directory) throws IOException {
@@ -74,8 +75,8 @@ public final class EndToEnd {
                 .build();
     }
 
-    static AlignedTable table(List<TopicResult> results, double decodeAlone) {
-        AlignedTable table = new AlignedTable(List.of("topic", "rows", "wall s", "rows/s", "steady rows/s", "MB/s",
+    static TextTable table(List<TopicResult> results, double decodeAlone) {
+        TextTable table = TextTable.markdown(List.of("topic", "rows", "wall s", "rows/s", "steady rows/s", "MB/s",
                 "node CPU s", "rows/CPU-s", "of decode alone", "CPU s since start", "node CPU s/M rows",
                 "broker CPU s/M rows",
                 "peak RSS MB",
@@ -97,10 +98,10 @@ public final class EndToEnd {
     }
 
     /** A column a topic; threads that cost less than {@value #LEAST_SHOWN_SECONDS} s are left out. */
-    static AlignedTable threadTable(List<TopicResult> results) {
+    static TextTable threadTable(List<TopicResult> results) {
         List<String> names = new ArrayList<>(List.of("CPU s of thread"));
         results.forEach(each -> names.add(each.name()));
-        AlignedTable table = new AlignedTable(names);
+        TextTable table = TextTable.markdown(names);
         results.stream()
                 .flatMap(each -> each.threadCpuSeconds().entrySet().stream())
                 .filter(each -> each.getValue() >= LEAST_SHOWN_SECONDS)

@@ -1,8 +1,7 @@
 package io.millrace.jmh;
 
-import io.millrace.deploy.cli.CommandLine;
+import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
-import io.millrace.jmh.measure.AlignedTable;
 import io.millrace.jmh.measure.Arrivals;
 import io.millrace.jmh.measure.Distribution;
 import io.millrace.jmh.measure.FilledTopic;
@@ -16,6 +15,7 @@ import io.millrace.jmh.measure.Spread;
 import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.measure.TopicReading;
 import io.millrace.jmh.workload.Workload;
+import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +112,7 @@ final class Pairwise {
         } else {
             Files.writeString(file, json + "\n");
         }
-        return isWithin ? CommandLine.OK : CommandLine.FAILED;
+        return isWithin ? Tool.OK : Tool.FAILED;
     }
 
     /** Gives a build the AOT cache that it would have once installed, if it knows of such. */
@@ -132,8 +132,8 @@ final class Pairwise {
     }
 
     /** Both builds and the ratio of this to the other, round by round. */
-    static AlignedTable table(List<Sample> ours, List<Sample> theirs) {
-        AlignedTable table = new AlignedTable(List.of("", "this", "other", "this by other"));
+    static TextTable table(List<Sample> ours, List<Sample> theirs) {
+        TextTable table = TextTable.markdown(List.of("", "this", "other", "this by other"));
         row(table, "CPU s, cold", ours, theirs, Sample::cold);
         row(table, "CPU s, warm", ours, theirs, Sample::warm);
         row(table, "wall s, warm", ours, theirs, Sample::wallSeconds);
@@ -142,7 +142,7 @@ final class Pairwise {
         return table;
     }
 
-    private static void row(AlignedTable table, String what, List<Sample> ours, List<Sample> theirs,
+    private static void row(TextTable table, String what, List<Sample> ours, List<Sample> theirs,
             ToDoubleFunction<Sample> figure) {
         table.row(List.of(what, spread(ours, figure).text(Numbers::decimal),
                 spread(theirs, figure).text(Numbers::decimal),

@@ -3,16 +3,16 @@ package io.millrace.jmh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.deploy.cli.CommandLine;
-import io.millrace.deploy.cli.UsageException;
 import io.millrace.jmh.measure.HeapSize;
+import io.millrace.server.terminal.OptionParser;
+import io.millrace.server.terminal.UsageException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class EndToEndTest {
     private static EndToEndOptions options(String... args) {
         return EndToEndOptions
-                .of(CommandLine.parse("end-to-end", EndToEndOptions.FLAGS, EndToEndOptions.VALUED, args));
+                .of(new OptionParser(EndToEndOptions.FLAGS, EndToEndOptions.VALUED).parse(args));
     }
 
     @Test

@@ -1,7 +1,8 @@
 package io.millrace.deploy.broker;
 
-import io.millrace.deploy.cli.CommandLine;
-import io.millrace.deploy.cli.UsageException;
+import io.millrace.deploy.cli.Tool;
+import io.millrace.server.terminal.CommandLine;
+import io.millrace.server.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -17,7 +18,7 @@ public final class BrokerMain {
     private BrokerMain() {}
 
     public static void main(String[] args) {
-        int status = CommandLine.run("millrace broker", Set.of(),
+        int status = Tool.run("millrace broker", Set.of(),
                 Set.of("host", "port", "controller-port", "dir", "set"), args, System.out, System.err,
                 BrokerMain::run);
         System.exit(status);
@@ -44,6 +45,6 @@ public final class BrokerMain {
         Runtime.getRuntime().addShutdownHook(new Thread(broker::close, "broker-close"));
         System.out.println(READY + broker.bootstrap() + ", data in " + directory);
         broker.awaitEnd();
-        return CommandLine.OK;
+        return Tool.OK;
     }
 }

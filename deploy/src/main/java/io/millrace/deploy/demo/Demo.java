@@ -7,6 +7,7 @@ import io.millrace.deploy.local.LocalNode;
 import io.millrace.deploy.local.LocalProcess;
 import io.millrace.deploy.produce.EventProducer;
 import io.millrace.deploy.produce.Topics;
+import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -197,14 +198,16 @@ final class Demo {
 
     private void show(List<NodeState> states, List<Double> seconds) {
         screen.heading("Result");
-        TextTable table = new TextTable("node", "rows", "read here", "topic partitions", "parts", "rows/s", "URL");
+        TextTable table = TextTable
+                .ruled(List.of("node", ">rows", ">read here", ">topic partitions", ">parts", ">rows/s", "URL"));
         for (int i = 0; i < states.size(); i++) {
             NodeState state = states.get(i);
             String owned = state.partitions().isEmpty() ? "none"
                     : state.partitions().toString().replaceAll("[\\[\\] ]", "");
-            table.row(state.name(), Screen.number(state.rowCount()), Screen.number(state.consumedCount()), owned,
-                    Screen.number(state.partCount()), rate(state.rowCount(), (long) (seconds.get(i) * 1e9)),
-                    cluster.nodes().get(i).http().toString());
+            table.row(
+                    List.of(state.name(), Screen.number(state.rowCount()), Screen.number(state.consumedCount()), owned,
+                            Screen.number(state.partCount()), rate(state.rowCount(), (long) (seconds.get(i) * 1e9)),
+                            cluster.nodes().get(i).http().toString()));
         }
         table.lines().forEach(screen::line);
         screen.line("");

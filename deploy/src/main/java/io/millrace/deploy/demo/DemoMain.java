@@ -1,9 +1,10 @@
 package io.millrace.deploy.demo;
 
 import io.millrace.deploy.cli.CommandException;
-import io.millrace.deploy.cli.CommandLine;
+import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.deploy.local.LocalNode;
+import io.millrace.server.terminal.CommandLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +22,7 @@ public final class DemoMain {
     private DemoMain() {}
 
     public static void main(String[] args) {
-        int status = CommandLine.run("millrace demo", DemoOptions.FLAGS, DemoOptions.VALUED, args, System.out,
+        int status = Tool.run("millrace demo", DemoOptions.FLAGS, DemoOptions.VALUED, args, System.out,
                 System.err, DemoMain::run);
         System.exit(status);
     }
@@ -47,7 +48,7 @@ public final class DemoMain {
                 temporary.delete();
             }
             if (done.get()) {
-                Runtime.getRuntime().halt(CommandLine.OK); // Ctrl-C is the way to end it, not a failure
+                Runtime.getRuntime().halt(Tool.OK); // Ctrl-C is the way to end it, not a failure
             }
         }, "demo-close"));
         try (SqlOverHttp sql = new SqlOverHttp()) {
@@ -64,12 +65,12 @@ public final class DemoMain {
             screen.line("  data, configuration and logs are in " + keep);
         }
         if (options.exit()) {
-            return CommandLine.OK;
+            return Tool.OK;
         }
         invite(screen, options, cluster);
         done.set(true);
         watch(screen, cluster);
-        return CommandLine.FAILED;
+        return Tool.FAILED;
     }
 
     private static void invite(Screen screen, DemoOptions options, LocalCluster cluster) {

@@ -1,7 +1,7 @@
 package io.millrace.deploy.demo;
 
-import io.millrace.deploy.cli.CommandLine;
-import io.millrace.deploy.cli.UsageException;
+import io.millrace.server.terminal.CommandLine;
+import io.millrace.server.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,11 @@
 package io.millrace.deploy.produce;
 
-import io.millrace.deploy.cli.CommandLine;
-import io.millrace.deploy.cli.UsageException;
+import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.events.EventSource;
 import io.millrace.deploy.events.GithubEvents;
 import io.millrace.deploy.events.UserEvents;
+import io.millrace.server.terminal.CommandLine;
+import io.millrace.server.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -21,7 +22,7 @@ public final class ProduceMain {
 
     public static void main(String[] args) {
         System.exit(
-                CommandLine.run("millrace produce", Set.of("quiet"), OPTIONS, args, System.out, System.err,
+                Tool.run("millrace produce", Set.of("quiet"), OPTIONS, args, System.out, System.err,
                         ProduceMain::run));
     }
 
@@ -56,6 +57,6 @@ public final class ProduceMain {
                     found.isNew() ? "the new" : "the", topic, found.partitions(), bootstrap, seconds, count / seconds,
                     expected == null ? "" : "; record in " + expected));
         }
-        return CommandLine.OK;
+        return Tool.OK;
     }
 }

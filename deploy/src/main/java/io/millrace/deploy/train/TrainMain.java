@@ -1,10 +1,11 @@
 package io.millrace.deploy.train;
 
 import io.millrace.deploy.cli.CommandException;
-import io.millrace.deploy.cli.CommandLine;
+import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.AotCache;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.deploy.local.LocalNode;
+import io.millrace.server.terminal.CommandLine;
 import io.millrace.storage.rocks.NativeLibrary;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -28,7 +29,7 @@ public final class TrainMain {
     private TrainMain() {}
 
     public static void main(String[] args) {
-        int status = CommandLine.run("millrace train", Set.of("if-missing"), Set.of(), args, System.out, System.err,
+        int status = Tool.run("millrace train", Set.of("if-missing"), Set.of(), args, System.out, System.err,
                 TrainMain::run);
         System.exit(status);
     }
@@ -40,7 +41,7 @@ public final class TrainMain {
         }
         Path cache = AotCache.of(Path.of(classPath));
         if (line.has("if-missing") && Files.exists(cache)) {
-            return CommandLine.OK;
+            return Tool.OK;
         }
         Files.createDirectories(cache.getParent());
         Path lock = cache.resolveSibling(cache.getFileName() + ".lock");
@@ -60,7 +61,7 @@ public final class TrainMain {
             var _ = Lz4Library.unpack(AotCache.libraries(cache));
             deleteOthers(cache);
             System.err.println("nodes of this installation start from " + cache);
-            return CommandLine.OK;
+            return Tool.OK;
         } finally {
             Files.deleteIfExists(unfinished);
             Files.deleteIfExists(lock);

@@ -2,7 +2,8 @@ package io.millrace.deploy.zookeeper;
 
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.deploy.cli.CommandException;
-import io.millrace.deploy.cli.CommandLine;
+import io.millrace.deploy.cli.Tool;
+import io.millrace.server.terminal.CommandLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,7 @@ public final class ZooKeeperMain {
     private ZooKeeperMain() {}
 
     public static void main(String[] args) {
-        int status = CommandLine.run("millrace zookeeper", Set.of(), Set.of("host", "port", "dir", "servers", "id"),
+        int status = Tool.run("millrace zookeeper", Set.of(), Set.of("host", "port", "dir", "servers", "id"),
                 args, System.out, System.err, ZooKeeperMain::run);
         System.exit(status);
     }

@@ -3,6 +3,9 @@ package io.millrace.deploy.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.server.terminal.CommandLine;
+import io.millrace.server.terminal.OptionParser;
+import io.millrace.server.terminal.UsageException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -15,15 +18,15 @@ class CommandLineTest {
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
     private static CommandLine parse(String... args) {
-        return CommandLine.parse("demo", Set.of("exit"), Set.of("nodes", "events", "keep"), args);
+        return new OptionParser(Set.of("exit"), Set.of("nodes", "events", "keep")).parse(args);
     }
 
-    private int run(CommandLine.Body body, String... args) {
+    private int run(Tool.Body body, String... args) {
         return run("millrace produce", body, args);
     }
 
-    private int run(String command, CommandLine.Body body, String... args) {
-        return CommandLine.run(command, Set.of("exit"), Set.of("nodes"), args,
+    private int run(String command, Tool.Body body, String... args) {
+        return Tool.run(command, Set.of("exit"), Set.of("nodes"), args,
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8), body);
     }
@@ -68,7 +71,7 @@ class CommandLineTest {
 
     @Test
     void aWrongCommandLineEndsWithStatusTwoAndPointsToTheHelp() {
-        assertThat(run(options -> 0, "--node", "3")).isEqualTo(CommandLine.USAGE);
+        assertThat(run(options -> 0, "--node", "3")).isEqualTo(Tool.USAGE);
         assertThat(err.toString(StandardCharsets.UTF_8)).isEqualToNormalizingNewlines("""
                 millrace produce: unknown option --node; did you mean --nodes?
                 'millrace produce --help' explains the options.
@@ -77,7 +80,7 @@ class CommandLineTest {
 
     @Test
     void theHintNamesTheCommandThatWasTyped() {
-        assertThat(run("./jmh/compare", options -> 0, "--node", "3")).isEqualTo(CommandLine.USAGE);
+        assertThat(run("./jmh/compare", options -> 0, "--node", "3")).isEqualTo(Tool.USAGE);
         assertThat(err.toString(StandardCharsets.UTF_8)).isEqualToNormalizingNewlines("""
                 ./jmh/compare: unknown option --node; did you mean --nodes?
                 './jmh/compare --help' explains the options.
@@ -97,18 +100,18 @@ class CommandLineTest {
     void aFailureEndsWithStatusOneAndItsSentence() {
         assertThat(run(options -> {
             throw new CommandException("the broker is gone");
-        })).isEqualTo(CommandLine.FAILED);
+        })).isEqualTo(Tool.FAILED);
         assertThat(run(options -> {
             throw new IOException("disk full");
-        })).isEqualTo(CommandLine.FAILED);
+        })).isEqualTo(Tool.FAILED);
         assertThat(err.toString(StandardCharsets.UTF_8)).contains("millrace produce: the broker is gone")
                 .contains("disk full");
     }
 
     @Test
     void helpWinsOverEverythingElse() {
-        assertThat(run(options -> 9, "--nonsense", "--help")).isEqualTo(CommandLine.OK);
-        assertThat(run("./bin/produce", options -> 9, "-h")).isEqualTo(CommandLine.OK);
+        assertThat(run(options -> 9, "--nonsense", "--help")).isEqualTo(Tool.OK);
+        assertThat(run("./bin/produce", options -> 9, "-h")).isEqualTo(Tool.OK);
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("millrace produce").contains("--events");
     }
 

@@ -3,8 +3,8 @@ package io.millrace.deploy.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.deploy.cli.CommandLine;
-import io.millrace.deploy.cli.UsageException;
+import io.millrace.server.terminal.OptionParser;
+import io.millrace.server.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +17,7 @@ class DemoOptionsTest {
     Path directory;
 
     private static DemoOptions options(String... args) throws IOException {
-        return DemoOptions.of(CommandLine.parse("demo", DemoOptions.FLAGS, DemoOptions.VALUED, args));
+        return DemoOptions.of(new OptionParser(DemoOptions.FLAGS, DemoOptions.VALUED).parse(args));
     }
 
     @Test

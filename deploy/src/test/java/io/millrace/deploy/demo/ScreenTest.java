@@ -2,6 +2,7 @@ package io.millrace.deploy.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.server.terminal.TextTable;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -51,9 +52,9 @@ class ScreenTest {
 
     @Test
     void tablesAlignNumbersToTheRight() {
-        TextTable table = new TextTable("node", "rows", "URL");
-        table.row("node1", "7", "http://a");
-        table.row("n2", "200,000", "b");
+        TextTable table = TextTable.ruled(List.of("node", ">rows", "URL"));
+        table.row(List.of("node1", "7", "http://a"));
+        table.row(List.of("n2", "200,000", "b"));
         assertThat(table.lines()).containsExactly("  node      rows  URL", "  ────────────────────────",
                 "  node1        7  http://a",
                 "  n2     200,000  b");

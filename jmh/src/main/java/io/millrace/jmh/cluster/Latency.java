@@ -1,10 +1,9 @@
 package io.millrace.jmh.cluster;
 
-import io.millrace.deploy.cli.CommandLine;
+import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.deploy.local.LocalNode;
 import io.millrace.deploy.produce.Topics;
-import io.millrace.jmh.measure.AlignedTable;
 import io.millrace.jmh.measure.JsonObject;
 import io.millrace.jmh.measure.NodeSql;
 import io.millrace.jmh.measure.Numbers;
@@ -14,6 +13,8 @@ import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Spread;
 import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.workload.Workload;
+import io.millrace.server.terminal.CommandLine;
+import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,7 +90,7 @@ public final class Latency {
     }
 
     public static void main(String[] args) {
-        System.exit(CommandLine.run("./jmh/latency", LatencyOptions.FLAGS, LatencyOptions.VALUED, args, System.out,
+        System.exit(Tool.run("./jmh/latency", LatencyOptions.FLAGS, LatencyOptions.VALUED, args, System.out,
                 System.err, Latency::run));
     }
 
@@ -107,18 +108,18 @@ public final class Latency {
             rounds = new Latency(options, cluster).measure();
         }
         print(options, rounds);
-        return CommandLine.OK;
+        return Tool.OK;
     }
 
     private static void print(LatencyOptions options, List<Round> rounds) throws IOException {
-        AlignedTable table = new AlignedTable(List.of("round", "messages", "sent/s", "its node p50 ms", "p90", "p99",
+        TextTable table = TextTable.markdown(List.of("round", "messages", "sent/s", "its node p50 ms", "p90", "p99",
                 "max", "all nodes p50 ms", "p90", "p99", "max", "cores busy, all nodes"));
         rounds.forEach(round -> table.row(round.cells()));
         table.lines().forEach(System.out::println);
         System.out.println();
         Spread first = spread(rounds, Round::firstNodeP99);
         Spread all = spread(rounds, Round::allNodesP99);
-        AlignedTable targets = new AlignedTable(List.of("p99 of produce to visible, ms", "target", "median", "least",
+        TextTable targets = TextTable.markdown(List.of("p99 of produce to visible, ms", "target", "median", "least",
                 "most", "met"));
         Optional<String> shortfall = SentRate.shortfall(rounds.stream().map(Round::rate).toList());
         row(targets, "on its node", FIRST_NODE_TARGET_MS, first, shortfall.isEmpty());
@@ -144,7 +145,7 @@ public final class Latency {
     }
 
     /** What is met with less load than wanted is not known to be met. */
-    private static void row(AlignedTable table, String what, double target, Spread figure, boolean isRateHeld) {
+    private static void row(TextTable table, String what, double target, Spread figure, boolean isRateHeld) {
         String met = figure.median() > target ? "no" : isRateHeld ? "yes" : "rate not held";
         table.row(List.of(what, "<= " + Numbers.whole(target), Numbers.whole(figure.median()),
                 Numbers.whole(figure.least()), Numbers.whole(figure.most()), met));

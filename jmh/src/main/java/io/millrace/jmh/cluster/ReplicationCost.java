@@ -1,11 +1,9 @@
 package io.millrace.jmh.cluster;
 
 import io.millrace.deploy.cli.CommandException;
-import io.millrace.deploy.cli.CommandLine;
-import io.millrace.deploy.cli.UsageException;
+import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.deploy.local.LocalNode;
-import io.millrace.jmh.measure.AlignedTable;
 import io.millrace.jmh.measure.Distribution;
 import io.millrace.jmh.measure.FilledTopic;
 import io.millrace.jmh.measure.HeapSize;
@@ -19,6 +17,9 @@ import io.millrace.jmh.measure.Spread;
 import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.measure.ThreadUsage;
 import io.millrace.jmh.workload.Workload;
+import io.millrace.server.terminal.CommandLine;
+import io.millrace.server.terminal.TextTable;
+import io.millrace.server.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,7 +84,7 @@ public final class ReplicationCost {
     }
 
     public static void main(String[] args) {
-        System.exit(CommandLine.run("./jmh/replication", FLAGS, VALUED, args, System.out, System.err,
+        System.exit(Tool.run("./jmh/replication", FLAGS, VALUED, args, System.out, System.err,
                 ReplicationCost::run));
     }
 
@@ -130,11 +131,11 @@ public final class ReplicationCost {
             System.out.println();
             threadTable(costs).lines().forEach(System.out::println);
         }
-        return CommandLine.OK;
+        return Tool.OK;
     }
 
     private static void print(Workload workload, int nodes, List<Cost> costs, @Nullable Path file) throws IOException {
-        AlignedTable table = new AlignedTable(List.of("topic", "rows", "ingesting CPU s", "fetching CPU s", "ratio",
+        TextTable table = TextTable.markdown(List.of("topic", "rows", "ingesting CPU s", "fetching CPU s", "ratio",
                 "ingested after s", "on all nodes after s", "disk MB"));
         for (Cost each : costs) {
             table.row(List.of(each.name(), Numbers.whole(each.rows()), Numbers.decimal(each.ingestingCpuSeconds()),
@@ -163,7 +164,7 @@ public final class ReplicationCost {
     }
 
     /** Two columns a topic: of the ingesting node, and of one that fetches. */
-    private static AlignedTable threadTable(List<Cost> costs) {
+    private static TextTable threadTable(List<Cost> costs) {
         List<String> columns = new ArrayList<>(List.of("CPU s of thread"));
         Map<String, Double> sums = new TreeMap<>();
         for (Cost each : costs) {
@@ -171,7 +172,7 @@ public final class ReplicationCost {
             each.ingestingThreads().forEach((thread, seconds) -> sums.merge(thread, seconds, Math::max));
             each.fetchingThreads().forEach((thread, seconds) -> sums.merge(thread, seconds, Math::max));
         }
-        AlignedTable table = new AlignedTable(columns);
+        TextTable table = TextTable.markdown(columns);
         sums.entrySet()
                 .stream()
                 .filter(each -> each.getValue() >= LEAST_SHOWN_SECONDS)

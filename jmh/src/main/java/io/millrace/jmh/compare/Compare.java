@@ -1,14 +1,15 @@
 package io.millrace.jmh.compare;
 
-import io.millrace.deploy.cli.CommandLine;
+import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
-import io.millrace.jmh.measure.AlignedTable;
 import io.millrace.jmh.measure.JsonObject;
 import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Spread;
 import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.workload.Workload;
+import io.millrace.server.terminal.CommandLine;
+import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,16 +26,16 @@ public final class Compare {
     private Compare() {}
 
     public static void main(String[] args) {
-        System.exit(CommandLine.run("./jmh/compare", CompareOptions.FLAGS, CompareOptions.VALUED, args, System.out,
+        System.exit(Tool.run("./jmh/compare", CompareOptions.FLAGS, CompareOptions.VALUED, args, System.out,
                 System.err, Compare::run));
     }
 
     private static int run(CommandLine line) throws IOException, InterruptedException {
         CompareOptions options = CompareOptions.of(line);
-        AlignedTable targets = new AlignedTable(
+        TextTable targets = TextTable.markdown(
                 List.of("Millrace in relation to", "events", "target", "median", "least",
                         "most", "met", "basis"));
-        AlignedTable engines = new AlignedTable(List.of("engine", "events", "rows/CPU-s", "rows/s", "CPU s", "wall s",
+        TextTable engines = TextTable.markdown(List.of("engine", "events", "rows/CPU-s", "rows/s", "CPU s", "wall s",
                 "disk MB", "peak RSS MB"));
         List<String> runs = new ArrayList<>();
         List<String> targetsJson = new ArrayList<>();
@@ -84,10 +85,10 @@ public final class Compare {
         } else {
             Files.writeString(file, json + "\n");
         }
-        return CommandLine.OK;
+        return Tool.OK;
     }
 
-    private static void add(AlignedTable table, Workload workload, List<Measured> results) {
+    private static void add(TextTable table, Workload workload, List<Measured> results) {
         for (Engine engine : Engine.of(workload)) {
             List<Measured> rounds = results.stream().filter(each -> each.engine() == engine).toList();
             if (!rounds.isEmpty()) {
@@ -109,7 +110,7 @@ public final class Compare {
         return spread.most() == 0 ? "-" : spread.text(format::apply);
     }
 
-    private static void add(AlignedTable table, Target target) {
+    private static void add(TextTable table, Target target) {
         table.row(List.of(target.what(), target.workload().eventName(),
                 (target.isAtMost() ? "<= " : ">= ") + (target.isAtMost() ? Numbers.whole(target.wanted())
                         : Numbers.decimal(target.wanted())),

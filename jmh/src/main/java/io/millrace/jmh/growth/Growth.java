@@ -1,10 +1,11 @@
 package io.millrace.jmh.growth;
 
-import io.millrace.deploy.cli.CommandLine;
-import io.millrace.deploy.cli.UsageException;
-import io.millrace.jmh.measure.AlignedTable;
+import io.millrace.deploy.cli.Tool;
 import io.millrace.jmh.measure.Distribution;
 import io.millrace.jmh.measure.JsonObject;
+import io.millrace.server.terminal.CommandLine;
+import io.millrace.server.terminal.TextTable;
+import io.millrace.server.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ public final class Growth {
     private Growth() {}
 
     public static void main(String[] args) {
-        System.exit(CommandLine.run("./jmh/growth", Set.of(), VALUED, args, System.out, System.err, Growth::run));
+        System.exit(Tool.run("./jmh/growth", Set.of(), VALUED, args, System.out, System.err, Growth::run));
     }
 
     private static int run(CommandLine line) throws IOException, InterruptedException {
@@ -34,7 +35,7 @@ public final class Growth {
         int seconds = line.integer("seconds", 15, 1, 3600);
         int replicas = line.integer("replicas", 3, 0, 100_000);
         List<String> json = new ArrayList<>();
-        AlignedTable simulated = GrowthFigures.table();
+        TextTable simulated = GrowthFigures.table();
         for (int nodes : numbers("nodes", line.text("nodes", "3,10,100,1000"))) {
             // 0: all nodes are replicas of one shard
             int ofShard = replicas == 0 ? nodes : Math.min(replicas, nodes);
@@ -47,7 +48,7 @@ public final class Growth {
         simulated.lines().forEach(System.out::println);
         List<String> measuredJson = new ArrayList<>();
         if (line.has("measure")) {
-            AlignedTable measured = new AlignedTable(MeasuredCluster.heading());
+            TextTable measured = TextTable.markdown(MeasuredCluster.heading());
             for (int nodes : numbers("measure", line.required("measure"))) {
                 MeasuredCluster figures = MeasuredCluster.run(nodes, nodes * 4, flushMs, seconds * 2,
                         Distribution.at(line.path("distribution")), System.err::println);
@@ -64,7 +65,7 @@ public final class Growth {
         } else {
             Files.writeString(file, all + "\n");
         }
-        return CommandLine.OK;
+        return Tool.OK;
     }
 
     private static List<Integer> numbers(String option, String text) {

@@ -1,8 +1,8 @@
 package io.millrace.jmh.growth;
 
-import io.millrace.jmh.measure.AlignedTable;
 import io.millrace.jmh.measure.JsonObject;
 import io.millrace.jmh.measure.Numbers;
+import io.millrace.server.terminal.TextTable;
 import java.util.List;
 
 /**
@@ -27,8 +27,8 @@ import java.util.List;
  */
 record GrowthFigures(int nodes, int replicas, int topicPartitions, int logEntries, int seconds, long blocks,
         Requests start, Requests idle, Requests busy, long idleZnodes, long busyZnodes) {
-    static AlignedTable table() {
-        return new AlignedTable(List.of("nodes", "replicas", "topic partitions", "log entries", "blocks/s",
+    static TextTable table() {
+        return TextTable.markdown(List.of("nodes", "replicas", "topic partitions", "log entries", "blocks/s",
                 "reads a block",
                 "listings a block", "names a block", "writes a block", "operations/s", "of these idle", "names/s",
                 "of these idle", "writes/s",

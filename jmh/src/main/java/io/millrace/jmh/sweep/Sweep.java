@@ -1,13 +1,14 @@
 package io.millrace.jmh.sweep;
 
-import io.millrace.deploy.cli.CommandLine;
+import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
-import io.millrace.jmh.measure.AlignedTable;
 import io.millrace.jmh.measure.JsonObject;
 import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Spread;
 import io.millrace.jmh.measure.Teardown;
+import io.millrace.server.terminal.CommandLine;
+import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ public final class Sweep {
     private Sweep() {}
 
     public static void main(String[] args) {
-        System.exit(CommandLine.run("./jmh/sweep", SweepOptions.FLAGS, SweepOptions.VALUED, args, System.out,
+        System.exit(Tool.run("./jmh/sweep", SweepOptions.FLAGS, SweepOptions.VALUED, args, System.out,
                 System.err, Sweep::run));
     }
 
@@ -48,11 +49,11 @@ public final class Sweep {
         } else {
             Files.writeString(file, json + "\n");
         }
-        return CommandLine.OK;
+        return Tool.OK;
     }
 
-    static AlignedTable table(SweepOptions options, List<Reading> readings) {
-        AlignedTable table = new AlignedTable(List.of(options.over().option(), "rows", "message bytes", "rows/CPU-s",
+    static TextTable table(SweepOptions options, List<Reading> readings) {
+        TextTable table = TextTable.markdown(List.of(options.over().option(), "rows", "message bytes", "rows/CPU-s",
                 "MB/CPU-s", "cells/CPU-s", "rows/s", "broker CPU s", "parts", "parts/s", "CPU ms a part", "disk MB",
                 "peak RSS MB"));
         for (String value : options.values()) {

@@ -3,14 +3,14 @@ package io.millrace.jmh.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.deploy.cli.CommandLine;
-import io.millrace.deploy.cli.UsageException;
 import io.millrace.jmh.workload.Workload;
+import io.millrace.server.terminal.OptionParser;
+import io.millrace.server.terminal.UsageException;
 import org.junit.jupiter.api.Test;
 
 final class CompareOptionsTest {
     private static CompareOptions options(String... args) {
-        return CompareOptions.of(CommandLine.parse("compare", CompareOptions.FLAGS, CompareOptions.VALUED, args));
+        return CompareOptions.of(new OptionParser(CompareOptions.FLAGS, CompareOptions.VALUED).parse(args));
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.millrace.jmh.sweep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.deploy.cli.CommandLine;
-import io.millrace.deploy.cli.UsageException;
+import io.millrace.server.terminal.OptionParser;
+import io.millrace.server.terminal.UsageException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 final class VariantTest {
     private static SweepOptions options(String... args) {
-        return SweepOptions.of(CommandLine.parse("sweep", SweepOptions.FLAGS, SweepOptions.VALUED, args));
+        return SweepOptions.of(new OptionParser(SweepOptions.FLAGS, SweepOptions.VALUED).parse(args));
     }
 
     private static Variant variant(String over, String value) {

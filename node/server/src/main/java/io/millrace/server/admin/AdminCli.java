@@ -15,6 +15,8 @@ import io.millrace.server.rpc.proto.ListPartsRequest;
 import io.millrace.server.rpc.proto.ListQueueRequest;
 import io.millrace.server.rpc.proto.ListReplicasRequest;
 import io.millrace.server.rpc.proto.ListTablesRequest;
+import io.millrace.server.terminal.TextTable;
+import io.millrace.server.terminal.UsageException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,6 @@
 package io.millrace.server.admin;
 
+import io.millrace.server.terminal.OptionParser;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -10,7 +11,7 @@ final class AdminHelp {
     /** The text to print, if the arguments ask for one. */
     static Optional<String> asked(String... args) {
         boolean isAsked = args.length > 0 && args[0].equals("help")
-                || Arrays.stream(args).anyMatch(arg -> arg.equals("--help") || arg.equals("-h"));
+                || OptionParser.asksForHelp(args);
         if (!isAsked) {
             return Optional.empty();
         }

@@ -2,10 +2,13 @@ package io.millrace.server.admin;
 
 import io.millrace.server.access.PasswordSource;
 import io.millrace.server.access.TlsOptions;
+import io.millrace.server.terminal.CommandLine;
+import io.millrace.server.terminal.OptionParser;
+import io.millrace.server.terminal.UsageException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +34,9 @@ record AdminOptions(Command command, List<String> arguments, String host, int po
     private static final long DEFAULT_TIMEOUT_SECONDS = 10;
     private static final int MAX_SECONDS = 3600;
     private static final int MAX_PARTS = 10_000;
+    private static final Set<String> FLAGS = Set.of("json", "all", "secure", "accept-invalid-certificate");
+    private static final Set<String> VALUED = Set.of("host", "port", "user", "password", "password-file",
+            "ca-certificate", "timeout", "watch", "database", "limit");
     private static final Pattern TABLE_NAME = Pattern
             .compile("(?:(?:`([^`]+)`|([^.`]+))\\.)?(?:`([^`]+)`|([^`]+))");
 
@@ -47,7 +53,17 @@ record AdminOptions(Command command, List<String> arguments, String host, int po
     }
 
     static AdminOptions parse(String... args) {
-        return new Parser(args).parse();
+        CommandLine line = new OptionParser(FLAGS, VALUED).optionalValues("password")
+                .freeText()
+                .whenUnknown(AdminOptions::unknown)
+                .parse(args);
+        return new Builder().build(line);
+    }
+
+    private static String unknown(String typed) {
+        return "there is no option '" + typed
+                + "'; the options are --host, --port, --user, --password, --password-file, --secure,"
+                + " --ca-certificate, --accept-invalid-certificate, --timeout, --database, --all, --json, --watch, --limit and --help";
     }
 
     /** The table, if the arguments begin with one. */
@@ -114,11 +130,8 @@ record AdminOptions(Command command, List<String> arguments, String host, int po
         return value;
     }
 
-    /** Reads the arguments, in any order. Used once. */
-    private static final class Parser {
-        private final String[] args;
-        private int next;
-        private final List<String> words = new ArrayList<>();
+    /** Checks the values of the options; a later one replaces an earlier one. Used once. */
+    private static final class Builder {
         private String host = DEFAULT_HOST;
         private int port = DEFAULT_PORT;
         private String user = "";
@@ -135,19 +148,9 @@ record AdminOptions(Command command, List<String> arguments, String host, int po
         private boolean isAll;
         private Optional<Duration> watch = Optional.empty();
 
-        Parser(String... args) {
-            this.args = args.clone();
-        }
-
-        AdminOptions parse() {
-            while (next < args.length) {
-                String arg = args[next++];
-                if (arg.startsWith("-") && arg.length() > 1) {
-                    option(arg);
-                } else {
-                    words.add(arg);
-                }
-            }
+        AdminOptions build(CommandLine line) {
+            line.options().forEach(this::option);
+            List<String> words = line.words();
             if (words.isEmpty()) {
                 throw new UsageException("a command is missing; the commands are " + Command.words());
             }
@@ -187,55 +190,34 @@ record AdminOptions(Command command, List<String> arguments, String host, int po
             }
         }
 
-        private void option(String arg) {
-            int equals = arg.indexOf('=');
-            String name = equals < 0 ? arg : arg.substring(0, equals);
-            switch (name) {
-                case "--json" -> isJson = flag(name, equals);
-                case "--all" -> isAll = flag(name, equals);
-                case "--host" -> host(value(name, arg, equals));
-                case "--port" -> port = (int) number(name, value(name, arg, equals), 1, 65_535);
-                case "--user" -> user = value(name, arg, equals);
-                case "--password" -> {
-                    isPasswordAsked = equals < 0 && (next == args.length || args[next].startsWith("--"));
-                    password = isPasswordAsked ? Optional.empty() : Optional.of(value(name, arg, equals));
-                }
-                case "--password-file" -> passwordFile = Optional.of(value(name, arg, equals));
-                case "--secure" -> isSecure = flag(name, equals);
-                case "--ca-certificate" -> authorities = Optional.of(value(name, arg, equals));
-                case "--accept-invalid-certificate" -> isAnyAccepted = flag(name, equals);
-                case "--timeout" ->
-                    timeout = Duration.ofSeconds(number(name, value(name, arg, equals), 1, MAX_SECONDS));
-                case "--watch" ->
-                    watch = Optional.of(Duration.ofSeconds(number(name, value(name, arg, equals), 1, MAX_SECONDS)));
-                case "--database" -> database = value(name, arg, equals);
-                case "--limit" -> limit = (int) number(name, value(name, arg, equals), 1, MAX_PARTS);
-                default -> throw new UsageException("there is no option '" + name
-                        + "'; the options are --host, --port, --user, --password, --password-file, --secure,"
-                        + " --ca-certificate, --accept-invalid-certificate, --timeout, --database, --all, --json, --watch, --limit and --help");
-            }
-        }
-
-        private static boolean flag(String name, int equals) {
-            if (equals >= 0) {
-                throw new UsageException(name + " takes no value");
-            }
-            return true;
-        }
-
-        private String value(String name, String arg, int equals) {
-            String value;
-            if (equals >= 0) {
-                value = arg.substring(equals + 1);
-            } else if (next < args.length) {
-                value = args[next++];
-            } else {
-                value = "";
-            }
-            if (value.isEmpty()) {
+        private void option(CommandLine.Option option) {
+            String name = "--" + option.name();
+            String value = option.text();
+            if (option.value().isPresent() && value.isEmpty()) {
                 throw new UsageException(name + " needs a value");
             }
-            return value;
+            switch (name) {
+                case "--json" -> isJson = true;
+                case "--all" -> isAll = true;
+                case "--host" -> host(value);
+                case "--port" -> port = (int) number(name, value, 1, 65_535);
+                case "--user" -> user = value;
+                case "--password" -> {
+                    password = option.value();
+                    isPasswordAsked = password.isEmpty();
+                }
+                case "--password-file" -> passwordFile = Optional.of(value);
+                case "--secure" -> isSecure = true;
+                case "--ca-certificate" -> authorities = Optional.of(value);
+                case "--accept-invalid-certificate" -> isAnyAccepted = true;
+                case "--timeout" ->
+                    timeout = Duration.ofSeconds(number(name, value, 1, MAX_SECONDS));
+                case "--watch" ->
+                    watch = Optional.of(Duration.ofSeconds(number(name, value, 1, MAX_SECONDS)));
+                case "--database" -> database = value;
+                case "--limit" -> limit = (int) number(name, value, 1, MAX_PARTS);
+                default -> throw new IllegalStateException("option " + name + " is declared but not read");
+            }
         }
 
         /** Also {@code HOST:PORT}, as addresses are printed. */

@@ -17,6 +17,7 @@ import io.millrace.server.rpc.proto.PartState;
 import io.millrace.server.rpc.proto.QueueEntry;
 import io.millrace.server.rpc.proto.SourceRange;
 import io.millrace.server.rpc.proto.Table;
+import io.millrace.server.terminal.TextTable;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -221,7 +222,7 @@ final class AnswerTables {
         if (isAll) {
             all.addFirst("node");
         }
-        return new TextTable(all);
+        return TextTable.plain(all);
     }
 
     private void row(TextTable table, String node, String... values) {

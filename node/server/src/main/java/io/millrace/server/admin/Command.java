@@ -1,5 +1,6 @@
 package io.millrace.server.admin;
 
+import io.millrace.server.terminal.UsageException;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;

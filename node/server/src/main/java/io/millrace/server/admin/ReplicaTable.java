@@ -3,6 +3,7 @@ package io.millrace.server.admin;
 import io.millrace.server.rpc.proto.ListReplicasResponse;
 import io.millrace.server.rpc.proto.Replica;
 import io.millrace.server.rpc.proto.ReplicaDetail;
+import io.millrace.server.terminal.TextTable;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,7 +26,7 @@ final class ReplicaTable {
                 byName.merge(replica.getName(), replica, (old, now) -> now.hasDetail() ? now : old);
             }
         }
-        TextTable table = new TextTable(List.of("replica", "node", "alive", ">applied", ">log end", "state hash",
+        TextTable table = TextTable.plain(List.of("replica", "node", "alive", ">applied", ">log end", "state hash",
                 ">queue", "phase", "read-only", "last exception"));
         for (Replica each : byName.values()) {
             ReplicaDetail detail = each.getDetail();

@@ -1,6 +1,7 @@
 package io.millrace.server.cli;
 
 import io.millrace.server.access.PasswordSource;
+import io.millrace.server.terminal.UsageException;
 import io.millrace.sql.parser.SqlScript;
 import io.millrace.sql.settings.ServerVersion;
 import io.millrace.sql.syntax.SqlText;

@@ -1,6 +1,7 @@
 package io.millrace.server.cli;
 
 import io.millrace.server.access.TlsOptions;
+import io.millrace.server.terminal.UsageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

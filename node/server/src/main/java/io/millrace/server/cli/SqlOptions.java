@@ -3,6 +3,9 @@ package io.millrace.server.cli;
 import io.millrace.server.access.Credentials;
 import io.millrace.server.access.PasswordSource;
 import io.millrace.server.access.TlsOptions;
+import io.millrace.server.terminal.CommandLine;
+import io.millrace.server.terminal.OptionParser;
+import io.millrace.server.terminal.UsageException;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
@@ -28,10 +31,8 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
         @Nullable String database, @Nullable String format, @Nullable String statement, @Nullable String file,
         Map<String, String> parameters,
         boolean help) {
-    private static final Set<String> NAMES = Set.of("host", "port", "user", "password", "password-file", "ask-password",
-            "secure", "ca-certificate", "accept-invalid-certificate", "database", "format", "query", "file",
-            "multiquery",
-            "help");
+    private static final Set<String> VALUED = Set.of("host", "port", "user", "password", "password-file",
+            "ca-certificate", "database", "format", "query", "file");
     private static final Set<String> FLAGS = Set.of("ask-password", "secure", "accept-invalid-certificate",
             "multiquery",
             "help");
@@ -46,37 +47,22 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
     static SqlOptions parse(List<String> arguments) {
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> parameters = new LinkedHashMap<>();
-        List<String> statements = new ArrayList<>();
-        for (int i = 0; i < arguments.size(); i++) {
-            String argument = SHORT.getOrDefault(arguments.get(i), arguments.get(i));
-            if (!argument.startsWith("-") || argument.equals("-")) {
-                statements.add(argument);
-                continue;
-            }
-            int equals = argument.indexOf('=');
-            String name = argument.substring(argument.startsWith("--") ? 2 : 1,
-                    equals < 0 ? argument.length() : equals);
-            if (argument.equals("--password") && (i + 1 == arguments.size() || isOption(arguments.get(i + 1)))) {
-                name = "ask-password";
-            }
-            boolean isFlag = FLAGS.contains(name);
-            String value = equals >= 0 ? argument.substring(equals + 1) : "";
-            boolean isSetting = isParameter(name) || KnownSettings.get().isKnown(name);
-            if (!NAMES.contains(name) && !isSetting || !argument.startsWith("--")) {
-                throw unknown(argument, name);
-            }
-            if (!isFlag && equals < 0) {
-                if (++i == arguments.size()) {
-                    throw new UsageException("Option --" + name + " needs a value");
-                }
-                value = arguments.get(i);
-            }
-            if (isSetting) {
-                parameters.put(name, checked(name, value));
+        CommandLine line = new OptionParser(FLAGS, VALUED).aliases(SHORT)
+                .alsoValued(SqlOptions::isSetting)
+                .optionalValues("password")
+                .freeText()
+                .flagValues()
+                .whenUnknown(SqlOptions::unknown)
+                .parse(arguments.toArray(String[]::new));
+        for (CommandLine.Option option : line.options()) {
+            String name = option.name().equals("password") && option.value().isEmpty() ? "ask-password" : option.name();
+            if (isSetting(name)) {
+                parameters.put(name, checked(name, option.text()));
             } else {
-                values.put(name, value);
+                values.put(name, option.text());
             }
         }
+        List<String> statements = new ArrayList<>(line.words());
         if (values.containsKey("query")) {
             statements.add(values.get("query"));
         }
@@ -95,8 +81,8 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
                 values.containsKey("help"));
     }
 
-    private static boolean isOption(String argument) {
-        return argument.startsWith("--") || SHORT.containsKey(argument);
+    private static boolean isSetting(String name) {
+        return isParameter(name) || KnownSettings.get().isKnown(name);
     }
 
     private static boolean isParameter(String name) {
@@ -141,14 +127,15 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
         return Integer.parseInt(text);
     }
 
-    private static UsageException unknown(String argument, String name) {
-        Set<String> known = new TreeSet<>(NAMES);
+    private static String unknown(String typed) {
+        Set<String> known = new TreeSet<>(VALUED);
+        known.addAll(FLAGS);
         KnownSettings.get().all().forEach(setting -> known.add(setting.name()));
-        List<String> near = NearestNames.of(name, known);
-        return new UsageException("Unknown option " + argument.replaceFirst("=.*", "") + (near.isEmpty()
+        List<String> near = NearestNames.of(typed.replaceFirst("^--?", ""), known);
+        return "Unknown option " + typed + (near.isEmpty()
                 ? ""
                 : "; did you mean " + near.stream().map(n -> "--" + n).collect(Collectors.joining(" or ")) + "?")
-                + " --help lists what there is");
+                + " --help lists what there is";
     }
 
     @Override

@@ -10,9 +10,14 @@ import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.SecurePorts;
 import io.millrace.server.initial.InitialFiles;
 import io.millrace.server.initial.InitialStatement;
+import io.millrace.server.terminal.CommandLine;
+import io.millrace.server.terminal.OptionParser;
+import io.millrace.server.terminal.UsageException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
@@ -45,38 +50,22 @@ final class ServerCommand {
 
     /** @return exit status: 0 stopped as asked, 1 cannot run, 2 wrong arguments, 3 another process is this node now, 4 a bug */
     static int run(String[] args) {
-        Path file = null;
-        boolean appliesAcl = false;
-        Path initial = null;
-        for (int i = 0; i < args.length; i++) {
-            switch (args[i]) {
-                case "--help", "-h" -> {
-                    System.out.print(USAGE);
-                    return 0;
-                }
-                case "--config", "-C", "--config-file" -> {
-                    if (++i == args.length) {
-                        System.err.println("--config needs a file.");
-                        return 2;
-                    }
-                    file = Path.of(args[i]);
-                }
-                case "--init" -> {
-                    if (++i == args.length) {
-                        System.err.println("--init needs a directory.");
-                        return 2;
-                    }
-                    initial = Path.of(args[i]);
-                }
-                case "--apply-acl" -> appliesAcl = true;
-                default -> {
-                    System.err.println("Unknown argument '" + args[i] + "'.");
-                    System.err.print(USAGE);
-                    return 2;
-                }
-            }
+        if (OptionParser.asksForHelp(args)) {
+            System.out.print(USAGE);
+            return 0;
         }
-        Path main = file;
+        CommandLine line;
+        try {
+            line = new OptionParser(Set.of("apply-acl"), Set.of("config", "init"))
+                    .aliases(Map.of("-C", "--config", "--config-file", "--config"))
+                    .parse(args);
+        } catch (UsageException e) {
+            System.err.println("millrace server: " + e.getMessage());
+            System.err.print(USAGE);
+            return 2;
+        }
+        Path main = line.has("config") ? Path.of(line.required("config")) : null;
+        Path initial = line.has("init") ? Path.of(line.required("init")) : null;
         ConfigInForce config;
         List<InitialStatement> statements;
         try {
@@ -98,7 +87,7 @@ final class ServerCommand {
             return 1;
         }
         try {
-            return appliesAcl ? ApplyAcl.run(config.get(), System.out) : serve(config, statements);
+            return line.has("apply-acl") ? ApplyAcl.run(config.get(), System.out) : serve(config, statements);
         } catch (ConfigException | RetriableException | CorruptionException e) {
             System.err.println("millrace: " + e.getMessage());
             LoggerFactory.getLogger(ServerCommand.class).debug("Start failed", e);

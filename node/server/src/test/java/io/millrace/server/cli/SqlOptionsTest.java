@@ -3,6 +3,7 @@ package io.millrace.server.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.server.terminal.UsageException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package io.millrace.deploy.cli;
+package io.millrace.server.terminal;
 
 /** The command line is wrong; the message says how, in a sentence for the person who typed it. */
 public final class UsageException extends RuntimeException {
