@@ -15,7 +15,6 @@ import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.tuple.TupleType;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -66,7 +65,8 @@ public record RunOrder(int[] from, int[] end, int rowCount) {
             case FixedBytesColumn c -> fixed(c, memory);
             case StringColumn c -> string(c, memory);
             case ArrayColumn c -> array(c, memory);
-            case TupleColumn c -> throw TupleType.notStored();
+            case TupleColumn c ->
+                new TupleColumn(c.elements().stream().map(element -> apply(element, memory)).toList(), rowCount);
             case ConstColumn c -> c;
         };
     }

@@ -28,7 +28,8 @@ final class RunOrderTest {
     private static final List<String> TYPES = List.of("UInt8", "Int16", "UInt32", "Int64", "Float32", "Float64",
             "String",
             "FixedString(2)", "LowCardinality(String)", "LowCardinality(Nullable(String))", "Nullable(Int32)",
-            "Nullable(String)", "Array(String)", "Array(Array(UInt64))");
+            "Nullable(String)", "Array(String)", "Array(Array(UInt64))",
+            "Map(LowCardinality(String), Tuple(UInt8, String))");
     private static final Schema SCHEMA = new Schema(
             TYPES.stream().map(type -> new Field(type, DataTypes.parse(type))).toList());
 
@@ -42,7 +43,8 @@ final class RunOrderTest {
         return String.join("\t", Integer.toString(n), Integer.toString(-n), Integer.toString(n * 7),
                 Long.toString(-n * 1L << 40),
                 n + ".5", n + ".25", text, "ab", text, orNull, n % 5 == 0 ? "\\N" : Integer.toString(n), orNull,
-                "[" + elements + "]", "[[" + n + "],[],[1," + n + "]]");
+                "[" + elements + "]", "[[" + n + "],[],[1," + n + "]]",
+                n % 2 == 0 ? "{}" : "{'" + text + "':(" + n + ",'" + text + "')}");
     }
 
     private static Block decode(List<String> rows) {

@@ -16,9 +16,11 @@ import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.Shape;
 import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
+import io.millrace.values.column.TupleColumn;
 import io.millrace.values.type.DataType;
-import io.millrace.values.type.tuple.TupleType;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /** The reverse of {@link ChunkEncoder}. Owned by one thread. */
 public final class ChunkDecoder {
@@ -64,7 +66,13 @@ public final class ChunkDecoder {
                 require(offsets[count] <= MAX_ELEMENTS, "too many array elements");
                 yield new ArrayColumn(offsets, 0, count, decode(s.element(), in, offsets[count]));
             }
-            case Shape.OfTuple s -> throw TupleType.notStored();
+            case Shape.OfTuple s -> {
+                List<Column> elements = new ArrayList<>();
+                for (Shape element : s.elements()) {
+                    elements.add(decode(element, in, count));
+                }
+                yield new TupleColumn(elements, count);
+            }
         };
     }
 

@@ -14,7 +14,6 @@ import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
-import io.millrace.values.type.tuple.TupleType;
 import java.util.Arrays;
 
 /** A column, or the rows of one granule of it, to bytes. The layout is in the package's documentation. Owned by one thread. */
@@ -87,7 +86,7 @@ public final class ChunkEncoder {
                 lengths(c.offsets(), c.offset(), count, out);
                 encode(c.elements().slice(c.offsets()[c.offset()], c.offsets()[c.offset() + count]), out);
             }
-            case TupleColumn c -> throw TupleType.notStored();
+            case TupleColumn c -> c.elements().forEach(element -> encode(element, out));
             case ConstColumn c -> constant(c, out);
         }
     }

@@ -15,8 +15,9 @@ import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
-import io.millrace.values.type.tuple.TupleType;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,7 @@ final class ColumnHash {
     private long a = ByteHash.K0;
     private long b = ByteHash.K1;
     private long count;
-    private @Nullable ColumnHash child;
+    private final List<ColumnHash> children = new ArrayList<>();
 
     private @Nullable Column lastDictionary;
     /** Two for each entry. */
@@ -82,15 +83,19 @@ final class ColumnHash {
                 for (int i = 0; i < rows; i++) {
                     mix(mask[offset + i] == 0 ? 0L : 1L);
                 }
-                child().update(c.values(), mask, offset);
+                child(0).update(c.values(), mask, offset);
             }
             case ArrayColumn c -> {
                 int[] offsets = c.offsets();
                 int offset = c.offset();
                 lengths(offsets, offset, rows);
-                child().update(c.elements().slice(offsets[offset], offsets[offset + rows]));
+                child(0).update(c.elements().slice(offsets[offset], offsets[offset + rows]));
             }
-            case TupleColumn c -> throw TupleType.notStored();
+            case TupleColumn c -> {
+                for (int i = 0; i < c.elements().size(); i++) {
+                    child(i).update(c.elements().get(i), nulls, nullsOffset);
+                }
+            }
             case ConstColumn c -> {
                 if (nulls != null || !constant(c.single(), rows)) {
                     count -= rows;
@@ -214,7 +219,7 @@ final class ColumnHash {
             }
             case ArrayColumn c when c.lengthAt(0) == 0 -> {
                 repeat(0, 0, rows);
-                child(); // is there even if it has no rows
+                child(0); // is there even if it has no rows
             }
             default -> {
                 return false;
@@ -323,21 +328,18 @@ final class ColumnHash {
         return ByteHash.mum(y ^ ByteHash.K2, Long.rotateLeft(x, 43) ^ ByteHash.K0) ^ y;
     }
 
-    private ColumnHash child() {
-        ColumnHash c = child;
-        if (c == null) {
-            c = new ColumnHash();
-            child = c;
+    private ColumnHash child(int index) {
+        if (index == children.size()) {
+            children.add(new ColumnHash());
         }
-        return c;
+        return children.get(index);
     }
 
     /** The hash so far; more may follow. */
     ContentChecksum finish() {
         long x = a ^ count * ByteHash.K2;
         long y = b + count;
-        ColumnHash c = child;
-        if (c != null) {
+        for (ColumnHash c : children) {
             ContentChecksum inner = c.finish();
             x = ByteHash.mum(x ^ inner.high(), ByteHash.K2) ^ inner.low();
             y = ByteHash.mum(y ^ inner.low(), ByteHash.K3) ^ Long.rotateLeft(inner.high(), 32);

@@ -14,8 +14,10 @@ import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
+import io.millrace.values.type.Columns;
+import java.util.ArrayList;
 import java.util.Arrays;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /**
  * Rows of one granule after another, in memory that is used again and stays in the caches: what a call returns is valid until the
@@ -33,7 +35,7 @@ final class GranuleRows {
     private int[] ints = new int[0];
     private long[] longs = new long[0];
     private int[] picked = new int[0];
-    private @Nullable GranuleRows inner;
+    private final List<GranuleRows> inner = new ArrayList<>();
 
     /** The column itself, or a constant if it is seen at once that all its rows are the same. */
     static Column orConstant(Column column) {
@@ -131,12 +133,12 @@ final class GranuleRows {
             case NullableColumn c -> {
                 byte[] nulls = bytes(count);
                 gather(c.nulls(), c.offset(), rows, from, count, nulls);
-                Column values = inner().gather(c.values(), rows, from, count);
+                Column values = inner(0).gather(c.values(), rows, from, count);
                 yield new NullableColumn(nulls, 0, values instanceof ConstColumn k ? k.copyFull() : values);
             }
             case FloatColumn c -> c.gather(Arrays.copyOfRange(rows, from, from + count), count);
             case DoubleColumn c -> c.gather(Arrays.copyOfRange(rows, from, from + count), count);
-            case TupleColumn c -> c.gather(Arrays.copyOfRange(rows, from, from + count), count);
+            case TupleColumn c -> tuples(c, rows, from, count);
             case ConstColumn c -> c.slice(0, count);
         };
     }
@@ -176,17 +178,23 @@ final class GranuleRows {
         }
         int[] places = picked(total);
         spread(c.offsets(), c.offset(), rows, from, count, places);
-        Column elements = inner().gather(c.elements(), places, 0, total);
+        Column elements = inner(0).gather(c.elements(), places, 0, total);
         return new ArrayColumn(offsets, 0, count, elements instanceof ConstColumn k ? k.copyFull() : elements);
     }
 
-    private GranuleRows inner() {
-        GranuleRows held = inner;
-        if (held == null) {
-            held = new GranuleRows();
-            inner = held;
+    private Column tuples(TupleColumn c, int[] rows, int from, int count) {
+        List<Column> elements = new ArrayList<>();
+        for (int i = 0; i < c.elements().size(); i++) {
+            elements.add(Columns.full(inner(i).gather(c.elements().get(i), rows, from, count)));
         }
-        return held;
+        return new TupleColumn(elements, count);
+    }
+
+    private GranuleRows inner(int index) {
+        if (index == inner.size()) {
+            inner.add(new GranuleRows());
+        }
+        return inner.get(index);
     }
 
     /** Of what is kept. */

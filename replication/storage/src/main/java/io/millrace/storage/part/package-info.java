@@ -38,6 +38,8 @@
  *            1          count(4) numbers of width 4: the codes; chunk of the entries (of NULL first, if there may be NULL)
  *   Nullable            numbers of width 1: 1 for NULL; chunk of the values
  *   Array               numbers of width 4: the lengths; chunk of all elements
+ *   Tuple               a chunk for each element, in order; no bytes if it has no elements
+ *   Map                 as Array of Tuple(key, value): the lengths; chunk of all keys; chunk of all values
  * </pre>
  * Packed values stand one after another from the lowest bit of the first byte up.
  *

@@ -1,6 +1,7 @@
 package io.millrace.storage.table;
 
 import io.millrace.storage.part.ByteWriter;
+import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
@@ -11,8 +12,10 @@ import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
+import io.millrace.values.column.Shape;
 import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
+import io.millrace.values.column.TupleColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Columns;
@@ -20,6 +23,7 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
@@ -49,7 +53,7 @@ public final class PartitionIds {
      *
      * @param types   of the PARTITION BY expressions
      * @param columns their values
-     * @throws UserException ILLEGAL_COLUMN for nullable, floating and array values, as ClickHouse's defaults have it
+     * @throws UserException ILLEGAL_COLUMN for nullable and floating values at any depth, as ClickHouse's defaults have it
      */
     public static RowPartitions assign(List<DataType> types, List<Column> columns, int rowCount) {
         if (types.isEmpty()) {
@@ -99,6 +103,7 @@ public final class PartitionIds {
     private static long[] codes(DataType type, Column column) {
         int count = column.rowCount();
         long[] out = new long[count];
+        checkType(type);
         switch (column) {
             case ByteColumn c -> {
                 for (int i = 0; i < count; i++) {
@@ -116,7 +121,7 @@ public final class PartitionIds {
                 }
             }
             case LongColumn c -> System.arraycopy(c.values(), c.offset(), out, 0, count);
-            case DictionaryColumn c when !c.isNullable() -> {
+            case DictionaryColumn c -> {
                 for (int i = 0; i < count; i++) {
                     out[i] = c.codeAt(i);
                 }
@@ -133,10 +138,26 @@ public final class PartitionIds {
                     out[i] = distinct.code(c.bytes(), c.startAt(i), c.width());
                 }
             }
-            default -> throw new UserException(ErrorCode.ILLEGAL_COLUMN, "Partition key of type " + type.text()
-                    + " is not supported: it must not be nullable, floating or an array");
+            default -> {
+                DictionaryColumnBuilder distinct = distinct(StringType.STRING);
+                DataType plain = TypeTraits.withoutLowCardinality(type);
+                ByteWriter value = new ByteWriter(64);
+                for (int i = 0; i < count; i++) {
+                    value.reset();
+                    field(plain, column, i, value);
+                    out[i] = distinct.code(value.bytes(), 0, value.length());
+                }
+            }
         }
         return out;
+    }
+
+    /** @throws UserException ILLEGAL_COLUMN (44) if values of the type cannot name a partition */
+    public static void checkType(DataType type) {
+        if (TypeTraits.contains(type, t -> t.isNullable() || t.shape() instanceof Shape.OfFloat)) {
+            throw new UserException(ErrorCode.ILLEGAL_COLUMN, "Partition key of type " + type.text()
+                    + " is not supported: it must not hold NULL or floating-point numbers");
+        }
     }
 
     private static DictionaryColumnBuilder distinct(DataType type) {
@@ -219,6 +240,21 @@ public final class PartitionIds {
             case ShortColumn c -> wholeField(type, column, row, out);
             case IntColumn c -> wholeField(type, column, row, out);
             case LongColumn c -> wholeField(type, column, row, out);
+            case TupleColumn c -> {
+                out.u8(18);
+                out.i64(c.elements().size());
+                for (int i = 0; i < c.elements().size(); i++) {
+                    field(type.innerTypes().get(i), c.elements().get(i), row, out);
+                }
+            }
+            case ArrayColumn c -> {
+                out.u8(type instanceof MapType ? 26 : 17);
+                out.i64(c.lengthAt(row));
+                DataType element = type.innerTypes().getFirst();
+                for (int e = c.startAt(row); e < c.endAt(row); e++) {
+                    field(element, c.elements(), e, out);
+                }
+            }
             case FloatColumn c -> throw new IllegalStateException("float in a partition key");
             case DoubleColumn c -> throw new IllegalStateException("float in a partition key");
             default -> throw new IllegalStateException("no partition key: " + type.text());

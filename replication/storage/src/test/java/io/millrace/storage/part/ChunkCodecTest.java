@@ -25,7 +25,7 @@ class ChunkCodecTest {
     private final ChunkDecoder decoder = new ChunkDecoder();
 
     static Stream<DataType> types() {
-        return ColumnFixtures.TYPES.stream();
+        return ColumnFixtures.allTypes();
     }
 
     @ParameterizedTest

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class ContentHashTest {
     static Stream<DataType> types() {
-        return ColumnFixtures.TYPES.stream();
+        return ColumnFixtures.allTypes();
     }
 
     @ParameterizedTest

@@ -29,7 +29,7 @@ class GranuleRowsTest {
     private final GranuleRows rows = new GranuleRows();
 
     static Stream<DataType> types() {
-        return ColumnFixtures.TYPES.stream();
+        return ColumnFixtures.allTypes();
     }
 
     @ParameterizedTest

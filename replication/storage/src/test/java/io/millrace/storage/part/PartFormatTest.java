@@ -76,8 +76,17 @@ class PartFormatTest {
 
     @Test
     void chunksOfVersionOneStayReadableAndTheSame() throws Exception {
+        checkChunks("chunks-1.tsv", ColumnFixtures.TYPES);
+    }
+
+    @Test
+    void chunksOfTuplesAndMapsStayReadableAndTheSame() throws Exception {
+        checkChunks("tuple-chunks-1.tsv", ColumnFixtures.TUPLE_TYPES);
+    }
+
+    private static void checkChunks(String file, List<DataType> types) throws Exception {
         StringBuilder lines = new StringBuilder();
-        for (DataType type : ColumnFixtures.TYPES) {
+        for (DataType type : types) {
             for (Draw draw : Draw.values()) {
                 ByteWriter out = new ByteWriter(16);
                 new ChunkEncoder().encode(column(type, 24, draw, new Random(7)), out);
@@ -94,8 +103,8 @@ class PartFormatTest {
                         .append('\n');
             }
         }
-        GoldenFile.check("chunks-1.tsv", lines.toString().getBytes(StandardCharsets.UTF_8));
-        for (String line : new String(GoldenFile.read("chunks-1.tsv"), StandardCharsets.UTF_8).lines().toList()) {
+        GoldenFile.check(file, lines.toString().getBytes(StandardCharsets.UTF_8));
+        for (String line : new String(GoldenFile.read(file), StandardCharsets.UTF_8).lines().toList()) {
             String[] fields = line.split("\t");
             DataType type = DataTypes.parse(fields[0]);
             Column expected = column(type, 24, Draw.valueOf(fields[1]), new Random(7));

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class RowOrderTest {
     static Stream<DataType> types() {
-        return ColumnFixtures.TYPES.stream();
+        return ColumnFixtures.allTypes();
     }
 
     @ParameterizedTest

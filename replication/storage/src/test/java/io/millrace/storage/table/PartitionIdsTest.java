@@ -114,7 +114,8 @@ class PartitionIdsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"Nullable(Int32)", "Float64", "LowCardinality(Nullable(String))", "Array(Int8)"})
+    @CsvSource({"Nullable(Int32)", "Float64", "LowCardinality(Nullable(String))", "Array(Nullable(Int8))",
+        "Tuple(Float32)"})
     void whatClickHouseRefusesByDefaultIsRefused(String type) {
         DataType parsed = DataTypes.parse(type);
         Column column = Columns.defaults(parsed, 1);

@@ -27,7 +27,9 @@ public final class TupleColumnBuilder implements ColumnBuilder {
 
     @Override
     public void appendDefault() {
-        elements.forEach(ColumnBuilder::appendDefault);
+        for (int i = 0; i < elements.size(); i++) {
+            elements.get(i).appendDefault();
+        }
         endRow();
     }
 
@@ -59,7 +61,11 @@ public final class TupleColumnBuilder implements ColumnBuilder {
 
     @Override
     public long sizeBytes() {
-        return elements.stream().mapToLong(ColumnBuilder::sizeBytes).sum();
+        long bytes = 0;
+        for (int i = 0; i < elements.size(); i++) {
+            bytes += elements.get(i).sizeBytes();
+        }
+        return bytes;
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
-import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberType;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Columns of every type with random or extreme values, and a naive model of them: lists of plain objects. */
@@ -48,7 +48,17 @@ public final class ColumnFixtures {
             "Array(String)", "Array(Nullable(Int32))", "Array(LowCardinality(String))", "Array(Array(String))",
             "Array(Array(Nullable(Float64)))").stream().map(DataTypes::parse).toList();
 
+    /** Apart from {@link #TYPES} because each list has golden files of its own. */
+    public static final List<DataType> TUPLE_TYPES = Stream.of("Tuple(UInt8, String)",
+            "Tuple(a Nullable(Int64), `b c` Tuple(LowCardinality(String), Array(UInt16)))",
+            "Array(Tuple(a Int32, b Int32))", "Map(LowCardinality(String), String)",
+            "Map(UInt64, Map(String, Array(LowCardinality(Nullable(String)))))").map(DataTypes::parse).toList();
+
     private ColumnFixtures() {}
+
+    public static Stream<DataType> allTypes() {
+        return Stream.of(TYPES, TUPLE_TYPES).flatMap(List::stream);
+    }
 
     public static Column column(DataType type, int rowCount, Draw draw, Random random) {
         ColumnBuilder builder = type.newBuilder(0);
@@ -111,7 +121,7 @@ public final class ColumnFixtures {
             case ArrayColumnBuilder b -> {
                 int length = draw == Draw.SAME ? 2 : random.nextInt(4);
                 for (int i = 0; i < length; i++) {
-                    append(b.elements(), ((ArrayType) type).element(), draw, random, state);
+                    append(b.elements(), type.innerTypes().getFirst(), draw, random, state);
                 }
                 b.endRow();
             }

@@ -32,7 +32,7 @@ class ColumnsOfEveryTypeTest {
 
     static Stream<DataType> types() {
         DataType pair = new TupleType(List.of(NumberType.UINT8, DataTypes.parse("Array(Nullable(String))")));
-        return Stream.concat(ColumnFixtures.TYPES.stream(),
+        return Stream.concat(ColumnFixtures.allTypes(),
                 Stream.of(pair, new ArrayType(pair), new NullableType(pair), new TupleType(List.of(pair, pair))));
     }
 

@@ -102,11 +102,6 @@ public record TupleType(List<DataType> elements, List<String> names) implements 
                 : "`" + ParseFailure.escaped(name).replace("\\'", "'").replace("`", "\\`") + "` ";
     }
 
-    /** What a table answers that is asked to keep tuples. */
-    public static UserException notStored() {
-        return new UserException(ErrorCode.NOT_IMPLEMENTED, "Not supported: a tuple in a table");
-    }
-
     @Override
     public String text() {
         return IntStream.range(0, elements.size())
