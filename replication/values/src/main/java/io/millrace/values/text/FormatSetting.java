@@ -17,6 +17,8 @@ public enum FormatSetting {
     INPUT_FORMAT_COLUMN_NAME_MATCHING_MODE(Kind.TEXT, "auto", "auto", "match_case", "ignore_case"),
     /** Millrace's own: whether a number past its type is refused, or wraps as in ClickHouse. */
     INPUT_FORMAT_INTEGER_OVERFLOW(Kind.TEXT, "error", "error", "wrap"),
+    INPUT_FORMAT_IPV4_DEFAULT_ON_CONVERSION_ERROR(Kind.BOOL, "0"),
+    INPUT_FORMAT_IPV6_DEFAULT_ON_CONVERSION_ERROR(Kind.BOOL, "0"),
     INPUT_FORMAT_WITH_NAMES_USE_HEADER(Kind.BOOL, "1"),
     INPUT_FORMAT_WITH_TYPES_USE_HEADER(Kind.BOOL, "1"),
     INPUT_FORMAT_JSON_READ_BOOLS_AS_NUMBERS(Kind.BOOL, "1"),
