@@ -10,7 +10,7 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
-import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.number.NumberRules;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
@@ -33,7 +33,7 @@ final class PrettyCells {
         this.writers = new ValueWriter[schema.size()];
         for (int i = 0; i < numeric.length; i++) {
             DataType plain = TypeTraits.plain(schema.field(i).type());
-            numeric[i] = plain instanceof NumberType || plain instanceof DecimalType;
+            numeric[i] = plain.isWholeNumber() || NumberRules.isFloating(plain) || plain instanceof DecimalType;
             writers[i] = schema.field(i).type().newWriter(settings);
         }
         this.threshold = settings.number(FormatSetting.OUTPUT_FORMAT_PRETTY_SINGLE_LARGE_NUMBER_TIP_THRESHOLD);

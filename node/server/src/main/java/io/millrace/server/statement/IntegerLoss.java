@@ -11,7 +11,6 @@ import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.ValueText;
 import io.millrace.values.type.array.ArrayType;
-import io.millrace.values.type.number.NumberType;
 import java.time.ZoneOffset;
 
 /** Finds integers that a conversion cut off, as it does in expressions, where data must not be changed in silence. Stateless. */
@@ -34,11 +33,10 @@ final class IntegerLoss {
 
     private static boolean isInteger(DataType type) {
         return switch (type) {
-            case NumberType t -> !t.isFloating();
             case NullableType t -> isInteger(t.inner());
             case LowCardinalityType t -> isInteger(t.inner());
             case ArrayType t -> isInteger(t.element());
-            default -> false;
+            default -> type.isWholeNumber();
         };
     }
 

@@ -18,7 +18,7 @@ record Numeric(@Nullable Long precision, @Nullable Long radix, @Nullable Long sc
             case NullableType n -> of(n.inner());
             case LowCardinalityType lc -> of(lc.inner());
             case NumberType n when n.isFloating() -> new Numeric(n.widthBytes() == 4 ? 24L : 53L, 2L, null, null);
-            case NumberType n -> new Numeric(8L * n.widthBytes(), 2L, 0L, null);
+            case DataType t when t.isWholeNumber() -> new Numeric(8L * t.shape().widthBytes(), 2L, 0L, null);
             case DecimalType d -> new Numeric((long) d.precision(), 10L, (long) d.scale(), null);
             case DateTimeType d -> new Numeric(null, null, null, 0L);
             case DateTime64Type d -> new Numeric(null, null, null, (long) d.precision());

@@ -80,4 +80,16 @@ public final class Integers {
     private static ParseFailure number(String message, int p) {
         return new ParseFailure(ErrorCode.CANNOT_PARSE_NUMBER, message, p);
     }
+
+    /** Skips a fraction of zeros; another one stays, and is what is wrong with the value. */
+    public static int afterZeros(byte[] b, int p, int end) {
+        if (p >= end || b[p] != '.') {
+            return p;
+        }
+        int q = p + 1;
+        while (q < end && b[q] == '0') {
+            q++;
+        }
+        return q > p + 1 && (q >= end || !JsonScan.isDigit(b[q]) && (b[q] | 0x20) != 'e') ? q : p;
+    }
 }

@@ -79,6 +79,19 @@ public interface DataType {
         return false;
     }
 
+    /** Whether this is an integer type of any width. Bool, enums and dates are not, though they are stored as integers. */
+    default boolean isWholeNumber() {
+        return false;
+    }
+
+    /**
+     * The byte that ClickHouse hashes before the stored bytes of a value to make a partition id. 0 if the value is hashed as the integer
+     * or string that it is stored as. Durable.
+     */
+    default int partitionTag() {
+        return 0;
+    }
+
     /** Digits after the point, where arithmetic takes the stored integer for a fraction. */
     default int scale() {
         return 0;

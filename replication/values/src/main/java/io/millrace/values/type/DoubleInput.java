@@ -37,7 +37,8 @@ public final class DoubleInput {
         } else if (column instanceof FixedBytesColumn c) {
             int scale = type.scale();
             for (int i = 0; i < n; i++) {
-                out[i] = new java.math.BigDecimal(WideIntegers.at(c, i), scale).doubleValue();
+                out[i] = new java.math.BigDecimal(WideIntegers.at(c, i, TypeTraits.isSigned(type)), scale)
+                        .doubleValue();
             }
         } else {
             LongInput in = LongInput.of(column, type);

@@ -47,6 +47,16 @@ public record DecimalType(int precision, int scale) implements DataType {
     }
 
     @Override
+    public int partitionTag() {
+        return switch (widthBytes()) {
+            case 4 -> 19;
+            case 8 -> 20;
+            case 16 -> 21;
+            default -> 23;
+        };
+    }
+
+    @Override
     public ValueWriter newWriter(FormatSettings settings) {
         return new DecimalWriter(this, settings);
     }

@@ -42,25 +42,13 @@ final class IntegerReader extends ValueReader {
         return q;
     }
 
-    /** Skips a fraction of zeros; another one stays, and is what is wrong with the value. */
-    private static int afterZeros(byte[] b, int p, int end) {
-        if (p >= end || b[p] != '.') {
-            return p;
-        }
-        int q = p + 1;
-        while (q < end && b[q] == '0') {
-            q++;
-        }
-        return q > p + 1 && (q >= end || !JsonScan.isDigit(b[q]) && (b[q] | 0x20) != 'e') ? q : p;
-    }
-
     @Override
     public int csv(byte[] b, int p, int end) {
         boolean isQuoted = p < end && (b[p] == '"' || b[p] == '\'');
         if (!isQuoted && context.field.delimiter() == '.') {
             return super.csv(b, p, end);
         }
-        int q = afterZeros(b, bare(b, isQuoted ? p + 1 : p, end), end);
+        int q = Integers.afterZeros(b, bare(b, isQuoted ? p + 1 : p, end), end);
         return isQuoted ? JsonScan.expect((char) b[p], b, q, end) : q;
     }
 
@@ -97,7 +85,7 @@ final class IntegerReader extends ValueReader {
             range.check(b, p, q, v, false);
         }
         Append.bits(to, v);
-        return afterZeros(b, q, end);
+        return Integers.afterZeros(b, q, end);
     }
 
     private int jsonSlow(byte[] b, int p, int end) {
@@ -130,7 +118,7 @@ final class IntegerReader extends ValueReader {
             q = JsonScan.expectWord("false", b, q, end);
             value = 0;
         } else {
-            q = afterZeros(b, parse(b, q, end), end);
+            q = Integers.afterZeros(b, parse(b, q, end), end);
         }
         if (quoted) {
             q = JsonScan.expect('"', b, q, end);
@@ -159,7 +147,7 @@ final class IntegerReader extends ValueReader {
             range.check(b, p, q, v, isNegative);
         }
         Append.bits(to, isNegative ? -v : v);
-        return afterZeros(b, q, end);
+        return Integers.afterZeros(b, q, end);
     }
 
     @Override

@@ -67,6 +67,11 @@ public enum NumberType implements DataType {
     }
 
     @Override
+    public boolean isWholeNumber() {
+        return !floating;
+    }
+
+    @Override
     public ValueWriter newWriter(FormatSettings settings) {
         return new NumberWriter(this, settings);
     }

@@ -37,6 +37,11 @@ public record DateTime64Type(int precision, @Nullable ZoneId zone) implements Ti
     }
 
     @Override
+    public int partitionTag() {
+        return 20;
+    }
+
+    @Override
     public ValueWriter newWriter(FormatSettings settings) {
         return new DateTimeWriter(zone == null ? settings.zone() : zone, precision, settings);
     }

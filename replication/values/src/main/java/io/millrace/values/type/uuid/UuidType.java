@@ -30,6 +30,11 @@ public enum UuidType implements DataType {
     }
 
     @Override
+    public int partitionTag() {
+        return 4;
+    }
+
+    @Override
     public ValueWriter newWriter(FormatSettings settings) {
         return new UuidWriter();
     }
