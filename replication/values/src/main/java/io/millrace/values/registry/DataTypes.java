@@ -20,6 +20,7 @@ import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
 import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.type.uuid.UuidType;
+import io.millrace.values.type.wide.WideIntegerType;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ public final class DataTypes {
             DateTimeType.families(),
             EnumType.families(),
             UuidType.families(),
+            WideIntegerType.families(),
             NothingType.families(),
             NullableType.families(),
             LowCardinalityType.families(),
