@@ -10,6 +10,7 @@ import io.millrace.values.type.TypeFamily;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.enumeration.EnumType;
+import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.BoolType;
@@ -39,6 +40,7 @@ public final class DataTypes {
             DateTimeType.families(),
             EnumType.families(),
             UuidType.families(),
+            IpType.families(),
             WideIntegerType.families(),
             NothingType.families(),
             NullableType.families(),
