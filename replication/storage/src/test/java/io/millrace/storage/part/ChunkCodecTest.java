@@ -10,8 +10,10 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnFixtures;
 import io.millrace.values.column.ColumnFixtures.Draw;
 import io.millrace.values.column.ConstColumn;
+import io.millrace.values.column.Shape;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.string.StringType;
 import java.util.Arrays;
 import java.util.Random;
@@ -65,7 +67,7 @@ class ChunkCodecTest {
             byte[] bytes = out.copyBytes();
             byte[] damaged = round % 2 == 0 ? Arrays.copyOf(bytes, random.nextInt(bytes.length)) : bytes.clone();
             if (round % 2 == 1) {
-                if (type.text().contains("Array")) {
+                if (TypeTraits.contains(type, t -> t.shape() instanceof Shape.OfArray)) {
                     continue; // a damaged length may well be a huge one
                 }
                 // The head, where lengths and encodings stand.
