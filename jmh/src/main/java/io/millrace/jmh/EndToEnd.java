@@ -3,13 +3,13 @@ package io.millrace.jmh;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.jmh.measure.Distribution;
+import io.millrace.jmh.measure.JsonObject;
 import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
 import io.millrace.server.terminal.CommandLine;
 import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,12 +51,7 @@ public final class EndToEnd {
             threadTable(results).lines().forEach(System.out::println);
         }
         String json = json(options, results, decodeAlone);
-        Path file = options.json();
-        if (file == null) {
-            System.out.println(json);
-        } else {
-            Files.writeString(file, json + "\n");
-        }
+        JsonObject.report(json, options.json());
         return Tool.OK;
     }
 

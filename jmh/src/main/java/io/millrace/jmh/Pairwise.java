@@ -17,7 +17,6 @@ import io.millrace.jmh.measure.TopicReading;
 import io.millrace.jmh.workload.Workload;
 import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,12 +105,7 @@ final class Pairwise {
                 .list("this", ours.stream().map(Sample::json).toList())
                 .list("other", theirs.stream().map(Sample::json).toList())
                 .toString();
-        Path file = options.json();
-        if (file == null) {
-            System.out.println(json);
-        } else {
-            Files.writeString(file, json + "\n");
-        }
+        JsonObject.report(json, options.json());
         return isWithin ? Tool.OK : Tool.FAILED;
     }
 

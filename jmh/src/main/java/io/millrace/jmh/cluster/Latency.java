@@ -16,8 +16,6 @@ import io.millrace.jmh.workload.Workload;
 import io.millrace.server.terminal.CommandLine;
 import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -136,12 +134,7 @@ public final class Latency {
                 .raw("all_nodes_p99_ms", all.json())
                 .list("rounds", rounds.stream().map(Round::json).toList())
                 .toString();
-        Path file = options.json();
-        if (file == null) {
-            System.out.println(json);
-        } else {
-            Files.writeString(file, json + "\n");
-        }
+        JsonObject.report(json, options.json());
     }
 
     /** What is met with less load than wanted is not known to be met. */

@@ -1,16 +1,14 @@
 package io.millrace.jmh.cluster;
 
-import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.events.EventSource;
+import io.millrace.jmh.measure.FirstSendFailure;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Sends events to the one partition of a topic at a steady rate, and keeps when each was handed to the client. Owned by the thread that
@@ -22,7 +20,7 @@ final class PacedProducer {
     private final String bootstrap;
     private final String topic;
     private final EventSource events;
-    private final AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
+    private final FirstSendFailure failure = new FirstSendFailure();
 
     PacedProducer(String bootstrap, String topic, EventSource events) {
         this.bootstrap = bootstrap;
@@ -50,18 +48,11 @@ final class PacedProducer {
                 awaitNs(startNs + dueNs(i, ratePerSecond));
                 byte[] body = Arrays.copyOf(buffer, events.write(i, buffer, 0));
                 sentNs[i] = System.nanoTime();
-                var _ = producer.send(new ProducerRecord<>(topic, 0, null, body), (_, failed) -> {
-                    if (failed != null) {
-                        failure.compareAndSet(null, failed);
-                    }
-                });
+                var _ = producer.send(new ProducerRecord<>(topic, 0, null, body), failure);
             }
             producer.flush();
         }
-        Exception failed = failure.get();
-        if (failed != null) {
-            throw new CommandException("producing to " + bootstrap + " failed: " + failed.getMessage(), failed);
-        }
+        failure.throwIfAny(bootstrap);
         return sentNs;
     }
 

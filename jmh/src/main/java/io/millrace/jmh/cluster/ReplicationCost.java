@@ -21,7 +21,6 @@ import io.millrace.server.terminal.CommandLine;
 import io.millrace.server.terminal.TextTable;
 import io.millrace.server.terminal.UsageException;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,11 +155,7 @@ public final class ReplicationCost {
                 .raw("ratio", ratio.json())
                 .list("runs", costs.stream().map(Cost::json).toList())
                 .toString();
-        if (file == null) {
-            System.out.println(json);
-        } else {
-            Files.writeString(file, json + "\n");
-        }
+        JsonObject.report(json, file);
     }
 
     /** Two columns a topic: of the ingesting node, and of one that fetches. */

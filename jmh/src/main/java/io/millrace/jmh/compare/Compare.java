@@ -11,7 +11,6 @@ import io.millrace.jmh.workload.Workload;
 import io.millrace.server.terminal.CommandLine;
 import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,12 +78,7 @@ public final class Compare {
                 .list("targets", targetsJson)
                 .list("runs", runs)
                 .toString();
-        Path file = options.json();
-        if (file == null) {
-            System.out.println(json);
-        } else {
-            Files.writeString(file, json + "\n");
-        }
+        JsonObject.report(json, options.json());
         return Tool.OK;
     }
 

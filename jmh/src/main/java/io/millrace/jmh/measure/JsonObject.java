@@ -1,10 +1,14 @@
 package io.millrace.jmh.measure;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** An object of results in the making, in the order of its members. Owned by one thread. */
 public final class JsonObject {
@@ -35,7 +39,16 @@ public final class JsonObject {
         return this;
     }
 
-    public static String quoted(String value) {
+    /** Writes results to a file, or to standard output if none is named. */
+public static void report(String json, @Nullable Path file) throws IOException {
+if (file == null) {
+System.out.println(json);
+} else {
+Files.writeString(file, json + "\n");
+}
+}
+
+public static String quoted(String value) {
         StringBuilder text = new StringBuilder("\"");
         for (int i = 0; i < value.length(); i++) {
             char each = value.charAt(i);

@@ -10,8 +10,6 @@ import io.millrace.jmh.measure.Teardown;
 import io.millrace.server.terminal.CommandLine;
 import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.DoubleFunction;
 import java.util.function.ToDoubleFunction;
@@ -43,12 +41,7 @@ public final class Sweep {
                 .number("flush_interval_ms", options.flushIntervalMs())
                 .list("runs", readings.stream().map(Reading::json).toList())
                 .toString();
-        Path file = options.json();
-        if (file == null) {
-            System.out.println(json);
-        } else {
-            Files.writeString(file, json + "\n");
-        }
+        JsonObject.report(json, options.json());
         return Tool.OK;
     }
 

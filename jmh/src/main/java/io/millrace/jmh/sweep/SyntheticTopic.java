@@ -1,14 +1,12 @@
 package io.millrace.jmh.sweep;
 
-import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.produce.Topics;
+import io.millrace.jmh.measure.FirstSendFailure;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
-import org.jspecify.annotations.Nullable;
 
 /** Fills a topic with rows of a chosen shape. */
 final class SyntheticTopic {
@@ -22,26 +20,19 @@ final class SyntheticTopic {
                 ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, true, ProducerConfig.ACKS_CONFIG, "all",
                 ProducerConfig.LINGER_MS_CONFIG, 5, ProducerConfig.BATCH_SIZE_CONFIG, 256 << 10,
                 ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 8 << 20, ProducerConfig.COMPRESSION_TYPE_CONFIG, "lz4");
-        AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
+        FirstSendFailure failure = new FirstSendFailure();
         long bytes = 0;
         try (KafkaProducer<byte[], byte[]> producer = new KafkaProducer<>(settings, new ByteArraySerializer(),
                 new ByteArraySerializer())) {
-            for (long i = 0; i < count && failure.get() == null; i++) {
+            for (long i = 0; i < count && !failure.hasHappened(); i++) {
                 byte[] body = rows.message(i);
                 bytes += body.length;
                 var _ = producer.send(new ProducerRecord<>(topic, (int) (i % partitions), null, body),
-                        (_, failed) -> {
-                            if (failed != null) {
-                                failure.compareAndSet(null, failed);
-                            }
-                        });
+                        failure);
             }
             producer.flush();
         }
-        Exception failed = failure.get();
-        if (failed != null) {
-            throw new CommandException("producing to " + bootstrap + " failed: " + failed.getMessage(), failed);
-        }
+        failure.throwIfAny(bootstrap);
         return bytes;
     }
 }

@@ -9,9 +9,6 @@ import io.millrace.coordination.failure.NotConnectedException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.log.TableLog;
-import io.millrace.coordination.thread.Bell;
-import io.millrace.coordination.thread.Task;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -27,7 +24,6 @@ import org.slf4j.LoggerFactory;
 public final class Chores implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Chores.class);
     private static final String LEASE = "chores";
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Replicas replicas;
     private final ReplicaContext context;
@@ -35,9 +31,7 @@ public final class Chores implements AutoCloseable {
     private final Runnable clusterChore;
     private final Hold lease;
     private final Map<UUID, BlockWindow> windows = new HashMap<>();
-    private final Bell stop;
-    private final Task thread;
-    private volatile boolean isStopping;
+    private final PeriodicTask task;
 
     public Chores(Replicas replicas, ReplicaContext context, Leases leases, ChoreLimits limits) {
         this(replicas, context, leases, "", limits, () -> {});
@@ -56,29 +50,16 @@ public final class Chores implements AutoCloseable {
         this.replicas = replicas;
         this.context = context;
         this.lease = leases.contend(shard.isEmpty() ? LEASE : LEASE + "-" + shard, context.fence().node());
-        this.stop = context.threads().newBell();
-        this.thread = context.threads().start("chores", this::run);
-    }
+        this.task = new PeriodicTask(context, "chores", "doing chores", limits.interval(), _ -> doRound());
+}
 
-    private void run() {
-        try {
-            while (true) {
-                stop.awaitBeyond(0, limits.interval());
-                if (isStopping) {
-                    return;
-                }
-                checkFence();
+private void doRound() {
+checkFence();
                 replicas.finishDrops();
                 if (lease.state() == HoldState.HELD) {
                     replicas.all().forEach(replica -> attempt(String.valueOf(replica.path()), () -> tidy(replica)));
                     attempt("the cluster", clusterChore);
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException | Error e) {
-            context.faults().fault("doing chores", e);
-        }
+}
     }
 
     /** A node that writes nothing would never learn that another process has taken its name. */
@@ -116,13 +97,7 @@ public final class Chores implements AutoCloseable {
 
     @Override
     public void close() {
-        isStopping = true;
-        stop.ring();
-        try {
-            thread.join(STOP_TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        task.close();
         lease.close();
     }
 }

@@ -3,15 +3,13 @@ package io.millrace.storage.replica;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.thread.Bell;
-import io.millrace.coordination.thread.Task;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.VisiblePart;
-import java.time.Duration;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,43 +20,23 @@ import org.slf4j.LoggerFactory;
  */
 public final class Scrub implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Scrub.class);
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Replicas replicas;
     private final ReplicaContext context;
     private final ScrubLimits limits;
-    private final Bell stop;
-    private final Task thread;
+    private final PeriodicTask task;
     /** The part that was checked last; null at the beginning of a pass. */
     private @Nullable PartId last;
-    private volatile boolean isStopping;
 
     public Scrub(Replicas replicas, ReplicaContext context, ScrubLimits limits) {
         this.replicas = replicas;
         this.context = context;
         this.limits = limits;
-        this.stop = context.threads().newBell();
-        this.thread = context.threads().start("scrub", this::run);
-    }
-
-    private void run() {
-        try {
-            while (true) {
-                stop.awaitBeyond(0, limits.interval());
-                if (isStopping) {
-                    return;
-                }
-                checkSome();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException | Error e) {
-            context.faults().fault("checking parts", e);
-        }
+        this.task = new PeriodicTask(context, "scrub", "checking parts", limits.interval(), this::checkSome);
     }
 
     /** The parts after the last one, until the round's bytes are read or a pass is done. */
-    private void checkSome() {
+    private void checkSome(BooleanSupplier isStopping) {
         NavigableSet<PartId> parts = new TreeSet<>();
         for (TableReplica replica : replicas.all()) {
             try (PartSnapshot snapshot = replica.storage().snapshot()) {
@@ -73,7 +51,7 @@ public final class Scrub implements AutoCloseable {
             if (from != null && part.compareTo(from) <= 0) {
                 continue;
             }
-            if (left <= 0 || isStopping) {
+            if (left <= 0 || isStopping.getAsBoolean()) {
                 return;
             }
             left -= check(part);
@@ -101,12 +79,6 @@ public final class Scrub implements AutoCloseable {
 
     @Override
     public void close() {
-        isStopping = true;
-        stop.ring();
-        try {
-            thread.join(STOP_TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        task.close();
     }
 }
