@@ -14,10 +14,19 @@ import com.tngtech.archunit.core.domain.JavaPackage;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.millrace.server.config.Password;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -29,8 +38,35 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("architecture")
 final class ArchitectureTest {
-    /** Written by ANTLR and protoc, and so not held to the rules about form. */
-    private static final String[] GENERATED = {"io.millrace.sql.grammar..", "io.millrace.server.rpc.proto.."};
+    private static final int MAX_FILES_IN_PACKAGE = 40;
+
+    /**
+     * @param uses   the modules that it may import
+     * @param layers its packages from the bottom up. A package may import those of its own layer and of the layers before it
+     */
+    private record MavenModule(String folder, String uses, String... layers) {
+        String name() {
+            return Path.of(folder).getFileName().toString();
+        }
+
+        List<String> packages(String layer) {
+            return Stream.of(layer.split(" ")).map(each -> tree(name() + "." + each)).toList();
+        }
+    }
+
+    private static final List<MavenModule> MODULES = List.of(
+            new MavenModule("coordination", "", "failure failpoint meter thread", "time tls codec", "znode", "ephemeral fence table",
+                    "lease member log", "ledger replica ddl", "commit", "zookeeper embedded"),
+            new MavenModule("replication/values", "", "error hash", "calendar", "allowance", "column", "text", "type", "cast registry"),
+            new MavenModule("replication/storage", "coordination values", "part", "medium", "rocks", "store", "table", "transfer", "replica"),
+            new MavenModule("kafka-ingest/formats", "values", "input output"),
+            new MavenModule("kafka-ingest/ingest", "coordination values storage formats", "fetch settings", "source block", "consume produce"),
+            new MavenModule("node/sql", "values formats", "grammar syntax json time value", "parser settings", "function",
+                    "aggregate expression table", "plan", "analysis", "execution"),
+            new MavenModule("node/server", "coordination values storage formats ingest sql", "config meter query catalog terminal",
+                    "access ddl system", "table", "statement initial watch failpoint", "http rpc", "cli admin", "main"),
+            new MavenModule("deploy", "coordination values storage formats ingest sql server", "cli events", "broker zookeeper",
+                    "produce local", "demo", "train"));
 
     private static JavaClasses production;
 
@@ -42,55 +78,84 @@ final class ArchitectureTest {
     }
 
     @Test
-    void seesEveryModuleBelowThisOne() {
-        assertThat(production).extracting(JavaClass::getPackageName)
-                .contains("io.millrace.coordination", "io.millrace.storage", "io.millrace.ingest",
-                        "io.millrace.server");
-    }
-
-    @Test
     void modulesImportOnlyThoseBelowThem() {
-        bottomUp("io.millrace.coordination..", "io.millrace.storage..", "io.millrace.ingest..",
-                "io.millrace.server..", "io.millrace.deploy..");
+        for (MavenModule module : MODULES) {
+            List<String> allowed = List.of((module.name() + " " + module.uses()).split(" "));
+            noImport(List.of(tree(module.name())),
+                    MODULES.stream().map(MavenModule::name).filter(name -> !allowed.contains(name)).map(ArchitectureTest::tree).toList());
+        }
     }
 
     @Test
-    void replicationIsLayeredFromErrorsToReplicas() {
-        bottomUp("io.millrace.values.error..", "io.millrace.values.calendar..",
-                "io.millrace.values.allowance..",
-                "io.millrace.values.column..",
-                "io.millrace.storage.part..", "io.millrace.storage.store..", "io.millrace.storage.table..");
-        noImport(List.of("io.millrace.values.error..", "io.millrace.values.column..",
-                "io.millrace.storage.part..", "io.millrace.storage.store..", "io.millrace.storage.table.."),
-                "io.millrace.storage.replica..", "io.millrace.storage.transfer..");
+    void packagesImportNoHigherLayer() {
+        for (MavenModule module : MODULES) {
+            List<String> higher = new ArrayList<>();
+            for (String layer : List.of(module.layers()).reversed()) {
+                noImport(module.packages(layer), higher);
+                higher.addAll(module.packages(layer));
+            }
+        }
     }
 
     @Test
-    void formatsAndFetchingKnowNeitherConsumersNorProducersNorEachOther() {
-        noImport(List.of("io.millrace.formats.."), "io.millrace.ingest.consume..",
-                "io.millrace.ingest.produce..", "io.millrace.ingest.fetch..");
-        noImport(List.of("io.millrace.ingest.fetch.."), "io.millrace.ingest.consume..",
-                "io.millrace.ingest.produce..", "io.millrace.formats..", "io.millrace.storage..");
+    void everyPackageHasALayer() {
+        for (MavenModule module : MODULES) {
+            assertThat(production.getPackage("io.millrace." + module.name()).getSubpackages())
+                    .as("the layers of %s in ArchitectureTest.MODULES", module.name())
+                    .extracting(JavaPackage::getRelativeName)
+                    .containsExactlyInAnyOrder(String.join(" ", module.layers()).split(" "));
+        }
     }
 
     @Test
-    void sqlAndSystemTablesKnowNoFaceAndNoFaceKnowsMain() {
-        String[] faces = {"io.millrace.server.http..", "io.millrace.server.rpc..", "io.millrace.server.console..",
-            "io.millrace.server.cli..", "io.millrace.server.admin.."};
-        noImport(List.of("io.millrace.sql..", "io.millrace.server.system..", "io.millrace.server.access.."), faces);
-        List<String> belowMain = new ArrayList<>(List.of(faces));
-        belowMain.add("io.millrace.sql..");
-        belowMain.add("io.millrace.server.system..");
-        noImport(belowMain, "io.millrace.server.main..");
+    void fetchingKnowsNeitherFormatsNorStorage() {
+        noImport(List.of(tree("ingest.fetch")), List.of(tree("formats"), tree("storage")));
+    }
+
+    /** They may read their own resources and the streams that they are given, and may put the calling thread to sleep. */
+    @Test
+    void pureModulesStartNoThreadAndOpenNoFileOrSocket() {
+        String[] pure = {tree("values"), tree("formats"), tree("sql")};
+        check(noClasses().that().resideInAnyPackage(pure).should().dependOnClassesThat()
+                .haveNameMatching("java.nio.(file|channels).*|java.io.(File.*|RandomAccessFile)|java.util.(zip.Zip|jar.Jar)File"
+                        + "|javax?.net.(.*Socket.*|URL|.*Connection|http.*)|java.lang.(Process.*|Thread.Builder.*|ref.Cleaner)"
+                        + "|java.util.Timer|java.util.concurrent.*(Executor|ForkJoin|ThreadFactory|CompletableFuture|TaskScope).*"));
+        check(noClasses().that().resideInAnyPackage(pure).should()
+                .accessTargetWhere(describe("a thread is made", access -> access.getTarget().getFullName()
+                        .matches("java.lang.Thread.(<init>|start|of).*|java.util.*[.]parallel.*"))));
+    }
+
+    @Test
+    void packagesAreNamedAfterTheirModule() {
+        folders().forEach(folder -> assertThat(sources(folder)).isNotEmpty().allMatch(
+                file -> file.startsWith(Path.of("io", "millrace").resolve(Path.of(folder).getFileName())), "named after " + folder));
+    }
+
+    @Test
+    void noTwoClassesHaveTheSameName() {
+        assertThat(sourcesBy(Path::getFileName).values()).filteredOn(files -> files.size() > 1)
+                .filteredOn(files -> !files.getFirst().endsWith("package-info.java"))
+                .isEmpty();
+    }
+
+    @Test
+    void packagesAreSmall() {
+        sourcesBy(Path::getParent).forEach(
+                (folder, files) -> assertThat(files.size()).as("files in %s", folder).isLessThanOrEqualTo(MAX_FILES_IN_PACKAGE));
+    }
+
+    @Test
+    void simulatorsLiveInTestJars() {
+        check(noClasses().should().resideInAPackage("io.millrace.*.memory..").orShould().haveNameMatching(".*[.$](Simulated|Fake)[A-Z].*"));
     }
 
     @Test
     void passwordsAreComparedInOnePlace() {
         check(noClasses().that()
-                .resideOutsideOfPackages("io.millrace.server.access..", "io.millrace.server.config..")
+                .resideOutsideOfPackages(tree("server.access"), tree("server.config"))
                 .should()
                 .dependOnClassesThat()
-                .haveFullyQualifiedName("io.millrace.server.config.Password"));
+                .belongToAnyOf(Password.class));
     }
 
     @Test
@@ -101,11 +166,11 @@ final class ArchitectureTest {
     /** The launcher in this module starts a broker and a ZooKeeper server, and so is the one exception. */
     @Test
     void eachLibraryHasOneHome() {
-        livesOnlyIn(List.of("io.millrace.coordination..", "io.millrace.deploy.."), "org.apache.curator..",
+        livesOnlyIn(List.of(tree("coordination"), tree("deploy")), "org.apache.curator..",
                 "org.apache.zookeeper..");
-        livesOnlyIn(List.of("io.millrace.storage.rocks.."), "org.rocksdb..");
-        livesOnlyIn(List.of("io.millrace.ingest..", "io.millrace.deploy.."), "org.apache.kafka..", "kafka..");
-        livesOnlyIn(List.of("io.millrace.server.rpc.."), "io.grpc..");
+        livesOnlyIn(List.of(tree("storage.rocks")), "org.rocksdb..");
+        livesOnlyIn(List.of(tree("ingest"), tree("deploy")), "org.apache.kafka..", "kafka..");
+        livesOnlyIn(List.of(tree("server.rpc")), "io.grpc..");
     }
 
     @Test
@@ -136,19 +201,36 @@ final class ArchitectureTest {
                         .isTrue());
     }
 
-    /** None of these packages imports one that stands after it. */
-    private static void bottomUp(String... packages) {
-        for (int i = 0; i < packages.length - 1; i++) {
-            noImport(List.of(packages[i]), List.of(packages).subList(i + 1, packages.length).toArray(String[]::new));
+    /** A package below {@code io.millrace} and those inside it. It must exist, or a rule about it would check nothing. */
+    private static String tree(String name) {
+        assertThat(production.containPackage("io.millrace." + name)).as("package %s exists", name).isTrue();
+        return "io.millrace." + name + "..";
+    }
+
+    /** The benchmarks are built after this module, so only their sources can be checked. */
+    private static Stream<String> folders() {
+        return Stream.concat(MODULES.stream().map(MavenModule::folder), Stream.of("jmh"));
+    }
+
+    private static List<Path> sources(String folder) {
+        Path root = Path.of("..", folder, "src", "main", "java");
+        try (Stream<Path> files = Files.walk(root)) {
+            return files.filter(file -> file.toString().endsWith(".java")).map(root::relativize).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private static void noImport(List<String> from, String... to) {
+    private static Map<Path, List<Path>> sourcesBy(UnaryOperator<Path> key) {
+        return folders().flatMap(folder -> sources(folder).stream()).collect(Collectors.groupingBy(key));
+    }
+
+    private static void noImport(List<String> from, List<String> to) {
         check(noClasses().that()
                 .resideInAnyPackage(from.toArray(String[]::new))
                 .should()
                 .dependOnClassesThat()
-                .resideInAnyPackage(to));
+                .resideInAnyPackage(to.toArray(String[]::new)));
     }
 
     private static void livesOnlyIn(List<String> homes, String... library) {
@@ -159,12 +241,12 @@ final class ArchitectureTest {
                 .resideInAnyPackage(library));
     }
 
-    private static DescribedPredicate<JavaClass> areWrittenByHand() {
-        return DescribedPredicate.not(resideInAnyPackage(GENERATED));
+    /** What ANTLR and protoc write is not held to the rules about form. */
+private static DescribedPredicate<JavaClass> areWrittenByHand() {
+        return DescribedPredicate.not(resideInAnyPackage(tree("sql.grammar"), tree("server.rpc.proto")));
     }
 
-    /** A rule about a package that does not exist yet holds. */
     private static void check(ArchRule rule) {
-        rule.allowEmptyShould(true).check(production);
+        rule.check(production);
     }
 }
