@@ -55,17 +55,24 @@ final class ArchitectureTest {
     }
 
     private static final List<MavenModule> MODULES = List.of(
-            new MavenModule("coordination", "", "failure failpoint meter thread", "time tls codec", "znode", "ephemeral fence table",
+            new MavenModule("coordination", "", "failure failpoint meter thread", "time tls codec", "znode",
+                    "ephemeral fence table",
                     "lease member log", "ledger replica ddl", "commit", "zookeeper embedded"),
-            new MavenModule("replication/values", "", "error hash", "calendar", "allowance", "column", "text", "type", "cast registry"),
-            new MavenModule("replication/storage", "coordination values", "part", "medium", "rocks", "store", "table", "transfer", "replica"),
+            new MavenModule("replication/values", "", "error hash", "calendar", "allowance", "column", "text", "type",
+                    "cast registry"),
+            new MavenModule("replication/storage", "coordination values", "part", "medium", "rocks", "store", "table",
+                    "transfer", "replica"),
             new MavenModule("kafka-ingest/formats", "values", "input output"),
-            new MavenModule("kafka-ingest/ingest", "coordination values storage formats", "fetch settings", "source block", "consume produce"),
-            new MavenModule("node/sql", "values formats", "grammar syntax json time value", "parser settings", "function",
+            new MavenModule("kafka-ingest/ingest", "coordination values storage formats", "fetch settings",
+                    "source block", "consume produce"),
+            new MavenModule("node/sql", "values formats", "grammar syntax json time value", "parser settings",
+                    "function",
                     "aggregate expression table", "plan", "analysis", "execution"),
-            new MavenModule("node/server", "coordination values storage formats ingest sql", "config meter query catalog terminal",
+            new MavenModule("node/server", "coordination values storage formats ingest sql",
+                    "config meter query catalog terminal",
                     "access ddl system", "table", "statement initial watch failpoint", "http rpc", "cli admin", "main"),
-            new MavenModule("deploy", "coordination values storage formats ingest sql server", "cli events", "broker zookeeper",
+            new MavenModule("deploy", "coordination values storage formats ingest sql server", "cli events",
+                    "broker zookeeper",
                     "produce local", "demo", "train"));
 
     private static JavaClasses production;
@@ -82,7 +89,11 @@ final class ArchitectureTest {
         for (MavenModule module : MODULES) {
             List<String> allowed = List.of((module.name() + " " + module.uses()).split(" "));
             noImport(List.of(tree(module.name())),
-                    MODULES.stream().map(MavenModule::name).filter(name -> !allowed.contains(name)).map(ArchitectureTest::tree).toList());
+                    MODULES.stream()
+                            .map(MavenModule::name)
+                            .filter(name -> !allowed.contains(name))
+                            .map(ArchitectureTest::tree)
+                            .toList());
         }
     }
 
@@ -116,19 +127,28 @@ final class ArchitectureTest {
     @Test
     void pureModulesStartNoThreadAndOpenNoFileOrSocket() {
         String[] pure = {tree("values"), tree("formats"), tree("sql")};
-        check(noClasses().that().resideInAnyPackage(pure).should().dependOnClassesThat()
-                .haveNameMatching("java.nio.(file|channels).*|java.io.(File.*|RandomAccessFile)|java.util.(zip.Zip|jar.Jar)File"
-                        + "|javax?.net.(.*Socket.*|URL|.*Connection|http.*)|java.lang.(Process.*|Thread.Builder.*|ref.Cleaner)"
-                        + "|java.util.Timer|java.util.concurrent.*(Executor|ForkJoin|ThreadFactory|CompletableFuture|TaskScope).*"));
-        check(noClasses().that().resideInAnyPackage(pure).should()
-                .accessTargetWhere(describe("a thread is made", access -> access.getTarget().getFullName()
+        check(noClasses().that()
+                .resideInAnyPackage(pure)
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(
+                        "java.nio.(file|channels).*|java.io.(File.*|RandomAccessFile)|java.util.(zip.Zip|jar.Jar)File"
+                                + "|javax?.net.(.*Socket.*|URL|.*Connection|http.*)|java.lang.(Process.*|Thread.Builder.*|ref.Cleaner)"
+                                + "|java.util.Timer|java.util.concurrent.*(Executor|ForkJoin|ThreadFactory|CompletableFuture|TaskScope).*"));
+        check(noClasses().that()
+                .resideInAnyPackage(pure)
+                .should()
+                .accessTargetWhere(describe("a thread is made", access -> access.getTarget()
+                        .getFullName()
                         .matches("java.lang.Thread.(<init>|start|of).*|java.util.*[.]parallel.*"))));
     }
 
     @Test
     void packagesAreNamedAfterTheirModule() {
-        folders().forEach(folder -> assertThat(sources(folder)).isNotEmpty().allMatch(
-                file -> file.startsWith(Path.of("io", "millrace").resolve(Path.of(folder).getFileName())), "named after " + folder));
+        folders().forEach(folder -> assertThat(sources(folder)).isNotEmpty()
+                .allMatch(
+                        file -> file.startsWith(Path.of("io", "millrace").resolve(Path.of(folder).getFileName())),
+                        "named after " + folder));
     }
 
     @Test
@@ -141,12 +161,16 @@ final class ArchitectureTest {
     @Test
     void packagesAreSmall() {
         sourcesBy(Path::getParent).forEach(
-                (folder, files) -> assertThat(files.size()).as("files in %s", folder).isLessThanOrEqualTo(MAX_FILES_IN_PACKAGE));
+                (folder, files) -> assertThat(files.size()).as("files in %s", folder)
+                        .isLessThanOrEqualTo(MAX_FILES_IN_PACKAGE));
     }
 
     @Test
     void simulatorsLiveInTestJars() {
-        check(noClasses().should().resideInAPackage("io.millrace.*.memory..").orShould().haveNameMatching(".*[.$](Simulated|Fake)[A-Z].*"));
+        check(noClasses().should()
+                .resideInAPackage("io.millrace.*.memory..")
+                .orShould()
+                .haveNameMatching(".*[.$](Simulated|Fake)[A-Z].*"));
     }
 
     @Test
@@ -242,7 +266,7 @@ final class ArchitectureTest {
     }
 
     /** What ANTLR and protoc write is not held to the rules about form. */
-private static DescribedPredicate<JavaClass> areWrittenByHand() {
+    private static DescribedPredicate<JavaClass> areWrittenByHand() {
         return DescribedPredicate.not(resideInAnyPackage(tree("sql.grammar"), tree("server.rpc.proto")));
     }
 

@@ -40,15 +40,15 @@ public final class JsonObject {
     }
 
     /** Writes results to a file, or to standard output if none is named. */
-public static void report(String json, @Nullable Path file) throws IOException {
-if (file == null) {
-System.out.println(json);
-} else {
-Files.writeString(file, json + "\n");
-}
-}
+    public static void report(String json, @Nullable Path file) throws IOException {
+        if (file == null) {
+            System.out.println(json);
+        } else {
+            Files.writeString(file, json + "\n");
+        }
+    }
 
-public static String quoted(String value) {
+    public static String quoted(String value) {
         StringBuilder text = new StringBuilder("\"");
         for (int i = 0; i < value.length(); i++) {
             char each = value.charAt(i);

@@ -51,15 +51,15 @@ public final class Chores implements AutoCloseable {
         this.context = context;
         this.lease = leases.contend(shard.isEmpty() ? LEASE : LEASE + "-" + shard, context.fence().node());
         this.task = new PeriodicTask(context, "chores", "doing chores", limits.interval(), _ -> doRound());
-}
+    }
 
-private void doRound() {
-checkFence();
-                replicas.finishDrops();
-                if (lease.state() == HoldState.HELD) {
-                    replicas.all().forEach(replica -> attempt(String.valueOf(replica.path()), () -> tidy(replica)));
-                    attempt("the cluster", clusterChore);
-}
+    private void doRound() {
+        checkFence();
+        replicas.finishDrops();
+        if (lease.state() == HoldState.HELD) {
+            replicas.all().forEach(replica -> attempt(String.valueOf(replica.path()), () -> tidy(replica)));
+            attempt("the cluster", clusterChore);
+        }
     }
 
     /** A node that writes nothing would never learn that another process has taken its name. */

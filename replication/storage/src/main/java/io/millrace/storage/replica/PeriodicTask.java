@@ -18,7 +18,8 @@ final class PeriodicTask implements AutoCloseable {
      * @param activity what the thread does, for the report of a fault
      * @param round    gets a way to ask whether it should end early
      */
-    PeriodicTask(ReplicaContext context, String threadName, String activity, Duration interval, Consumer<BooleanSupplier> round) {
+    PeriodicTask(ReplicaContext context, String threadName, String activity, Duration interval,
+            Consumer<BooleanSupplier> round) {
         this.stop = context.threads().newBell();
         this.thread = context.threads().start(threadName, () -> {
             try {

@@ -18,6 +18,7 @@ import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.hash.SipHash;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LowCardinalityType;
@@ -208,7 +209,9 @@ public final class PartitionIds {
         for (int i = 0; i < types.size(); i++) {
             field(TypeTraits.withoutLowCardinality(types.get(i)), columns.get(i), row, out);
         }
-        return HexFormat.of().formatHex(SipHash128.hash(out.bytes(), out.length()));
+        long[] hash = SipHash.hash128(out.bytes(), 0, out.length());
+        return HexFormat.of().toHexDigits(Long.reverseBytes(hash[0]))
+                + HexFormat.of().toHexDigits(Long.reverseBytes(hash[1]));
     }
 
     private static void field(DataType type, Column column, int row, ByteWriter out) {
