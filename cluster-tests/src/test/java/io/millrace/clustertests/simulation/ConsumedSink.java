@@ -5,9 +5,9 @@ import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.SourceBlock;
-import io.millrace.ingest.block.UncommittedBlock;
-import io.millrace.storage.replica.PendingInsert;
+import io.millrace.storage.replica.PreparedParts;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,16 +32,16 @@ final class ConsumedSink implements BlockSink {
     }
 
     @Override
-    public UncommittedBlock prepare(SourceBlock source) {
+    public PreparedInsert prepare(SourceBlock source) {
         if (world.strikes(FaultKind.VIEW_FAILS, dice)) {
             throw new IllegalStateException("the view fails");
         }
         if (world.strikes(FaultKind.VIEW_WAITS, dice)) {
             throw new RetriableException("too many parts");
         }
-        PendingInsert insert = process.prepare(source.token(), Rows.ofConsumed(source.block()), source.ranges(), "view",
+        PreparedParts insert = process.prepare(source.token(), Rows.ofConsumed(source.block()), source.ranges(), "view",
                 Optional.empty());
-        return new UncommittedBlock() {
+        return new PreparedInsert() {
             @Override
             public CommitOutcome commit(List<LedgerAdvance> advances) {
                 CommitOutcome outcome = insert.commit(advances);

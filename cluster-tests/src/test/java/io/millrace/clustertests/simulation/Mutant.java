@@ -70,7 +70,7 @@ record Mutant(String name, String breaks, List<Edit> edits) {
                 of("deduplication-from-memory", "block hashes are kept by the process and not in ZooKeeper",
                         edit(COMMIT + "TargetCommit", "hash", MutantAdvice.NoHash.class)),
                 of("acknowledge-before-commit", "an INSERT is answered before its multi is sent",
-                        edit(REPLICA + "PendingInsert", "commit", MutantAdvice.AnswerFirst.class)),
+                        edit(REPLICA + "PreparedParts", "commit", MutantAdvice.AnswerFirst.class)),
                 of("no-checksum-on-receive", "a received file is believed",
                         edit("io.millrace.storage.store.ReceivedFile", "verifyBytes", MutantAdvice.Skip.class),
                         edit(MEMORY + "MemoryInput", "verify", MutantAdvice.Skip.class),

@@ -31,7 +31,7 @@ import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.ChoreLimits;
 import io.millrace.storage.replica.Chores;
 import io.millrace.storage.replica.InsertTarget;
-import io.millrace.storage.replica.PendingInsert;
+import io.millrace.storage.replica.PreparedParts;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.ReplicaSpec;
 import io.millrace.storage.replica.Replicas;
@@ -274,7 +274,7 @@ final class NodeProcess {
     }
 
     /** Writes the parts of rows for both tables. */
-    PendingInsert prepare(String token, Block block, List<SourceRange> ranges,
+    PreparedParts prepare(String token, Block block, List<SourceRange> ranges,
             String viewPath, Optional<BlockHash> hash) {
         List<InsertTarget> targets = new ArrayList<>();
         for (Tables.Target target : Tables.TARGETS) {
@@ -298,7 +298,7 @@ final class NodeProcess {
     private Oracle.Outcome insert(Oracle.Insert insert, String token) {
         String hash = insert.hash();
         Optional<BlockHash> parsed = hash == null ? Optional.empty() : Optional.of(BlockHash.parse(hash));
-        try (PendingInsert pending = prepare(token, Rows.block(insert.rows()), List.of(), "", parsed)) {
+        try (PreparedParts pending = prepare(token, Rows.block(insert.rows()), List.of(), "", parsed)) {
             Deadline deadline = Deadline.after(threads, Duration.ofSeconds(3));
             Duration pause = Duration.ofMillis(100);
             while (true) {

@@ -1,12 +1,12 @@
 package io.millrace.jmh.stage;
 
+import io.millrace.coordination.log.PartFact;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.PartStore;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.storage.table.PartSetChange;
 import io.millrace.storage.table.PartSnapshot;
-import io.millrace.storage.table.PreparedBlock;
 import io.millrace.storage.table.RowPartitions;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.values.type.Block;
@@ -26,7 +26,7 @@ final class ScratchStore implements AutoCloseable {
     private final Path directory;
     private final PartStore store;
     private final TableStorage table;
-    private final List<PreparedBlock> prepared = new ArrayList<>();
+    private final List<List<PartFact>> prepared = new ArrayList<>();
     private long blockNumber;
 
     ScratchStore(Stages stages) {
@@ -45,24 +45,24 @@ final class ScratchStore implements AutoCloseable {
     }
 
     /** Sorts, encodes, writes, syncs, takes in and records one part: what an insert does before its commit. */
-    PreparedBlock prepare(Block block) {
+    List<PartFact> prepare(Block block) {
         SortKey key = stages.sortKey(block);
         InsertRows rows = new InsertRows(block, RowPartitions.single(stages.workload().partitionId()), key, List.of());
-        PreparedBlock done = table.prepare("jmh", rows);
+        List<PartFact> done = table.prepare("jmh", rows);
         prepared.add(done);
         return done;
     }
 
     /** Removes what was prepared and not published. */
     void discard() {
-        prepared.forEach(PreparedBlock::discard);
+        prepared.forEach(parts -> table.discard(parts.stream().map(PartFact::partId).toList()));
         prepared.clear();
     }
 
     /** Makes a prepared block visible. */
-    void publish(PreparedBlock block) {
+    void publish(List<PartFact> block) {
         PartSetChange change = table.change();
-        block.facts(table.tableId()).forEach(fact -> change.add(fact.at(++blockNumber), "r1"));
+        block.forEach(fact -> change.add(fact.at(++blockNumber), "r1"));
         change.commit();
         prepared.remove(block);
     }

@@ -3,13 +3,13 @@ package io.millrace.jmh.stage;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.millrace.coordination.log.PartFact;
 import io.millrace.jmh.workload.Messages;
 import io.millrace.jmh.workload.Workload;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartScratch;
 import io.millrace.storage.part.PartWriter;
 import io.millrace.storage.part.RowOrder;
-import io.millrace.storage.table.PreparedBlock;
 import io.millrace.values.type.Block;
 import java.io.IOException;
 import java.util.List;
@@ -115,13 +115,13 @@ public class StageBenchmark {
 
     /** Sort, encode, compress, write, sync, take into the database, record as prepared. */
     @Benchmark
-    public PreparedBlock sortAndWrite() {
+    public List<PartFact> sortAndWrite() {
         return store.prepare(nextBlock());
     }
 
     /** Everything between the Kafka client and the commit, on one thread. */
     @Benchmark
-    public PreparedBlock decodeSortWrite() {
+    public List<PartFact> decodeSortWrite() {
         return store.prepare(stages.decode());
     }
 }

@@ -21,5 +21,5 @@ public interface BlockSink {
      *             parts): it stays in memory, and the consumer pauses when the next one is full
      * @throws RuntimeException anything else, e.g. a view's error: the block is dropped and read again from Kafka later
      */
-    UncommittedBlock prepare(SourceBlock block);
+    PreparedInsert prepare(SourceBlock block);
 }

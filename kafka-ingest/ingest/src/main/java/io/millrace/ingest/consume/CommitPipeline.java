@@ -7,8 +7,8 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.SourceBlock;
-import io.millrace.ingest.block.UncommittedBlock;
 import io.millrace.ingest.source.TopicIds;
 import java.time.Duration;
 import java.util.HashMap;
@@ -162,7 +162,7 @@ final class CommitPipeline {
         ClosedBlock block = flight.block;
         SourceBlock source = block.toSource();
         backoff.reset();
-        UncommittedBlock prepared = null;
+        PreparedInsert prepared = null;
         while (prepared == null) {
             try {
                 prepared = sink.prepare(source); // step 6
@@ -197,7 +197,7 @@ final class CommitPipeline {
         }
     }
 
-    private void release(UncommittedBlock prepared) {
+    private void release(PreparedInsert prepared) {
         try {
             prepared.close();
         } catch (RuntimeException e) {

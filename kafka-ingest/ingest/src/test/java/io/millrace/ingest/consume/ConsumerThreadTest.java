@@ -8,8 +8,8 @@ import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.SourceBlock;
-import io.millrace.ingest.block.UncommittedBlock;
 import io.millrace.ingest.fetch.MessageRun;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.KafkaTableSettings.SessionDefaults;
@@ -106,7 +106,7 @@ final class ConsumerThreadTest {
             }
 
             @Override
-            public UncommittedBlock prepare(SourceBlock block) {
+            public PreparedInsert prepare(SourceBlock block) {
                 throw new IllegalStateException("nothing comes");
             }
         };

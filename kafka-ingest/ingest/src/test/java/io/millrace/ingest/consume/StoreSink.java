@@ -7,8 +7,8 @@ import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.SourceBlock;
-import io.millrace.ingest.block.UncommittedBlock;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.StringColumn;
@@ -87,9 +87,9 @@ final class StoreSink implements BlockSink {
     }
 
     @Override
-    public UncommittedBlock prepare(SourceBlock source) {
+    public PreparedInsert prepare(SourceBlock source) {
         beforePrepare.accept(source);
-        return new UncommittedBlock() {
+        return new PreparedInsert() {
             @Override
             public CommitOutcome commit(List<LedgerAdvance> advances) {
                 beforeCommit.accept(source);

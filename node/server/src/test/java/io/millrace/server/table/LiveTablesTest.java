@@ -37,7 +37,7 @@ import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.InsertTarget;
-import io.millrace.storage.replica.PendingInsert;
+import io.millrace.storage.replica.PreparedParts;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.Replicas;
@@ -157,7 +157,7 @@ final class LiveTablesTest {
             await(() -> table.view().appliedIndex() >= -1 && table.view().lastError().isEmpty()
                     && table.view().phase() == ReplicaPhase.FOLLOWING);
             Block block = TableFixture.row(Map.of("x", 1L));
-            try (PendingInsert insert = run.inserter.prepare("t",
+            try (PreparedParts insert = run.inserter.prepare("t",
                     List.of(new InsertTarget(table,
                             new InsertRows(block, RowPartitions.single(PartitionIds.ALL),
                                     SortKey.of(block, List.of("x")), List.of()),

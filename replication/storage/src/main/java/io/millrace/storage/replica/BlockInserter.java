@@ -1,17 +1,17 @@
 package io.millrace.storage.replica;
 
 import io.millrace.coordination.failpoint.Failpoints;
-import io.millrace.storage.table.PreparedBlock;
-import io.millrace.storage.table.TableInsert;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.storage.table.InsertRows;
 import io.millrace.storage.table.TableStorage;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
-import java.util.UUID;
+import java.util.Map;
+import java.util.Objects;
 
-/** Starts inserts of a node: step 1 here, the rest in {@link PendingInsert}. For any thread; each call blocks its own. */
+/** Starts inserts of a node: step 1 here, the rest in {@link PreparedParts}. For any thread; each call blocks its own. */
 public final class BlockInserter {
     private final ReplicaContext context;
     private final Duration visibleTimeout;
@@ -28,10 +28,10 @@ public final class BlockInserter {
      * @param token random and new for each block
      * @throws io.millrace.coordination.failure.RetriableException the disk is full or fails; nothing is left
      */
-    public PendingInsert prepare(String token, List<InsertTarget> targets) {
+    public PreparedParts prepare(String token, List<InsertTarget> targets) {
         Failpoints failpoints = context.failpoints();
         failpoints.reach(ReplicaFailpoints.BEFORE_PREPARE);
-        List<PreparedTarget> prepared = new ArrayList<>();
+        List<PreparedParts.OfTarget> prepared = new ArrayList<>();
         long startNs = context.ticker().nanoTime();
         List<InsertTarget> left = targets.stream().filter(t -> t.rows().block().rowCount() > 0).toList();
         try {
@@ -46,28 +46,28 @@ public final class BlockInserter {
             context.meters().write.record(context.ticker().nanoTime() - startNs);
         }
         failpoints.reach(ReplicaFailpoints.AFTER_PREPARE);
-        return new PendingInsert(context, visibleTimeout, token, prepared);
+        return new PreparedParts(context, visibleTimeout, token, prepared);
     }
 
     /** All targets but the second and further ones of a table, which are left for the next round. */
     private List<InsertTarget> prepareDistinctTables(String token, List<InsertTarget> targets,
-            List<PreparedTarget> prepared) {
+            List<PreparedParts.OfTarget> prepared) {
         List<InsertTarget> now = new ArrayList<>();
         List<InsertTarget> later = new ArrayList<>();
-        Set<UUID> tables = new HashSet<>();
+        Map<TableStorage, InsertRows> rows = new LinkedHashMap<>();
         for (InsertTarget target : targets) {
-            (tables.add(target.table().tableId()) ? now : later).add(target);
+            (rows.putIfAbsent(target.table().storage(), target.rows()) == null ? now : later).add(target);
         }
-        PreparedBlock block = TableStorage.prepare(context.store(), token,
-                now.stream().map(t -> new TableInsert(t.table().storage(), t.rows())).toList());
+        Map<TableStorage, List<PartFact>> parts = TableStorage.prepare(context.store(), token, rows);
         for (InsertTarget target : now) {
-            prepared.add(new PreparedTarget(target, block.facts(target.table().tableId())));
+            prepared.add(
+                    new PreparedParts.OfTarget(target, Objects.requireNonNull(parts.get(target.table().storage()))));
         }
         return later;
     }
 
-    private static void discard(List<PreparedTarget> prepared, Throwable cause) {
-        for (PreparedTarget target : prepared) {
+    private static void discard(List<PreparedParts.OfTarget> prepared, Throwable cause) {
+        for (PreparedParts.OfTarget target : prepared) {
             try {
                 target.discard();
             } catch (RuntimeException e) {

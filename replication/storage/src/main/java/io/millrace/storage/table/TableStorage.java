@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -175,17 +176,19 @@ public final class TableStorage implements AutoCloseable {
      * prepared. Nothing is visible. Runs on the caller's thread.
      *
      * @param token how the inserter knows its own log entry again
+     * @return the parts of each table, for its log entry
      * @throws io.millrace.coordination.failure.RetriableException when the disk is full or fails; nothing is left then
      */
-    public static PreparedBlock prepare(PartStore store, String token, List<TableInsert> inserts) {
+    public static Map<TableStorage, List<PartFact>> prepare(PartStore store, String token,
+            Map<TableStorage, InsertRows> rowsByTable) {
         Map<TableStorage, List<PartFact>> facts = new LinkedHashMap<>();
         try (Preparation preparation = store.begin(token)) {
             Map<PartId, TableStorage> owners = new HashMap<>();
-            for (TableInsert insert : inserts) {
-                List<PartFact> written = insert.table().write(preparation, insert.rows());
-                facts.computeIfAbsent(insert.table(), t -> new ArrayList<>()).addAll(written);
-                written.forEach(fact -> owners.put(fact.partId(), insert.table()));
-            }
+            rowsByTable.forEach((table, rows) -> {
+                List<PartFact> written = table.write(preparation, rows);
+                facts.put(table, written);
+                written.forEach(fact -> owners.put(fact.partId(), table));
+            });
             for (StoredPart part : preparation.ingest()) {
                 TableStorage owner = owners.get(part.partId());
                 if (owner != null) {
@@ -193,12 +196,12 @@ public final class TableStorage implements AutoCloseable {
                 }
             }
         }
-        return new PreparedBlock(token, facts);
+        return facts;
     }
 
     /** Rows for this table alone. */
-    public PreparedBlock prepare(String token, InsertRows rows) {
-        return prepare(store, token, List.of(new TableInsert(this, rows)));
+    public List<PartFact> prepare(String token, InsertRows rows) {
+        return Objects.requireNonNull(prepare(store, token, Map.of(this, rows)).get(this));
     }
 
     private List<PartFact> write(Preparation preparation, InsertRows rows) {

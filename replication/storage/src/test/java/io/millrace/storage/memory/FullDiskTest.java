@@ -19,7 +19,6 @@ import io.millrace.storage.store.PartStore;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.storage.table.PartitionIds;
-import io.millrace.storage.table.PreparedBlock;
 import io.millrace.storage.table.RowPartitions;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.values.column.LongColumnBuilder;
@@ -114,8 +113,8 @@ final class FullDiskTest {
                 List.of());
     }
 
-    private static PartFact onlyFact(PreparedBlock block, TableStorage table) {
-        return block.facts(table.tableId()).getFirst().at(1);
+    private static PartFact onlyFact(List<PartFact> block) {
+        return block.getFirst().at(1);
     }
 
     @Test
@@ -123,12 +122,12 @@ final class FullDiskTest {
         Set<DiskStep> seen = EnumSet.noneOf(DiskStep.class);
         for (int step = 0; step < 10; step++) {
             Node node = new Node();
-            PreparedBlock[] block = new PreparedBlock[1];
-            node.withFullDiskAt(step, () -> block[0] = node.table.prepare("token", rows(10)));
+            List<PartFact> block = new ArrayList<>();
+            node.withFullDiskAt(step, () -> block.addAll(node.table.prepare("token", rows(10))));
             assertThat(node.disk.parts()).hasSize(1);
             assertThat(node.table.prepared()).hasSize(1);
             assertThat(node.store.records(TABLE)).hasSize(1);
-            PartFact fact = onlyFact(block[0], node.table);
+            PartFact fact = onlyFact(block);
             node.withFullDiskAt(step, () -> node.table.change().add(fact, "me").commit());
             assertThat(node.table.rowCount()).isEqualTo(10);
             node.restart();
@@ -142,8 +141,8 @@ final class FullDiskTest {
     @Test
     void openingATableThatHasLostAPart() {
         Node node = new Node();
-        PartFact first = onlyFact(node.table.prepare("one", rows(10)), node.table);
-        PartFact second = onlyFact(node.table.prepare("two", rows(20)), node.table);
+        PartFact first = onlyFact(node.table.prepare("one", rows(10)));
+        PartFact second = onlyFact(node.table.prepare("two", rows(20)));
         node.table.change().add(first, "me").add(second, "me").commit();
         PartFact there = first.partId().compareTo(second.partId()) < 0 ? first : second;
         node.store.close();
@@ -163,8 +162,8 @@ final class FullDiskTest {
     @Test
     void receivingAPart() {
         Node origin = new Node();
-        PreparedBlock block = origin.table.prepare("token", rows(1000));
-        PartFact fact = onlyFact(block, origin.table);
+        List<PartFact> block = origin.table.prepare("token", rows(1000));
+        PartFact fact = onlyFact(block);
         origin.table.change().add(fact, "origin").commit();
         StoredPart sent = origin.store.retain(fact.partId()).orElseThrow();
         for (int step = 0; step < 16; step++) {
@@ -201,8 +200,8 @@ final class FullDiskTest {
     void removingAPartAndPuttingOneAside() {
         for (int step = 0; step < 6; step++) {
             Node node = new Node();
-            PartFact gone = onlyFact(node.table.prepare("one", rows(10)), node.table);
-            PartFact damaged = onlyFact(node.table.prepare("two", rows(20)), node.table);
+            PartFact gone = onlyFact(node.table.prepare("one", rows(10)));
+            PartFact damaged = onlyFact(node.table.prepare("two", rows(20)));
             PartId aside = damaged.partId();
             node.table.change().add(gone, "me").add(damaged, "me").commit();
             node.withFullDiskAt(step, () -> node.table.change().remove(gone.partId()).commit());
@@ -223,7 +222,7 @@ final class FullDiskTest {
 
     /** A part whose file is good, but was not when it was read. */
     private static PartFact putAsideByMistake(Node node) {
-        PartFact fact = onlyFact(node.table.prepare("one", rows(10)), node.table);
+        PartFact fact = onlyFact(node.table.prepare("one", rows(10)));
         node.table.change().add(fact, "me").commit();
         node.disk.flipBit(fact.partId(), 500);
         StoredPart part = node.store.retain(fact.partId()).orElseThrow();

@@ -116,7 +116,7 @@ final class DamagedPartsIT {
         Block block = new Block(TestNode.SCHEMA, List.of(values.build()), count);
         InsertRows rows = new InsertRows(block, RowPartitions.single(PartitionIds.ALL),
                 SortKey.of(block, List.of("a")), List.of());
-        try (PendingInsert insert = node.inserter.prepare(UUID.randomUUID().toString(),
+        try (PreparedParts insert = node.inserter.prepare(UUID.randomUUID().toString(),
                 List.of(new InsertTarget(table, rows, "", 0, Optional.empty())))) {
             assertThat(insert.commit(List.of())).isInstanceOf(CommitOutcome.Committed.class);
         }

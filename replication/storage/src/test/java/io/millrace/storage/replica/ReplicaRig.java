@@ -180,7 +180,7 @@ final class ReplicaRig {
         return replicas.open(new ReplicaSpec(tableId, TablePath.of(tableId, "01"), name, LAYOUT, "a UInt64"));
     }
 
-    PendingInsert prepare(List<TableReplica> tables, BlockHash hash) {
+    PreparedParts prepare(List<TableReplica> tables, BlockHash hash) {
         return inserter.prepare(name + "-" + ++tokens,
                 tables.stream().map(each -> new InsertTarget(each, rows(0, 10), "", 0, Optional.of(hash))).toList());
     }
@@ -247,14 +247,14 @@ final class ReplicaRig {
                 List.of());
     }
 
-    PendingInsert prepare(int count) {
+    PreparedParts prepare(int count) {
         return inserter.prepare(name + "-" + ++tokens,
                 List.of(new InsertTarget(table, rows(0, count), "", 0, Optional.empty())));
     }
 
     /** Commits rows; they are not applied here yet. */
     CommitOutcome insert(int count) {
-        try (PendingInsert insert = prepare(count)) {
+        try (PreparedParts insert = prepare(count)) {
             return insert.commit(List.of());
         }
     }

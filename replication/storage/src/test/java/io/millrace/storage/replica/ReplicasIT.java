@@ -46,7 +46,7 @@ final class ReplicasIT {
     }
 
     private static void insert(TestNode node, TableReplica table, long from, int count) {
-        try (PendingInsert insert = node.prepare(table, from, count)) {
+        try (PreparedParts insert = node.prepare(table, from, count)) {
             assertThat(insert.commit(List.of())).isInstanceOf(CommitOutcome.Committed.class);
         }
     }
@@ -181,7 +181,7 @@ final class ReplicasIT {
                     .state()
                     .appliedIndex() == onA.view().appliedIndex());
             WriterFence.open(zooKeeper.connect(), Ticker.SYSTEM, "a", "elsewhere", "later", Duration.ofSeconds(5));
-            try (PendingInsert insert = a.prepare(onA, 10, 5)) {
+            try (PreparedParts insert = a.prepare(onA, 10, 5)) {
                 assertThatThrownBy(() -> insert.commit(List.of())).isInstanceOf(SupersededException.class);
             }
             // The insert has met it, and perhaps the replica too, which wants to know what became of the insert.

@@ -102,7 +102,7 @@ final class TestNode implements AutoCloseable {
                 List.of());
     }
 
-    PendingInsert prepare(TableReplica table, long from, int count) {
+    PreparedParts prepare(TableReplica table, long from, int count) {
         return inserter.prepare(UUID.randomUUID().toString(),
                 List.of(new InsertTarget(table, rows(from, count), "", 0, Optional.empty())));
     }

@@ -76,7 +76,7 @@ final class UndecidedPartsTest {
         AtomicBoolean isStuck = new AtomicBoolean();
         ReplicaRig a = new ReplicaRig(zooKeeper, "a", diskThatRecordsNothing(isStuck));
         a.follow();
-        PendingInsert insert = a.prepare(10);
+        PreparedParts insert = a.prepare(10);
         isStuck.set(true);
         insert.close();
         a.follow();
@@ -156,7 +156,7 @@ final class UndecidedPartsTest {
     @Test
     void anUnknownOutcomeStaysUnknownWhenTheTableIsClosedBeforeItIsAskedForAgain() {
         ReplicaRig a = following(zooKeeper, "a");
-        try (PendingInsert insert = a.prepare(10)) {
+        try (PreparedParts insert = a.prepare(10)) {
             AtomicInteger sent = new AtomicInteger();
             a.znodes.injectFaults(
                     _ -> sent.getAndIncrement() == 0 ? MultiFault.LOST_AFTER_APPLY : MultiFault.NOT_SENT);
@@ -172,7 +172,7 @@ final class UndecidedPartsTest {
     void aBlockOnItsWayIsWholeOrGoneWhenItsTableIsDetachedAndAttachedMeanwhile(MultiFault fault) {
         ReplicaRig a = following(zooKeeper, "a");
         List<TableReplica> attached = new ArrayList<>();
-        PendingInsert insert = a.prepare(10);
+        PreparedParts insert = a.prepare(10);
         a.znodes.injectFaults(ops -> {
             if (!attached.isEmpty()) {
                 return MultiFault.NONE;
@@ -198,11 +198,11 @@ final class UndecidedPartsTest {
         TableReplica other = a.open(new UUID(8, 8));
         follow(other);
         BlockHash hash = new BlockHash(1, 2);
-        try (PendingInsert before = a.prepare(List.of(other), hash)) {
+        try (PreparedParts before = a.prepare(List.of(other), hash)) {
             before.commit(List.of());
         }
         follow(other);
-        try (PendingInsert insert = a.prepare(List.of(other, a.table), hash)) {
+        try (PreparedParts insert = a.prepare(List.of(other, a.table), hash)) {
             AtomicInteger sent = new AtomicInteger();
             a.znodes.injectFaults(_ -> switch (sent.getAndIncrement()) {
                 case 0 -> MultiFault.NONE;

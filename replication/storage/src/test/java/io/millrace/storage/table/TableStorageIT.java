@@ -29,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
@@ -74,9 +75,9 @@ class TableStorageIT {
                 SortKey.of(block, List.of("k")), List.of(new SourceRange("t", "topic", 0, 5, 5 + keys.length)));
     }
 
-    private static void publish(TableStorage table, PreparedBlock block, long logIndex) {
+    private static void publish(TableStorage table, List<PartFact> block, long logIndex) {
         PartSetChange change = table.change();
-        block.facts(table.tableId()).forEach(fact -> change.add(fact.at(logIndex), "replica-1"));
+        block.forEach(fact -> change.add(fact.at(logIndex), "replica-1"));
         change.commit();
     }
 
@@ -123,8 +124,8 @@ class TableStorageIT {
     @Test
     void aBlockWithoutRowsMakesNoPart() {
         TableStorage table = TableStorage.open(store, TABLE, SMALL_LAYOUT);
-        PreparedBlock block = table.prepare("token", small(1));
-        assertThat(block.facts(TABLE)).isEmpty();
+        List<PartFact> block = table.prepare("token", small(1));
+        assertThat(block).isEmpty();
         assertThat(table.prepared()).isEmpty();
         table.close();
     }
@@ -132,8 +133,8 @@ class TableStorageIT {
     @Test
     void rowsAreSplitByTablePartitionAndSortedWithinIt() {
         TableStorage table = TableStorage.open(store, TABLE, SMALL_LAYOUT);
-        PreparedBlock block = table.prepare("token", small(2, 9, 8, 7, 6, 5, 4));
-        assertThat(block.facts(TABLE)).extracting(PartFact::tablePartition).containsExactly("202511", "202512");
+        List<PartFact> block = table.prepare("token", small(2, 9, 8, 7, 6, 5, 4));
+        assertThat(block).extracting(PartFact::tablePartition).containsExactly("202511", "202512");
         assertThat(keys(table)).isEmpty();
         publish(table, block, 17);
         assertThat(keys(table)).containsExactly(5L, 7L, 9L, 4L, 6L, 8L);
@@ -152,14 +153,13 @@ class TableStorageIT {
         UUID other = new UUID(3, 4);
         TableStorage first = TableStorage.open(store, TABLE, SMALL_LAYOUT);
         TableStorage second = TableStorage.open(store, other, SMALL_LAYOUT);
-        PreparedBlock block = TableStorage.prepare(store, "token",
-                List.of(new TableInsert(first, small(1, 1, 2)), new TableInsert(
-                        second, small(2, 3, 4))));
-        assertThat(block.facts(TABLE)).hasSize(1);
-        assertThat(block.facts(other)).hasSize(2);
-        assertThat(block.facts(new UUID(9, 9))).isEmpty();
-        publish(second, block, 1);
-        publish(first, block, 1);
+        Map<TableStorage, List<PartFact>> block = TableStorage.prepare(store, "token",
+                Map.of(first, small(1, 1, 2), second, small(2, 3, 4)));
+        assertThat(block.get(first)).hasSize(1);
+        assertThat(block.get(second)).hasSize(2);
+        assertThat(block).containsOnlyKeys(first, second);
+        publish(second, block.get(second), 1);
+        publish(first, block.get(first), 1);
         assertThat(keys(first)).containsExactly(1L, 2L);
         assertThat(keys(second)).containsExactly(3L, 4L);
         first.close();
@@ -169,7 +169,7 @@ class TableStorageIT {
     @Test
     void preparedPartsSurviveARestartUntilTheLogHasDecided() throws Exception {
         TableStorage table = TableStorage.open(store, TABLE, SMALL_LAYOUT);
-        PreparedBlock committed = table.prepare("committed", small(1, 1, 2));
+        List<PartFact> committed = table.prepare("committed", small(1, 1, 2));
         table.prepare("lost", small(1, 3, 4));
         table.close();
         reopen();
@@ -191,12 +191,12 @@ class TableStorageIT {
     @Test
     void discardLeavesNothingAndNeverTouchesPublishedParts() throws Exception {
         TableStorage table = TableStorage.open(store, TABLE, SMALL_LAYOUT);
-        PreparedBlock published = table.prepare("a", small(1, 1));
+        List<PartFact> published = table.prepare("a", small(1, 1));
         publish(table, published, 1);
-        PreparedBlock discarded = table.prepare("b", small(2, 2, 3));
-        discarded.discard();
-        discarded.discard();
-        published.discard();
+        List<PartFact> discarded = table.prepare("b", small(2, 2, 3));
+        table.discard(discarded.stream().map(PartFact::partId).toList());
+        table.discard(discarded.stream().map(PartFact::partId).toList());
+        table.discard(published.stream().map(PartFact::partId).toList());
         assertThat(keys(table)).containsExactly(1L);
         assertThat(filesIn("parts")).isEqualTo(1);
         assertThat(store.records(TABLE)).hasSize(1);
@@ -206,9 +206,9 @@ class TableStorageIT {
     @Test
     void aReaderFinishesOnPartsThatAreRemovedMeanwhile() throws Exception {
         TableStorage table = TableStorage.open(store, TABLE, SMALL_LAYOUT);
-        PreparedBlock block = table.prepare("a", small(1, 1, 2, 3));
+        List<PartFact> block = table.prepare("a", small(1, 1, 2, 3));
         publish(table, block, 1);
-        PartId id = block.facts(TABLE).getFirst().partId();
+        PartId id = block.getFirst().partId();
         PartSnapshot snapshot = table.snapshot();
         StoredPart sending = store.retain(id).orElseThrow();
         table.change().remove(id).commit();
@@ -228,9 +228,9 @@ class TableStorageIT {
     @Test
     void theAppliedIndexIsDurableWithThePartSet() {
         TableStorage table = TableStorage.open(store, TABLE, SMALL_LAYOUT);
-        PreparedBlock block = table.prepare("a", small(1, 1));
+        List<PartFact> block = table.prepare("a", small(1, 1));
         PartSetChange change = table.change()
-                .add(block.facts(TABLE).getFirst().at(7), "r")
+                .add(block.getFirst().at(7), "r")
                 .put(store.space("replica"), "applied",
                         "7".getBytes(StandardCharsets.UTF_8));
         change.commit();
@@ -244,9 +244,9 @@ class TableStorageIT {
     @Test
     void aKnownPartBecomesVisibleWhenItsBytesArriveFromAnotherStore(@TempDir Path otherDirectory) throws Exception {
         TableStorage origin = TableStorage.open(store, TABLE, SMALL_LAYOUT);
-        PreparedBlock block = origin.prepare("a", small(1, 3, 1, 2));
+        List<PartFact> block = origin.prepare("a", small(1, 3, 1, 2));
         publish(origin, block, 4);
-        PartFact fact = block.facts(TABLE).getFirst().at(4);
+        PartFact fact = block.getFirst().at(4);
         try (PartStore otherStore = PartStore.open(otherDirectory, StoreOptions.DEFAULT)) {
             TableStorage replica = TableStorage.open(otherStore, TABLE, SMALL_LAYOUT);
             replica.change().add(fact, "replica-1").commit();
@@ -270,8 +270,8 @@ class TableStorageIT {
     @Test
     void bytesOfAPartThatWasDroppedMeanwhileGoAgain(@TempDir Path otherDirectory) throws Exception {
         TableStorage origin = TableStorage.open(store, TABLE, SMALL_LAYOUT);
-        PreparedBlock block = origin.prepare("a", small(1, 1));
-        PartFact fact = block.facts(TABLE).getFirst().at(4);
+        List<PartFact> block = origin.prepare("a", small(1, 1));
+        PartFact fact = block.getFirst().at(4);
         try (PartStore otherStore = PartStore.open(otherDirectory, StoreOptions.DEFAULT)) {
             TableStorage replica = TableStorage.open(otherStore, TABLE, SMALL_LAYOUT);
             replica.change().add(fact, "r").commit();
@@ -374,12 +374,12 @@ class TableStorageIT {
     @Test
     void addingAPartTwiceChangesNothing() {
         TableStorage table = TableStorage.open(store, TABLE, SMALL_LAYOUT);
-        PreparedBlock block = table.prepare("a", small(1, 1));
+        List<PartFact> block = table.prepare("a", small(1, 1));
         publish(table, block, 1);
         publish(table, block, 2);
         assertThat(keys(table)).containsExactly(1L);
         assertThat(table.partSet().getFirst().fact().minBlock()).isEqualTo(1);
-        assertThatThrownBy(() -> table.change().add(block.facts(TABLE).getFirst(), "r")).isInstanceOf(
+        assertThatThrownBy(() -> table.change().add(block.getFirst(), "r")).isInstanceOf(
                 IllegalArgumentException.class);
         table.close();
     }

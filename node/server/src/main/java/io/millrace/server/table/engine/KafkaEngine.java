@@ -3,8 +3,8 @@ package io.millrace.server.table.engine;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.SourceBlock;
-import io.millrace.ingest.block.UncommittedBlock;
 import io.millrace.ingest.block.VirtualColumn;
 import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.consume.Tuning;
@@ -93,7 +93,7 @@ public final class KafkaEngine implements TableEngine {
             }
 
             @Override
-            public UncommittedBlock prepare(SourceBlock block) {
+            public PreparedInsert prepare(SourceBlock block) {
                 throw new IllegalStateException("never started");
             }
         }).close();

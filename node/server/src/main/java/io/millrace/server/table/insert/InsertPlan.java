@@ -26,7 +26,7 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, Lis
     record View(String name, String id, int version, CompiledView program, InsertPlan target) {}
 
     /** Complete rows for one table. */
-    record Routed(InsertPlan plan, Block block, String viewPath, int viewVersion) {}
+    record Routed(TableEngine table, Block block, String viewPath, int viewVersion) {}
 
     /** Columns of the table, virtual ones included, that its views read. */
     Set<String> columnsOfViews() {
@@ -47,7 +47,7 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, Lis
 
     private void insert(Block given, @Nullable OmittedMask omitted, String path, int version, Consumer<Routed> out) {
         Block complete = columns == null ? given : columns.complete(given, omitted);
-        out.accept(new Routed(this, complete, path, version));
+        out.accept(new Routed(table, complete, path, version));
         pass(complete, path, out);
     }
 

@@ -70,11 +70,11 @@ public final class TableWriter {
         long number = options.token().isEmpty() ? 0 : blockNumber;
         List<InsertPlan.Routed> routed = new ArrayList<>();
         if (plan.table().entry().kind().has(TableKind.Feature.STREAM)) {
-            routed.add(new InsertPlan.Routed(plan, block, "", 0));
+            routed.add(new InsertPlan.Routed(plan.table(), block, "", 0));
         } else {
             plan.insert(block, omitted, routed::add);
         }
-        try (RoutedInsert insert = RoutedInsert.prepare(UUID.randomUUID().toString(), routed, List.of(),
+        try (PreparedWrites insert = PreparedWrites.prepare(UUID.randomUUID().toString(), routed, List.of(),
                 (viewPath, write) -> hash(viewPath, write.isDeduplicating(), source, number), options.maxPartitions(),
                 inserter)) {
             commit(insert);
@@ -89,7 +89,7 @@ public final class TableWriter {
         return isWanted ? Optional.of(BlockHashes.ofInsert(source, number, viewPath)) : Optional.empty();
     }
 
-    private void commit(RoutedInsert insert) {
+    private void commit(PreparedWrites insert) {
         Deadline deadline = Deadline.after(ticker, options.timeout());
         Duration pause = FIRST_PAUSE;
         while (true) {

@@ -1,13 +1,11 @@
 package io.millrace.server.table.insert;
 
-import io.millrace.coordination.commit.CommitOutcome;
-import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.meter.Histogram;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.SourceBlock;
-import io.millrace.ingest.block.UncommittedBlock;
 import io.millrace.storage.replica.BlockInserter;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -45,7 +43,7 @@ public final class ViewSink implements BlockSink {
     }
 
     @Override
-    public UncommittedBlock prepare(SourceBlock source) {
+    public PreparedInsert prepare(SourceBlock source) {
         InsertPlan plan = plans.get();
         if (plan.views().isEmpty()) {
             // The last view was dropped while the block was being filled: its rows must stay in Kafka.
@@ -64,23 +62,7 @@ public final class ViewSink implements BlockSink {
             views.record(ticker.nanoTime() - startNs);
         }
         // No block hash: the ledger's version lets each range in once, and a range read again after a seek is wanted again.
-        RoutedInsert insert = RoutedInsert.prepare(source.token(), routed, source.ranges(),
+        return PreparedWrites.prepare(source.token(), routed, source.ranges(),
                 (viewPath, write) -> Optional.empty(), maxPartitions, inserter);
-        return new UncommittedBlock() {
-            @Override
-            public CommitOutcome commit(List<LedgerAdvance> advances) {
-                return insert.commit(advances);
-            }
-
-            @Override
-            public boolean keepsRows() {
-                return insert.keepsRows();
-            }
-
-            @Override
-            public void close() {
-                insert.close();
-            }
-        };
     }
 }

@@ -33,7 +33,7 @@ final class InsertPlannerTest {
 
     private static List<String> routes(InsertPlan plan, Map<String, Long> row) {
         List<String> routes = new ArrayList<>();
-        plan.insert(TableFixture.row(row), null, r -> routes.add(r.plan().table().entry().name().name() + " by "
+        plan.insert(TableFixture.row(row), null, r -> routes.add(r.table().entry().name().name() + " by "
                 + r.viewPath().replaceAll("0{8}-0{4}-0{4}-0{4}-0{11}", "v") + " a="
                 + TableFixture.value(r.block(), "a", 0)));
         return routes;

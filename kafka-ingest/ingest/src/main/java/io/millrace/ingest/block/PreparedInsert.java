@@ -5,7 +5,7 @@ import io.millrace.coordination.commit.LedgerAdvance;
 import java.util.List;
 
 /** A block whose parts are written but which no one knows of yet. Owned by the consumer's commit thread. */
-public interface UncommittedBlock extends AutoCloseable {
+public interface PreparedInsert extends AutoCloseable {
     /**
      * The one multi: every target and every ledger, or nothing. When it is known to be applied the parts have become visible
      * before this returns. May be called again with the same advances after a RetriableException or an

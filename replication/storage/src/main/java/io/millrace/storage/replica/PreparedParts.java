@@ -13,6 +13,7 @@ import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.time.Deadline;
 import java.time.Duration;
@@ -22,9 +23,9 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** An insert whose parts are written and that nobody knows of yet. Owned by the inserting thread. */
-public final class PendingInsert implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(PendingInsert.class);
+/** The parts of one insert: written, but not committed yet. Owned by the inserting thread. */
+public final class PreparedParts implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(PreparedParts.class);
 
     private enum Fate {
         /** Certainly not in the log. */
@@ -35,13 +36,39 @@ public final class PendingInsert implements AutoCloseable {
         UNKNOWN
     }
 
+    /** The parts of one target. */
+    record OfTarget(InsertTarget target, List<PartFact> parts) {
+        OfTarget {
+            parts = List.copyOf(parts);
+        }
+
+        /** Removes the parts, now or later; only when the log certainly does not name them. */
+        void discard() {
+            target.table().discard(ids());
+        }
+
+        /** The log names them at this index or below, or never will. */
+        void judgeAt(long logIndex) {
+            target.table().judgeAt(logIndex, ids());
+        }
+
+        /** Perhaps in the log, perhaps still to come; nobody asks again. */
+        void settleLater() {
+            target.table().settleLater(ids());
+        }
+
+        private List<PartId> ids() {
+            return parts.stream().map(PartFact::partId).toList();
+        }
+    }
+
     private final ReplicaContext context;
     private final Duration visibleTimeout;
     private final String token;
-    private final List<PreparedTarget> targets;
+    private final List<OfTarget> targets;
     private Fate fate = Fate.ABSENT;
 
-    PendingInsert(ReplicaContext context, Duration visibleTimeout, String token, List<PreparedTarget> targets) {
+    PreparedParts(ReplicaContext context, Duration visibleTimeout, String token, List<OfTarget> targets) {
         this.context = context;
         this.visibleTimeout = visibleTimeout;
         this.token = token;
@@ -61,7 +88,7 @@ public final class PendingInsert implements AutoCloseable {
      * @throws UnknownOutcomeException perhaps applied; call again with the same advances, or close it
      */
     public CommitOutcome commit(List<LedgerAdvance> ledgers) {
-        List<PreparedTarget> wanted = targets.stream().filter(t -> !t.parts().isEmpty()).toList();
+        List<OfTarget> wanted = targets.stream().filter(t -> !t.parts().isEmpty()).toList();
         if (ledgers.isEmpty() && wanted.isEmpty()) {
             return new CommitOutcome.Committed(List.of(), Map.<LedgerKey, Integer> of());
         }
@@ -129,7 +156,7 @@ public final class PendingInsert implements AutoCloseable {
         };
     }
 
-    private void count(List<PreparedTarget> wanted, List<TargetResult> results) {
+    private void count(List<OfTarget> wanted, List<TargetResult> results) {
         for (int i = 0; i < wanted.size(); i++) {
             if (results.get(i) instanceof TargetResult.Logged) {
                 for (PartFact part : wanted.get(i).parts()) {
@@ -141,8 +168,8 @@ public final class PendingInsert implements AutoCloseable {
         }
     }
 
-    private static void judgeLater(List<PreparedTarget> wanted, Map<TablePath, Long> decidedBy) {
-        for (PreparedTarget target : wanted) {
+    private static void judgeLater(List<OfTarget> wanted, Map<TablePath, Long> decidedBy) {
+        for (OfTarget target : wanted) {
             Long logIndex = decidedBy.get(target.target().table().path());
             if (logIndex != null) {
                 target.judgeAt(logIndex);
@@ -156,7 +183,7 @@ public final class PendingInsert implements AutoCloseable {
      * A table that is not entered under its path yet, or no more, must not write to whatever log is there; and when it is
      * attached again, what was prepared before is judged by what the log has then.
      */
-    private static void requireRegistered(List<PreparedTarget> wanted) {
+    private static void requireRegistered(List<OfTarget> wanted) {
         String why = whyNotRegistered(wanted);
         if (!why.isEmpty()) {
             throw new RetriableException(why);
@@ -164,8 +191,8 @@ public final class PendingInsert implements AutoCloseable {
     }
 
     /** Empty if all are. */
-    private static String whyNotRegistered(List<PreparedTarget> wanted) {
-        for (PreparedTarget t : wanted) {
+    private static String whyNotRegistered(List<OfTarget> wanted) {
+        for (OfTarget t : wanted) {
             ReplicaSummary view = t.target().table().view();
             boolean isIn = view.phase() == ReplicaPhase.FOLLOWING || view.phase() == ReplicaPhase.CLONING;
             if (!isIn) {
@@ -176,14 +203,14 @@ public final class PendingInsert implements AutoCloseable {
         return "";
     }
 
-    private TargetCommit targetCommit(PreparedTarget t) {
+    private TargetCommit targetCommit(OfTarget t) {
         InsertTarget target = t.target();
         return new TargetCommit(target.table().path(),
                 new LogEntry.PartsAdded(token, target.table().replica(), target.viewPath(),
                         target.viewVersion(), target.hash(), t.parts()));
     }
 
-    private static void discardDuplicates(List<PreparedTarget> wanted, List<TargetResult> results) {
+    private static void discardDuplicates(List<OfTarget> wanted, List<TargetResult> results) {
         for (int i = 0; i < wanted.size(); i++) {
             if (results.get(i) instanceof TargetResult.AlreadyThere) {
                 wanted.get(i).discard();
@@ -191,7 +218,7 @@ public final class PendingInsert implements AutoCloseable {
         }
     }
 
-    private void awaitVisible(List<PreparedTarget> wanted, List<TargetResult> results) {
+    private void awaitVisible(List<OfTarget> wanted, List<TargetResult> results) {
         Deadline deadline = Deadline.after(context.ticker(), visibleTimeout);
         List<String> late = new ArrayList<>();
         for (int i = 0; i < wanted.size(); i++) {
@@ -212,10 +239,10 @@ public final class PendingInsert implements AutoCloseable {
     @Override
     public void close() {
         switch (fate) {
-            case ABSENT -> targets.forEach(PreparedTarget::discard);
+            case ABSENT -> targets.forEach(OfTarget::discard);
             case UNKNOWN -> {
                 context.committer().forget(token);
-                targets.forEach(PreparedTarget::settleLater);
+                targets.forEach(OfTarget::settleLater);
             }
             case LEFT_TO_STATE -> {
             }

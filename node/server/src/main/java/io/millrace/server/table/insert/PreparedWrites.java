@@ -4,10 +4,11 @@ import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.SourceRange;
+import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.server.table.engine.TableWrite;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.InsertTarget;
-import io.millrace.storage.replica.PendingInsert;
+import io.millrace.storage.replica.PreparedParts;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
@@ -18,14 +19,14 @@ import java.util.function.BiFunction;
 /**
  * The rows of one block for all targets of a plan, prepared: parts written, nothing visible. Owned by the inserting thread.
  */
-final class RoutedInsert implements AutoCloseable {
-    private final PendingInsert pending;
+final class PreparedWrites implements PreparedInsert {
+    private final PreparedParts parts;
     private final List<Runnable> afterCommit;
     private final List<Runnable> beforeCommit;
     private boolean isSent;
 
-    private RoutedInsert(PendingInsert pending, List<Runnable> afterCommit, List<Runnable> beforeCommit) {
-        this.pending = pending;
+    private PreparedWrites(PreparedParts parts, List<Runnable> afterCommit, List<Runnable> beforeCommit) {
+        this.parts = parts;
         this.afterCommit = afterCommit;
         this.beforeCommit = beforeCommit;
     }
@@ -35,15 +36,15 @@ final class RoutedInsert implements AutoCloseable {
      *
      * @param hashes what deduplicates rows that came by a view path; empty for none
      */
-    static RoutedInsert prepare(String token, List<InsertPlan.Routed> routed, List<SourceRange> ranges,
+    static PreparedWrites prepare(String token, List<InsertPlan.Routed> routed, List<SourceRange> ranges,
             BiFunction<String, TableWrite.Parts, Optional<BlockHash>> hashes, long maxPartitions,
             BlockInserter inserter) {
-        List<InsertTarget> parts = new ArrayList<>();
+        List<InsertTarget> targets = new ArrayList<>();
         List<Runnable> afterCommit = new ArrayList<>();
         List<Runnable> beforeCommit = new ArrayList<>();
         for (InsertPlan.Routed r : routed) {
-            switch (r.plan().table().write(r.block(), ranges, maxPartitions)) {
-                case TableWrite.Parts write -> parts.add(new InsertTarget(write.replica(), write.rows(), r.viewPath(),
+            switch (r.table().write(r.block(), ranges, maxPartitions)) {
+                case TableWrite.Parts write -> targets.add(new InsertTarget(write.replica(), write.rows(), r.viewPath(),
                         r.viewVersion(), hashes.apply(r.viewPath(), write)));
                 case TableWrite.BeforeCommit write -> beforeCommit.add(write.send());
                 case TableWrite.AfterCommit write -> afterCommit.add(write.keep());
@@ -52,16 +53,17 @@ final class RoutedInsert implements AutoCloseable {
                 }
             }
         }
-        return new RoutedInsert(inserter.prepare(token, parts), afterCommit, beforeCommit);
+        return new PreparedWrites(inserter.prepare(token, targets), afterCommit, beforeCommit);
     }
 
     /** Commits; may be called again after a RetriableException or UnknownOutcomeException. */
-    CommitOutcome commit(List<LedgerAdvance> ledgers) {
+    @Override
+    public CommitOutcome commit(List<LedgerAdvance> ledgers) {
         if (!isSent) {
             beforeCommit.forEach(Runnable::run);
             isSent = true;
         }
-        CommitOutcome outcome = pending.commit(ledgers);
+        CommitOutcome outcome = parts.commit(ledgers);
         switch (outcome) {
             case CommitOutcome.Committed c ->
                 afterCommit.forEach(Runnable::run);
@@ -82,12 +84,13 @@ final class RoutedInsert implements AutoCloseable {
     }
 
     /** Whether the rows themselves stay in a table; parts and messages have copies. */
-    boolean keepsRows() {
+    @Override
+    public boolean keepsRows() {
         return !afterCommit.isEmpty();
     }
 
     @Override
     public void close() {
-        pending.close();
+        parts.close();
     }
 }
