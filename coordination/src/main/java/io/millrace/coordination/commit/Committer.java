@@ -12,6 +12,7 @@ import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Committer {
     private static final Duration CONFLICT_PAUSE = Duration.ofMillis(2);
+private static final Duration READ_PAUSE = Duration.ofMillis(20);
 
     private final Znodes znodes;
     private final WriterFence fence;
@@ -174,7 +176,7 @@ public final class Committer {
 
     /** A short pause before the next attempt, so that a lagging server is not asked in a tight loop. */
     private static void requireTime(Deadline deadline, RuntimeException cause) {
-        if (deadline.isPassed() || !deadline.sleep(CONFLICT_PAUSE)) {
+        if (!Retry.every(CONFLICT_PAUSE).pause(deadline)) {
             throw new RetriableException("not applied within the deadline", cause);
         }
     }
@@ -337,15 +339,7 @@ public final class Committer {
         }
 
         private Optional<Znode> readSettled(String path) {
-            while (true) {
-                try {
-                    return fence.readSettled(() -> znodes.read(path));
-                } catch (RetriableException e) {
-                    if (deadline.isPassed() || !deadline.sleep(Duration.ofMillis(20))) {
-                        throw e;
-                    }
-                }
-            }
+return Retry.every(READ_PAUSE).call(deadline, List.of(RetriableException.class), () -> fence.readSettled(() -> znodes.read(path)), (last, _) -> last);
         }
 
         private CommitOutcome committed(List<Long> indexes) {

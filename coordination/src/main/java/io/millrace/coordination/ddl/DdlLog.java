@@ -6,6 +6,7 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.FencedWrite;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.ChildCounts;
 import io.millrace.coordination.znode.Watch;
 import io.millrace.coordination.znode.Znode;
@@ -226,19 +227,18 @@ public final class DdlLog {
      * @return the results by node; nodes are missing if the deadline came first, or the thread was interrupted
      */
     public Map<String, DdlResult> awaitResults(long index, Set<String> nodes, Deadline deadline) {
-        Duration pause = FIRST_PAUSE;
+        Retry retry = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE);
         Map<String, DdlResult> results = Map.of();
         while (true) {
             try {
                 results = results(index, nodes);
             } catch (RetriableException e) {
                 // What was seen before counts; the connection may come back before the deadline.
-                pause = LONGEST_PAUSE;
+retry = Retry.every(LONGEST_PAUSE);
             }
-            if (results.size() == nodes.size() || deadline.isPassed() || !deadline.sleep(pause)) {
+            if (results.size() == nodes.size() || !retry.pause(deadline)) {
                 return results;
             }
-            pause = pause.compareTo(LONGEST_PAUSE) < 0 ? pause.plus(pause) : LONGEST_PAUSE;
         }
     }
 

@@ -6,6 +6,7 @@ import io.millrace.coordination.failure.NotConnectedException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
@@ -68,7 +69,8 @@ public final class WriterFence {
             String instanceId, Duration timeout, Failpoints failpoints) {
         WriterRecord mine = new WriterRecord(installationId, instanceId, FormatLevel.CURRENT);
         String path = WriterRecord.path(node);
-        Backoff backoff = new Backoff(Deadline.after(ticker, timeout));
+        Deadline deadline = Deadline.after(ticker, timeout);
+Retry retry = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE);
         while (true) {
             try {
                 znodes.ensurePath(WriterRecord.ROOT);
@@ -90,7 +92,7 @@ public final class WriterFence {
                 return new WriterFence(znodes, ticker, node, mine, version + 1, failpoints);
             } catch (ZnodeConflictException | UnknownOutcomeException | RetriableException e) {
                 // Each write expects what was read, so that sending it again is harmless; then the read tells.
-                if (!backoff.pause()) {
+                if (!retry.pause(deadline)) {
                     // The session tells for how long there is none; here that would be another message at each try.
                     String why = e instanceof NotConnectedException ? "no connection" : String.valueOf(e.getMessage());
                     throw new RetriableException(
@@ -125,7 +127,7 @@ public final class WriterFence {
      * @throws UnknownOutcomeException still unknown at the deadline; see {@link #settle}
      */
     public <R> R write(FencedWrite<R> write, Deadline deadline) {
-        Backoff backoff = new Backoff(deadline);
+        Retry retry = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE);
         while (true) {
             int used = version.get();
             List<ZnodeOp> ops = new ArrayList<>();
@@ -153,7 +155,7 @@ public final class WriterFence {
                 }
                 failure = e;
             }
-            if (!backoff.pause()) {
+            if (!retry.pause(deadline)) {
                 throw new RetriableException("not applied within the deadline", failure);
             }
         }
@@ -195,7 +197,7 @@ public final class WriterFence {
 
     private <R> Optional<R> settle(int used, Supplier<Optional<R>> find, Deadline deadline,
             @Nullable UnknownOutcomeException cause) {
-        Backoff backoff = new Backoff(deadline);
+        Retry retry = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE);
         while (true) {
             RuntimeException failure;
             try {
@@ -208,7 +210,7 @@ public final class WriterFence {
                 failure = e;
             }
             // Without a connection it has waited long enough, as in write.
-            if (failure instanceof NotConnectedException || !backoff.pause()) {
+            if (failure instanceof NotConnectedException || !retry.pause(deadline)) {
                 if (cause != null) {
                     failure.addSuppressed(cause);
                 }
@@ -281,24 +283,5 @@ public final class WriterFence {
     /** The node's ticker, for deadlines of writes. */
     public Ticker ticker() {
         return ticker;
-    }
-
-    /** Doubling pauses up to a deadline. Used by one call on one thread. */
-    private static final class Backoff {
-        private final Deadline deadline;
-        private Duration pause = FIRST_PAUSE;
-
-        Backoff(Deadline deadline) {
-            this.deadline = deadline;
-        }
-
-        /** Sleeps; false when the deadline has come or the thread was interrupted. */
-        boolean pause() {
-            if (deadline.isPassed() || !deadline.sleep(pause)) {
-                return false;
-            }
-            pause = pause.multipliedBy(2).compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause.multipliedBy(2);
-            return true;
-        }
     }
 }

@@ -5,6 +5,7 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znode;
@@ -98,7 +99,7 @@ public final class LedgerNames {
             } catch (ZnodeConflictException | UnknownOutcomeException | RetriableException e) {
                 failure = e;
             }
-            if (deadline.isPassed() || !deadline.sleep(PAUSE)) {
+            if (!Retry.every(PAUSE).pause(deadline)) {
                 throw new RetriableException("whose ledgers " + named.parentPath() + " has was not decided within "
                         + timeout, failure);
             }

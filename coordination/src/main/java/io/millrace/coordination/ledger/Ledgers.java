@@ -5,6 +5,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znode;
@@ -92,12 +93,13 @@ public final class Ledgers {
      */
     public Versioned<LedgerState> takeOwnership(LedgerKey key, String owner, String topicId, long initialOffset) {
         String token = tokens.get();
-        String path = key.path();
-        Deadline deadline = Deadline.after(ticker, timeout);
-        boolean isUnknown = false;
-        while (true) {
-            RuntimeException failure;
-            try {
+return Retry.every(PAUSE).call(Deadline.after(ticker, timeout),
+List.of(ZnodeConflictException.class, UnknownOutcomeException.class, RetriableException.class),
+() -> tryTakeOwnership(key, owner, topicId, initialOffset, token), notInTime("ownership of ledger " + key + " was not taken"));
+}
+
+private Versioned<LedgerState> tryTakeOwnership(LedgerKey key, String owner, String topicId, long initialOffset, String token) {
+String path = key.path();
                 Optional<Versioned<LedgerState>> found = read(key);
                 if (found.isPresent() && found.get().value().token().equals(token)) {
                     return found.get();
@@ -114,20 +116,11 @@ public final class Ledgers {
                 int version = found.get().version();
                 znodes.multi(List.of(new ZnodeOp.SetData(path, next.encode(), version)));
                 return new Versioned<>(next, version + 1);
-            } catch (ZnodeConflictException e) {
-                failure = e;
-            } catch (UnknownOutcomeException e) {
-                isUnknown = true;
-                failure = e;
-            } catch (RetriableException e) {
-                failure = e;
             }
-            if (deadline.isPassed() || !deadline.sleep(PAUSE)) {
-                String message = "ownership of ledger " + key + " was not taken within " + timeout;
-                throw isUnknown ? new UnknownOutcomeException(message, failure)
-                        : new RetriableException(message, failure);
-            }
-        }
+
+private Retry.GiveUp notInTime(String what) {
+String message = what + " within " + timeout;
+return (last, mayBeDone) -> mayBeDone ? new UnknownOutcomeException(message, last) : new RetriableException(message, last);
     }
 
     /**
@@ -157,28 +150,9 @@ public final class Ledgers {
      * @throws UnknownOutcomeException perhaps done; call again with the same state
      */
     public Versioned<LedgerState> replace(LedgerKey key, int expectedVersion, LedgerState next) {
-        Deadline deadline = Deadline.after(ticker, timeout);
-        boolean isUnknown = false;
-        while (true) {
-            RuntimeException failure;
-            try {
-                Optional<Versioned<LedgerState>> done = tryReplace(key, expectedVersion, next);
-                if (done.isPresent()) {
-                    return done.get();
-                }
-                failure = new RetriableException("the ZooKeeper server lags behind ledger " + key);
-            } catch (UnknownOutcomeException e) {
-                isUnknown = true;
-                failure = e;
-            } catch (RetriableException e) {
-                failure = e;
-            }
-            if (deadline.isPassed() || !deadline.sleep(PAUSE)) {
-                String message = "ledger " + key + " was not replaced within " + timeout;
-                throw isUnknown ? new UnknownOutcomeException(message, failure)
-                        : new RetriableException(message, failure);
-            }
-        }
+        return Retry.every(PAUSE).call(Deadline.after(ticker, timeout), List.of(UnknownOutcomeException.class, RetriableException.class),
+() -> tryReplace(key, expectedVersion, next).orElseThrow(() -> new RetriableException("the ZooKeeper server lags behind ledger " + key)),
+notInTime("ledger " + key + " was not replaced"));
     }
 
     /** Empty if what is read is older than what has been written. */

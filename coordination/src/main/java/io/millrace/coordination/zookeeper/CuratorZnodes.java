@@ -4,6 +4,7 @@ import io.millrace.coordination.failure.NotConnectedException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.ChildCounts;
 import io.millrace.coordination.znode.Children;
@@ -394,7 +395,7 @@ public final class CuratorZnodes implements Znodes {
         if (cause instanceof KeeperException keeper && keeper.code() == KeeperException.Code.NOAUTH) {
             throw MultiRequest.refused(path, keeper.code(), keeper);
         }
-        if (deadline.isPassed() || !deadline.sleep(PAUSE)) {
+        if (!Retry.every(PAUSE).pause(deadline)) {
             throw new RetriableException("ZooKeeper did not answer in time: " + path, cause);
         }
     }

@@ -1,6 +1,10 @@
 package io.millrace.deploy.produce;
 
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.time.Ticker;
 import io.millrace.deploy.cli.CommandException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +24,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 /** Creates topics. */
 public final class Topics {
     private static final int TIMEOUT_MS = 30_000;
-    private static final int PAUSE_MS = 20;
+    private static final Duration PAUSE = Duration.ofMillis(20);
 
     private Topics() {}
 
@@ -84,18 +88,17 @@ public final class Topics {
         for (int i = 0; i < partitions; i++) {
             ends.put(new TopicPartition(topic, i), OffsetSpec.latest());
         }
-        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofMillis(TIMEOUT_MS));
         while (true) {
             try {
                 admin.listOffsets(ends).all().get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
                 return;
             } catch (ExecutionException early) {
                 // A broker that is busy may not have heard yet of the topic that it has made.
-                if (!(early.getCause() instanceof UnknownTopicOrPartitionException) || System.nanoTime() > deadlineNs) {
+                if (!(early.getCause() instanceof UnknownTopicOrPartitionException) || !Retry.every(PAUSE).pauseInterruptibly(deadline)) {
                     throw early;
                 }
             }
-            Thread.sleep(PAUSE_MS);
         }
     }
 }

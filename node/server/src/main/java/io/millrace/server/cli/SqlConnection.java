@@ -1,5 +1,8 @@
 package io.millrace.server.cli;
 
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.time.Ticker;
 import io.millrace.server.access.TlsOptions;
 import io.millrace.server.terminal.UsageException;
 import java.io.IOException;
@@ -67,7 +70,7 @@ final class SqlConnection implements AutoCloseable {
      */
     Outcome execute(Body body, String format, OutputStream out) throws ClientFailure, InterruptedException {
         cancelled = false;
-        long giveUpNs = System.nanoTime() + LOCKED_PATIENCE.toNanos();
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, LOCKED_PATIENCE);
         while (true) {
             HttpResponse<InputStream> response = open(body, format);
             try (InputStream answer = response.body()) {
@@ -76,9 +79,10 @@ final class SqlConnection implements AutoCloseable {
                     return copy(response, answer, out);
                 }
                 String code = response.headers().firstValue("X-ClickHouse-Exception-Code").orElse("");
-                if (code.equals(SESSION_IS_LOCKED) && System.nanoTime() < giveUpNs && !cancelled) {
-                    Thread.sleep(LOCKED_PAUSE.toMillis());
-                } else if (code.equals(SESSION_NOT_FOUND) && sessionKnown) {
+                if (code.equals(SESSION_IS_LOCKED) && !cancelled && Retry.every(LOCKED_PAUSE).pauseInterruptibly(deadline)) {
+continue;
+}
+if (code.equals(SESSION_NOT_FOUND) && sessionKnown) {
                     sessionKnown = false;
                     sessionLost = true;
                 } else {

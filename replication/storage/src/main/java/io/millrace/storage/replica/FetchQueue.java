@@ -6,6 +6,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.thread.Task;
+import io.millrace.coordination.time.Retry;
 import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.replica.Peers.Peer;
 import io.millrace.storage.store.StoredPart;
@@ -20,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  */
 final class FetchQueue implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FetchQueue.class);
-    private static final long FIRST_BACKOFF_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final long LAST_BACKOFF_NS = TimeUnit.SECONDS.toNanos(15);
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
     private static final Duration IDLE = Duration.ofSeconds(1);
     private static final int MAX_RANGES_TOLD = 20;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
@@ -155,7 +155,7 @@ final class FetchQueue implements AutoCloseable {
 
     private void retryLater(Fetch fetch, String error) {
         context.meters().failedFetches.increment();
-        long backoffNs = Math.min(LAST_BACKOFF_NS, FIRST_BACKOFF_NS << Math.min(fetch.tries(), 10));
+        long backoffNs = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE).pauseAfter(fetch.tries()).toNanos();
         if (fetch.tries() == 3) {
             LOG.warn("Part {} of {} could not be fetched in {} tries, going on trying: {}", fetch.part().partId(),
                     fetch.table().path(), fetch.tries(), error);
