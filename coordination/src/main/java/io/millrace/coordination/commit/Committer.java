@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Committer {
     private static final Duration CONFLICT_PAUSE = Duration.ofMillis(2);
-private static final Duration READ_PAUSE = Duration.ofMillis(20);
+    private static final Duration READ_PAUSE = Duration.ofMillis(20);
 
     private final Znodes znodes;
     private final WriterFence fence;
@@ -339,7 +339,9 @@ private static final Duration READ_PAUSE = Duration.ofMillis(20);
         }
 
         private Optional<Znode> readSettled(String path) {
-return Retry.every(READ_PAUSE).call(deadline, List.of(RetriableException.class), () -> fence.readSettled(() -> znodes.read(path)), (last, _) -> last);
+            return Retry.every(READ_PAUSE)
+                    .call(deadline, List.of(RetriableException.class), () -> fence.readSettled(() -> znodes.read(path)),
+                            (last, _) -> last);
         }
 
         private CommitOutcome committed(List<Long> indexes) {

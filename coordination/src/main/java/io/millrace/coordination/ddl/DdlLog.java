@@ -234,7 +234,7 @@ public final class DdlLog {
                 results = results(index, nodes);
             } catch (RetriableException e) {
                 // What was seen before counts; the connection may come back before the deadline.
-retry = Retry.every(LONGEST_PAUSE);
+                retry = Retry.every(LONGEST_PAUSE);
             }
             if (results.size() == nodes.size() || !retry.pause(deadline)) {
                 return results;

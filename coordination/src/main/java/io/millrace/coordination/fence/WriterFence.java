@@ -70,7 +70,7 @@ public final class WriterFence {
         WriterRecord mine = new WriterRecord(installationId, instanceId, FormatLevel.CURRENT);
         String path = WriterRecord.path(node);
         Deadline deadline = Deadline.after(ticker, timeout);
-Retry retry = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE);
+        Retry retry = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE);
         while (true) {
             try {
                 znodes.ensurePath(WriterRecord.ROOT);

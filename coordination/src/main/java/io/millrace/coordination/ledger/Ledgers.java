@@ -93,34 +93,38 @@ public final class Ledgers {
      */
     public Versioned<LedgerState> takeOwnership(LedgerKey key, String owner, String topicId, long initialOffset) {
         String token = tokens.get();
-return Retry.every(PAUSE).call(Deadline.after(ticker, timeout),
-List.of(ZnodeConflictException.class, UnknownOutcomeException.class, RetriableException.class),
-() -> tryTakeOwnership(key, owner, topicId, initialOffset, token), notInTime("ownership of ledger " + key + " was not taken"));
-}
+        return Retry.every(PAUSE)
+                .call(Deadline.after(ticker, timeout),
+                        List.of(ZnodeConflictException.class, UnknownOutcomeException.class, RetriableException.class),
+                        () -> tryTakeOwnership(key, owner, topicId, initialOffset, token),
+                        notInTime("ownership of ledger " + key + " was not taken"));
+    }
 
-private Versioned<LedgerState> tryTakeOwnership(LedgerKey key, String owner, String topicId, long initialOffset, String token) {
-String path = key.path();
-                Optional<Versioned<LedgerState>> found = read(key);
-                if (found.isPresent() && found.get().value().token().equals(token)) {
-                    return found.get();
-                }
-                if (found.isEmpty()) {
-                    znodes.ensurePath(key.parentPath());
-                    LedgerState first = new LedgerState(topicId, initialOffset, -1, owner, 1, Counters.ZERO, List.of(),
-                            token);
-                    znodes.multi(List.of(new ZnodeOp.Create(path, first.encode(), CreateMode.PERSISTENT)));
-                    return new Versioned<>(first, 0);
-                }
-                LedgerState old = found.get().value();
-                LedgerState next = old.takenBy(owner, token);
-                int version = found.get().version();
-                znodes.multi(List.of(new ZnodeOp.SetData(path, next.encode(), version)));
-                return new Versioned<>(next, version + 1);
-            }
+    private Versioned<LedgerState> tryTakeOwnership(LedgerKey key, String owner, String topicId, long initialOffset,
+            String token) {
+        String path = key.path();
+        Optional<Versioned<LedgerState>> found = read(key);
+        if (found.isPresent() && found.get().value().token().equals(token)) {
+            return found.get();
+        }
+        if (found.isEmpty()) {
+            znodes.ensurePath(key.parentPath());
+            LedgerState first = new LedgerState(topicId, initialOffset, -1, owner, 1, Counters.ZERO, List.of(),
+                    token);
+            znodes.multi(List.of(new ZnodeOp.Create(path, first.encode(), CreateMode.PERSISTENT)));
+            return new Versioned<>(first, 0);
+        }
+        LedgerState old = found.get().value();
+        LedgerState next = old.takenBy(owner, token);
+        int version = found.get().version();
+        znodes.multi(List.of(new ZnodeOp.SetData(path, next.encode(), version)));
+        return new Versioned<>(next, version + 1);
+    }
 
-private Retry.GiveUp notInTime(String what) {
-String message = what + " within " + timeout;
-return (last, mayBeDone) -> mayBeDone ? new UnknownOutcomeException(message, last) : new RetriableException(message, last);
+    private Retry.GiveUp notInTime(String what) {
+        String message = what + " within " + timeout;
+        return (last, mayBeDone) -> mayBeDone ? new UnknownOutcomeException(message, last)
+                : new RetriableException(message, last);
     }
 
     /**
@@ -150,9 +154,11 @@ return (last, mayBeDone) -> mayBeDone ? new UnknownOutcomeException(message, las
      * @throws UnknownOutcomeException perhaps done; call again with the same state
      */
     public Versioned<LedgerState> replace(LedgerKey key, int expectedVersion, LedgerState next) {
-        return Retry.every(PAUSE).call(Deadline.after(ticker, timeout), List.of(UnknownOutcomeException.class, RetriableException.class),
-() -> tryReplace(key, expectedVersion, next).orElseThrow(() -> new RetriableException("the ZooKeeper server lags behind ledger " + key)),
-notInTime("ledger " + key + " was not replaced"));
+        return Retry.every(PAUSE)
+                .call(Deadline.after(ticker, timeout), List.of(UnknownOutcomeException.class, RetriableException.class),
+                        () -> tryReplace(key, expectedVersion, next).orElseThrow(
+                                () -> new RetriableException("the ZooKeeper server lags behind ledger " + key)),
+                        notInTime("ledger " + key + " was not replaced"));
     }
 
     /** Empty if what is read is older than what has been written. */

@@ -49,7 +49,8 @@ public final class Retry {
      *
      * @param retried the failures that are worth another try; others are thrown at once
      */
-    public <T> T call(Deadline deadline, List<Class<? extends RuntimeException>> retried, Supplier<T> attempt, GiveUp giveUp) {
+    public <T> T call(Deadline deadline, List<Class<? extends RuntimeException>> retried, Supplier<T> attempt,
+            GiveUp giveUp) {
         boolean mayBeDone = false;
         while (true) {
             try {
@@ -76,15 +77,15 @@ public final class Retry {
     }
 
     /** As {@link #pause}, for callers that pass an interrupt on as an exception. */
-public boolean pauseInterruptibly(Deadline deadline) throws InterruptedException {
-boolean hasPaused = pause(deadline);
-if (Thread.interrupted()) {
-throw new InterruptedException();
-}
-return hasPaused;
-}
+    public boolean pauseInterruptibly(Deadline deadline) throws InterruptedException {
+        boolean hasPaused = pause(deadline);
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        return hasPaused;
+    }
 
-/** Counts one more failure and tells how long to wait after it. */
+    /** Counts one more failure and tells how long to wait after it. */
     public Duration nextPause() {
         return pauseAfter(failures++);
     }

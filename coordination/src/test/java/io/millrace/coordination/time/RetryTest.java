@@ -39,7 +39,9 @@ final class RetryTest {
     @Test
     void jitterTakesAtMostHalfAndFollowsTheSeed() {
         Supplier<List<Long>> pausesMs = () -> Stream.generate(Retry.withJitter(FIRST, FIRST, new Random(1))::nextPause)
-                .limit(200).map(Duration::toMillis).toList();
+                .limit(200)
+                .map(Duration::toMillis)
+                .toList();
         assertThat(pausesMs.get()).containsOnly(5L, 6L, 7L, 8L, 9L, 10L).isEqualTo(pausesMs.get());
     }
 
@@ -74,7 +76,7 @@ final class RetryTest {
         boolean mayGoOn = retry.pause(deadline);
         assertThat(Thread.interrupted()).isTrue();
         assertThat(mayGoOn).isFalse();
-Thread.currentThread().interrupt();
-assertThatThrownBy(() -> retry.pauseInterruptibly(deadline)).isInstanceOf(InterruptedException.class);
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(() -> retry.pauseInterruptibly(deadline)).isInstanceOf(InterruptedException.class);
     }
 }

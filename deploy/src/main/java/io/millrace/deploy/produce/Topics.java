@@ -95,7 +95,8 @@ public final class Topics {
                 return;
             } catch (ExecutionException early) {
                 // A broker that is busy may not have heard yet of the topic that it has made.
-                if (!(early.getCause() instanceof UnknownTopicOrPartitionException) || !Retry.every(PAUSE).pauseInterruptibly(deadline)) {
+                if (!(early.getCause() instanceof UnknownTopicOrPartitionException)
+                        || !Retry.every(PAUSE).pauseInterruptibly(deadline)) {
                     throw early;
                 }
             }

@@ -79,10 +79,11 @@ final class SqlConnection implements AutoCloseable {
                     return copy(response, answer, out);
                 }
                 String code = response.headers().firstValue("X-ClickHouse-Exception-Code").orElse("");
-                if (code.equals(SESSION_IS_LOCKED) && !cancelled && Retry.every(LOCKED_PAUSE).pauseInterruptibly(deadline)) {
-continue;
-}
-if (code.equals(SESSION_NOT_FOUND) && sessionKnown) {
+                if (code.equals(SESSION_IS_LOCKED) && !cancelled
+                        && Retry.every(LOCKED_PAUSE).pauseInterruptibly(deadline)) {
+                    continue;
+                }
+                if (code.equals(SESSION_NOT_FOUND) && sessionKnown) {
                     sessionKnown = false;
                     sessionLost = true;
                 } else {
