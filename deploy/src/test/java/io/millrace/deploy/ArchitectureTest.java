@@ -67,7 +67,7 @@ final class ArchitectureTest {
                     "source block", "consume produce"),
             new MavenModule("node/sql", "values formats", "grammar syntax json time value", "parser settings",
                     "function",
-                    "aggregate expression table", "plan", "analysis", "execution"),
+                    "aggregate expression table", "plan", "operator", "analysis", "execution"),
             new MavenModule("node/server", "coordination values storage formats ingest sql",
                     "config meter query catalog terminal",
                     "access ddl system", "table", "statement initial watch failpoint", "http rpc", "cli admin", "main"),

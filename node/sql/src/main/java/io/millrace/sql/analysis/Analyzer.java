@@ -6,11 +6,11 @@ import io.millrace.sql.expression.Layout;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
+import io.millrace.sql.operator.Operator;
+import io.millrace.sql.operator.Run;
 import io.millrace.sql.plan.LimitByNode;
-import io.millrace.sql.plan.Operator;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
-import io.millrace.sql.plan.Run;
 import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.plan.UnionNode;
 import io.millrace.sql.settings.KnownSettings;
@@ -222,7 +222,7 @@ public final class Analyzer {
         long rows = 0;
         long bytes = 0;
         SizeLimit limit = SizeLimit.of(SizeLimit.Kind.SET, context);
-        try (Operator operator = query.node().open(run)) {
+        try (Operator operator = Operator.open(query.node(), run)) {
             Batch batch;
             while ((batch = operator.next()) != null) {
                 rows += batch.rowCount();

@@ -4,10 +4,10 @@ import io.millrace.sql.analysis.Analyzer;
 import io.millrace.sql.analysis.PlannedQuery;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
-import io.millrace.sql.plan.Operator;
+import io.millrace.sql.operator.Operator;
+import io.millrace.sql.operator.Run;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
-import io.millrace.sql.plan.Run;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.QueryContext;
@@ -91,7 +91,7 @@ public final class CompiledView {
         PlannedQuery planned = plan(context, new BlockInFlight(source, block));
         ResultColumns result = ResultColumns.ofTable(planned);
         List<Block> blocks = new ArrayList<>();
-        try (Operator operator = planned.node().open(new Run(context))) {
+        try (Operator operator = Operator.open(planned.node(), new Run(context))) {
             Batch batch;
             while ((batch = operator.next()) != null) {
                 blocks.add(result.block(batch));

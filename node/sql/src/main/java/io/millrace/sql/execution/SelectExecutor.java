@@ -2,7 +2,8 @@ package io.millrace.sql.execution;
 
 import io.millrace.sql.analysis.Analyzer;
 import io.millrace.sql.analysis.PlannedQuery;
-import io.millrace.sql.plan.Run;
+import io.millrace.sql.operator.Operator;
+import io.millrace.sql.operator.Run;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
@@ -21,7 +22,8 @@ public final class SelectExecutor {
         return context.allowance().during(() -> {
             PlannedQuery planned = new Analyzer(context, resolver).plan(query);
             Run run = new Run(context);
-            return new SelectResult(planned.names(), ResultColumns.ofAnswer(planned), run, planned.node().open(run));
+            return new SelectResult(planned.names(), ResultColumns.ofAnswer(planned), run,
+                    Operator.open(planned.node(), run));
         });
     }
 

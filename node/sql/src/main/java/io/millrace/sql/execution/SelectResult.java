@@ -1,8 +1,8 @@
 package io.millrace.sql.execution;
 
 import io.millrace.sql.expression.Batch;
-import io.millrace.sql.plan.Operator;
-import io.millrace.sql.plan.Run;
+import io.millrace.sql.operator.Operator;
+import io.millrace.sql.operator.Run;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;

@@ -1,9 +1,7 @@
 package io.millrace.sql.plan;
 
-import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
-import io.millrace.values.column.Column;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -22,17 +20,17 @@ public record JoinNode(PlanNode left, PlanNode right, List<Bound> leftKeys, List
         INNER, INNER_ANY, LEFT, LEFT_ANY, LEFT_SEMI, LEFT_ANTI, RIGHT, RIGHT_ANY, RIGHT_SEMI, RIGHT_ANTI, FULL, CROSS;
 
         /** Whether the left side is the one that is held in memory. */
-        boolean isSwapped() {
+        public boolean isSwapped() {
             return this == RIGHT || this == RIGHT_ANY || this == RIGHT_SEMI || this == RIGHT_ANTI;
         }
 
         /** Whether rows of the stream come out that have no match. */
-        boolean keepsUnmatched() {
+        public boolean keepsUnmatched() {
             return this == LEFT || this == LEFT_ANY || this == LEFT_ANTI || this == FULL;
         }
 
         /** The same, seen from the side that streams by. */
-        Kind fromStream() {
+        public Kind fromStream() {
             return switch (this) {
                 case RIGHT -> LEFT;
                 case RIGHT_ANY -> LEFT_ANY;
@@ -57,23 +55,5 @@ public record JoinNode(PlanNode left, PlanNode right, List<Bound> leftKeys, List
     @Override
     public List<PlanNode> inputs() {
         return List.of(left, right);
-    }
-
-    @Override
-    public Operator open(Run run) {
-        boolean swapped = kind.isSwapped();
-        return new HashJoin(run, swapped ? right : left, swapped ? left : right, swapped ? rightKeys : leftKeys,
-                swapped ? leftKeys
-                        : rightKeys,
-                kind.fromStream(), this);
-    }
-
-    /** Puts the columns of both sides in the layout's order. */
-    Batch output(List<Column> streamed, List<Column> held,
-            List<Column> keys, int rowCount) {
-        List<Column> all = new java.util.ArrayList<>(kind.isSwapped() ? held : streamed);
-        all.addAll(kind.isSwapped() ? streamed : held);
-        all.addAll(keys.subList(0, layout.size() - all.size()));
-        return new Batch(layout, all, rowCount);
     }
 }

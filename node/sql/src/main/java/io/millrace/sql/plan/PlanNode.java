@@ -3,13 +3,12 @@ package io.millrace.sql.plan;
 import io.millrace.sql.expression.Layout;
 import java.util.List;
 
-/** A step of a query. Immutable; may be opened any number of times. */
-public interface PlanNode {
+/** A step of a query. Immutable; may be run any number of times. */
+public sealed interface PlanNode permits AggregateNode, ArrayJoinNode, FilterNode, JoinNode, LimitByNode, LimitNode,
+        ProjectNode, ScanNode, SettingsNode, SortNode, UnionNode, ValuesNode {
     /** What the operator's batches have. */
     Layout layout();
 
     /** The nodes below. */
     List<PlanNode> inputs();
-
-    Operator open(Run run);
 }

@@ -19,9 +19,4 @@ public record SettingsNode(PlanNode input, Map<String, String> settings) impleme
     public List<PlanNode> inputs() {
         return List.of(input);
     }
-
-    @Override
-    public Operator open(Run run) {
-        return input.open(run.withSettings(settings));
-    }
 }

@@ -2,9 +2,7 @@ package io.millrace.sql.plan;
 
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Layout;
-import java.util.Iterator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Rows that are there already: the one row of a SELECT without FROM, a count that was known. */
 public record ValuesNode(Layout layout, List<Batch> batches) implements PlanNode {
@@ -21,28 +19,5 @@ public record ValuesNode(Layout layout, List<Batch> batches) implements PlanNode
     @Override
     public List<PlanNode> inputs() {
         return List.of();
-    }
-
-    @Override
-    public Operator open(Run run) {
-        Iterator<Batch> rest = batches.iterator();
-        return new Operator() {
-            @Override
-            public @Nullable Batch next() {
-                run.allowance().nextBatch();
-                while (rest.hasNext()) {
-                    Batch batch = rest.next();
-                    if (batch.rowCount() > 0) {
-                        return batch;
-                    }
-                }
-                return null;
-            }
-
-            @Override
-            public void close() {
-                // nothing is held
-            }
-        };
     }
 }

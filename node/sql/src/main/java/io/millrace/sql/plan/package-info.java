@@ -1,6 +1,4 @@
-/**
- * Query plans: a tree of immutable nodes, each of which opens an operator that pulls batches from the operators below it.
- */
+/** Query plans as data: a tree of immutable nodes. The package {@code operator} runs them. */
 @NullMarked
 package io.millrace.sql.plan;
 

@@ -1,9 +1,10 @@
-package io.millrace.sql.plan;
+package io.millrace.sql.operator;
 
 import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
+import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.table.SizeLimit;
 import io.millrace.sql.value.KeyIndex;
 import io.millrace.values.allowance.Allowance;
@@ -27,7 +28,7 @@ final class Aggregation {
         this.node = node;
         this.run = run;
         this.index = new KeyIndex(node.keys().stream().map(Bound::type).toList());
-        this.accumulators = node.accumulators();
+        this.accumulators = node.calls().stream().map(call -> call.function().accumulator().get()).toList();
         this.limit = SizeLimit.of(SizeLimit.Kind.GROUP_BY, run.context());
     }
 

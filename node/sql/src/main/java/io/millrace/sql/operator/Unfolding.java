@@ -1,7 +1,8 @@
-package io.millrace.sql.plan;
+package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Evaluator;
+import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;

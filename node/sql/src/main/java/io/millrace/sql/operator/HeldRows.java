@@ -1,4 +1,4 @@
-package io.millrace.sql.plan;
+package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Layout;

@@ -1,8 +1,10 @@
-package io.millrace.sql.plan;
+package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
+import io.millrace.sql.plan.JoinNode;
+import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.table.SizeLimit;
 import io.millrace.sql.value.KeyIndex;
 import io.millrace.values.column.Column;
@@ -51,16 +53,16 @@ final class HashJoin implements Operator {
     private boolean ended;
     private int unmatchedFrom;
 
-    HashJoin(Run run, PlanNode streamNode, PlanNode heldNode, List<Bound> streamKeys, List<Bound> heldKeys,
-            JoinNode.Kind kind,
-            JoinNode node) {
+    HashJoin(JoinNode node, Run run) {
+        boolean swapped = node.kind().isSwapped();
+        PlanNode streamNode = swapped ? node.right() : node.left();
         this.run = run;
-        this.heldNode = heldNode;
-        this.stream = streamNode.open(run);
+        this.heldNode = swapped ? node.left() : node.right();
+        this.stream = Operator.open(streamNode, run);
         this.streamTypes = streamNode.layout().slots().stream().map(Bound.Slot::type).toList();
-        this.streamKeys = streamKeys;
-        this.heldKeys = heldKeys;
-        this.kind = kind;
+        this.streamKeys = swapped ? node.rightKeys() : node.leftKeys();
+        this.heldKeys = swapped ? node.leftKeys() : node.rightKeys();
+        this.kind = node.kind().fromStream();
         this.node = node;
         Bound condition = node.pairCondition();
         this.pairFilter = condition == null ? null : new PairFilter(condition, kind);
@@ -70,7 +72,7 @@ final class HashJoin implements Operator {
 
     private Batch load() {
         SizeLimit limit = SizeLimit.of(SizeLimit.Kind.JOIN, run.context());
-        try (Operator source = heldNode.open(run)) {
+        try (Operator source = Operator.open(heldNode, run)) {
             Batch batch;
             while ((batch = source.next()) != null) {
                 heldRows.add(batch);
@@ -227,7 +229,7 @@ final class HashJoin implements Operator {
         for (int c = 0; c < right.columns().size(); c++) {
             others.add(gather(right.columns().get(c), right.layout().slots().get(c).type(), matches, count));
         }
-        return node.output(streamed, others, keys, count);
+        return output(streamed, others, keys, count);
     }
 
     /** Rows of a column, the type's default for row -1. */
@@ -269,7 +271,7 @@ final class HashJoin implements Operator {
                 .<Column> map(t -> Columns.full(Columns.defaults(t, count)))
                 .toList();
         Batch some = right.gather(rows, count);
-        return node.output(streamed, some.columns(), evaluate(heldKeys, some), count);
+        return output(streamed, some.columns(), evaluate(heldKeys, some), count);
     }
 
     @Override
@@ -279,5 +281,14 @@ final class HashJoin implements Operator {
         heldRows.clear();
         hold(0);
         stream.close();
+    }
+
+    /** Puts the columns of both sides in the layout's order. */
+    private Batch output(List<Column> streamed, List<Column> held,
+            List<Column> keys, int rowCount) {
+        List<Column> all = new ArrayList<>(node.kind().isSwapped() ? held : streamed);
+        all.addAll(node.kind().isSwapped() ? streamed : held);
+        all.addAll(keys.subList(0, node.layout().size() - all.size()));
+        return new Batch(node.layout(), all, rowCount);
     }
 }

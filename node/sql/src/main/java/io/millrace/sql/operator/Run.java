@@ -1,4 +1,4 @@
-package io.millrace.sql.plan;
+package io.millrace.sql.operator;
 
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;

@@ -1,6 +1,7 @@
-package io.millrace.sql.plan;
+package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
+import io.millrace.sql.plan.OrderColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.DoubleColumn;

@@ -1,9 +1,10 @@
-package io.millrace.sql.plan;
+package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.function.logic.LogicFunctions;
+import io.millrace.sql.plan.JoinNode;
 
 /**
  * Tries a further condition on pairs of rows whose keys agree. A row of the stream whose pairs all fail it counts as one without a

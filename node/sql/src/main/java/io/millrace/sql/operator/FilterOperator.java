@@ -1,0 +1,55 @@
+package io.millrace.sql.operator;
+
+import io.millrace.sql.expression.Batch;
+import io.millrace.sql.expression.Evaluator;
+import io.millrace.sql.function.logic.LogicFunctions;
+import io.millrace.sql.plan.FilterNode;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ConstColumn;
+import io.millrace.values.type.ColumnShapes;
+import org.jspecify.annotations.Nullable;
+
+/** Drops the rows that fail a condition. */
+final class FilterOperator implements Operator {
+    private final FilterNode node;
+    private final Operator source;
+
+    FilterOperator(FilterNode node, Run run) {
+        this.node = node;
+        this.source = Operator.open(node.input(), run);
+    }
+
+    @Override
+    public @Nullable Batch next() {
+        while (true) {
+            Batch batch = source.next();
+            if (batch == null) {
+                return null;
+            }
+            Batch kept = filter(batch);
+            if (kept.rowCount() > 0) {
+                return kept;
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        source.close();
+    }
+
+    private Batch filter(Batch batch) {
+        Column column = new Evaluator(batch).evaluate(node.condition());
+        if (column instanceof ConstColumn) {
+            boolean holds = LogicFunctions.truths(column.slice(0, 1), node.condition().type(), 1)[0] == 1;
+            return holds ? batch : batch.slice(0, 0);
+        }
+        byte[] truths = LogicFunctions.truths(column, node.condition().type(), batch.rowCount());
+        for (int i = 0; i < truths.length; i++) {
+            truths[i] = (byte) (truths[i] == 1 ? 1 : 0);
+        }
+        int[] count = new int[1];
+        int[] rows = ColumnShapes.selected(truths, truths.length, count);
+        return count[0] == truths.length ? batch : batch.gather(rows, count[0]);
+    }
+}

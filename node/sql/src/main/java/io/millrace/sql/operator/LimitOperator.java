@@ -1,0 +1,54 @@
+package io.millrace.sql.operator;
+
+import io.millrace.sql.expression.Batch;
+import io.millrace.sql.plan.LimitNode;
+import io.millrace.sql.plan.SortNode;
+import org.jspecify.annotations.Nullable;
+
+/** Skips rows, and stops reading at the limit. */
+final class LimitOperator implements Operator {
+    private final LimitNode node;
+    private final Run run;
+    private final Operator source;
+    private long seen;
+
+    LimitOperator(LimitNode node, Run run) {
+        this.node = node;
+        this.run = run;
+        this.source = Operator.open(node.input(), run);
+    }
+
+    @Override
+    public @Nullable Batch next() {
+        long end = node.limit() > Long.MAX_VALUE - node.offset() ? Long.MAX_VALUE : node.offset() + node.limit();
+        if (node.limit() == 0) {
+            // Nobody looks at what is below, which may be endless.
+            run.countBeforeLimit(seen);
+            return null;
+        }
+        while (true) {
+            if (seen >= end) {
+                return null;
+            }
+            Batch batch = source.next();
+            if (batch == null) {
+                return null;
+            }
+            long start = seen;
+            seen += batch.rowCount();
+            if (!(node.input() instanceof SortNode)) {
+                run.countBeforeLimit(seen);
+            }
+            int from = (int) Math.clamp(node.offset() - start, 0L, batch.rowCount());
+            int to = (int) Math.clamp(end - start, 0L, batch.rowCount());
+            if (from < to) {
+                return from == 0 && to == batch.rowCount() ? batch : batch.slice(from, to);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        source.close();
+    }
+}

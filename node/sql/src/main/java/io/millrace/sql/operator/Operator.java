@@ -1,0 +1,45 @@
+package io.millrace.sql.operator;
+
+import io.millrace.sql.expression.Batch;
+import io.millrace.sql.plan.AggregateNode;
+import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.JoinNode;
+import io.millrace.sql.plan.LimitByNode;
+import io.millrace.sql.plan.LimitNode;
+import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.plan.ProjectNode;
+import io.millrace.sql.plan.ScanNode;
+import io.millrace.sql.plan.SettingsNode;
+import io.millrace.sql.plan.SortNode;
+import io.millrace.sql.plan.UnionNode;
+import io.millrace.sql.plan.ValuesNode;
+import org.jspecify.annotations.Nullable;
+
+/** Pulls batches. Owned by the thread that runs the query. */
+public interface Operator extends AutoCloseable {
+    /** The operator that runs a node. The caller closes it. */
+    static Operator open(PlanNode plan, Run run) {
+        return switch (plan) {
+            case AggregateNode node -> new AggregateOperator(node, run);
+            case ArrayJoinNode node -> new ArrayJoinOperator(node, run);
+            case FilterNode node -> new FilterOperator(node, run);
+            case LimitByNode node -> new LimitByOperator(node, run);
+            case LimitNode node -> new LimitOperator(node, run);
+            case ProjectNode node -> new ProjectOperator(node, run);
+            case ScanNode node -> new ScanOperator(node, run);
+            case SortNode node -> new SortOperator(node, run);
+            case UnionNode node -> new UnionOperator(node, run);
+            case ValuesNode node -> new ValuesOperator(node, run);
+            case JoinNode node -> new HashJoin(node, run);
+            case SettingsNode node -> open(node.input(), run.withSettings(node.settings()));
+        };
+    }
+
+    /** The next batch with at least one row, or null at the end. */
+    @Nullable
+    Batch next();
+
+    @Override
+    void close();
+}

@@ -1,0 +1,43 @@
+package io.millrace.sql.operator;
+
+import io.millrace.sql.expression.Batch;
+import io.millrace.sql.plan.ScanNode;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.SizeLimit;
+import io.millrace.values.type.Block;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the blocks of a table. */
+final class ScanOperator implements Operator {
+    private final ScanNode node;
+    private final Run run;
+    private final QueryContext context;
+    private final BlockStream stream;
+    private final SizeLimit limit;
+    private boolean isEnough;
+
+    ScanOperator(ScanNode node, Run run) {
+        this.node = node;
+        this.run = run;
+        this.context = run.context();
+        this.stream = node.table().scan(node.request(), context);
+        this.limit = SizeLimit.of(SizeLimit.Kind.READ, context);
+    }
+
+    @Override
+    public @Nullable Batch next() {
+        run.allowance().nextBatch();
+        Block block = isEnough || run.allowance().isTimeUp() ? null : stream.next();
+        if (block == null) {
+            return null;
+        }
+        isEnough = !limit.allows(context.readRows(), context.readBytes());
+        return new Batch(node.layout(), block.columns(), block.rowCount());
+    }
+
+    @Override
+    public void close() {
+        stream.close();
+    }
+}
