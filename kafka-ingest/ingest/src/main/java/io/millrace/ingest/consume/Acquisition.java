@@ -345,11 +345,11 @@ final class Acquisition {
     /** Someone else has the ledger. */
     void fenced(OwnedPartition partition) {
         partition.become(PartitionPhase.FENCED, "another consumer has taken the ledger");
-        partition.sleepUntil(setup.inNs(partition.fencedBackoff(setup).next()));
+        partition.sleepUntil(setup.inNs(partition.fencedBackoff(setup).nextPause()));
     }
 
     private void later(OwnedPartition partition, String what, RuntimeException e) {
         log.failed(partition.topicPartition() + ": " + what, e);
-        partition.sleepUntil(setup.inNs(partition.backoff().next()));
+        partition.sleepUntil(setup.inNs(partition.backoff().nextPause()));
     }
 }

@@ -205,7 +205,7 @@ final class BlockFiller {
 
     private void waitAtMessage(OwnedPartition partition, PartitionPhase phase, String why) {
         partition.become(phase, why);
-        partition.sleepUntil(setup.inNs(partition.backoff().next()));
+        partition.sleepUntil(setup.inNs(partition.backoff().nextPause()));
     }
 
     /** As ClickHouse names the message that broke its parser. */

@@ -5,6 +5,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.PreparedInsert;
@@ -68,14 +69,14 @@ final class CommitPipeline {
     /** Rung when the block in flight has its result. */
     private final Bell done;
     private final Ticker ticker;
-    private final RetryBackoff backoff;
+    private final Retry backoff;
     private final ConsumerLog log;
     /** Written by the consumer's thread only. */
     private volatile @Nullable InFlight inFlight;
     private volatile boolean closed;
 
     CommitPipeline(BlockSink sink, TopicIds topicIds, Executor executor, Bell done, Ticker ticker,
-            RetryBackoff backoff, ConsumerLog log) {
+            Retry backoff, ConsumerLog log) {
         this.sink = sink;
         this.topicIds = topicIds;
         this.executor = executor;
@@ -252,7 +253,7 @@ final class CommitPipeline {
         if (closed) {
             return false;
         }
-        Duration pause = backoff.next();
+        Duration pause = backoff.nextPause();
         log.failed(what + " failed, tried again in " + pause.toMillis() + " ms", e);
         long endNs = ticker.nanoTime() + pause.toNanos();
         while (!closed && endNs - ticker.nanoTime() > 0) {

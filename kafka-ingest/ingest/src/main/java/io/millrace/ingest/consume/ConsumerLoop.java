@@ -3,6 +3,7 @@ package io.millrace.ingest.consume;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.ledger.LedgerKey;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.ingest.consume.CommitPipeline.Finished;
 import io.millrace.ingest.consume.CommitPipeline.Result;
@@ -41,7 +42,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     private final Acquisition acquisition;
     private final BlockFiller filler;
     private final StateDisplay display;
-    private final RetryBackoff blockBackoff;
+    private final Retry blockBackoff;
     private long backOffUntilNs;
     private boolean backingOff;
     private boolean isClosing;
@@ -254,7 +255,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
 
     private void failed(String what, @Nullable Throwable cause) {
         dropBoth();
-        Duration pause = blockBackoff.next();
+        Duration pause = blockBackoff.nextPause();
         backOffUntilNs = setup.inNs(pause);
         backingOff = true;
         if (cause == null) {

@@ -3,6 +3,7 @@ package io.millrace.ingest.consume;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.BlockSink;
@@ -32,13 +33,13 @@ record ConsumerSetup(String database, String table, String owner, String group, 
         Failpoints failpoints,
         PauseSwitch pauses) {
 
-    RetryBackoff newBackoff() {
-        return new RetryBackoff(firstPause, tuning.longestPause(), random);
+    Retry newBackoff() {
+        return Retry.withJitter(firstPause, tuning.longestPause(), random);
     }
 
     /** For ownership that others want, too: they must have time to lose it for good. */
-    RetryBackoff newFencedBackoff() {
-        return new RetryBackoff(tuning.fencedPause(), tuning.longestPause(), random);
+    Retry newFencedBackoff() {
+        return Retry.withJitter(tuning.fencedPause(), tuning.longestPause(), random);
     }
 
     long inNs(Duration pause) {

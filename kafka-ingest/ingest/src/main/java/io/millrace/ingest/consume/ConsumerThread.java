@@ -2,6 +2,7 @@ package io.millrace.ingest.consume;
 
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Worker;
+import io.millrace.coordination.time.Retry;
 import io.millrace.ingest.source.Departure;
 import io.millrace.ingest.source.RecordSource;
 import io.millrace.ingest.source.RecordSources;
@@ -30,7 +31,7 @@ final class ConsumerThread implements Runnable {
     private final Worker commits;
     private final CommitPipeline pipeline;
     private final TopicWatch topicWatch;
-    private final RetryBackoff backoff;
+    private final Retry backoff;
     private volatile @Nullable RecordSource source;
     private volatile @Nullable Stop stop;
     private volatile boolean isRetired;
@@ -149,7 +150,7 @@ final class ConsumerThread implements Runnable {
             evict();
         }
         // A member that took our name is another process of this node. Joining at once would throw it out in turn.
-        Duration pause = e instanceof FencedInstanceIdException ? setup.tuning().longestPause() : backoff.next();
+        Duration pause = e instanceof FencedInstanceIdException ? setup.tuning().longestPause() : backoff.nextPause();
         pause("the Kafka client failed and is replaced", e, pause);
     }
 
@@ -163,7 +164,7 @@ final class ConsumerThread implements Runnable {
     }
 
     private void pause(String what, RuntimeException e) {
-        pause(what, e, backoff.next());
+        pause(what, e, backoff.nextPause());
     }
 
     private void pause(String what, RuntimeException e, Duration pause) {

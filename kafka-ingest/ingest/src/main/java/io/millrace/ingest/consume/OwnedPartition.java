@@ -2,6 +2,7 @@ package io.millrace.ingest.consume;
 
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
 import java.util.Objects;
 import java.util.Optional;
@@ -23,7 +24,7 @@ final class OwnedPartition {
 
     private final TopicPartition topicPartition;
     private LedgerKey key;
-    private final RetryBackoff backoff;
+    private final Retry backoff;
     private PartitionPhase phase = PartitionPhase.ACQUIRING;
     private @Nullable Versioned<LedgerState> ledger;
     /** Next offset to decode: the end of the open block here. */
@@ -39,14 +40,14 @@ final class OwnedPartition {
     /** Where reading went on as before although a broker had refused it; -1 if nowhere. */
     private long retriedOffset = -1;
     private long retriedAtNs;
-    private @Nullable RetryBackoff fencedBackoff;
+    private @Nullable Retry fencedBackoff;
     /** Unix time of the last decoded message, and of the last one handed over. */
     private long readMs = -1;
     private long dispatchedMs = -1;
     /** The Unix time up to which all messages are committed; negative while it is not known. */
     private long upToDateMs = -1;
 
-    OwnedPartition(TopicPartition topicPartition, LedgerKey key, RetryBackoff backoff, long nowNs) {
+    OwnedPartition(TopicPartition topicPartition, LedgerKey key, Retry backoff, long nowNs) {
         this.topicPartition = topicPartition;
         this.key = key;
         this.backoff = backoff;
@@ -70,7 +71,7 @@ final class OwnedPartition {
         return phase;
     }
 
-    RetryBackoff backoff() {
+    Retry backoff() {
         return backoff;
     }
 
@@ -84,7 +85,7 @@ final class OwnedPartition {
     }
 
     /** Grows over the whole assignment: two consumers that both think it theirs must not take turns for ever. */
-    RetryBackoff fencedBackoff(ConsumerSetup setup) {
+    Retry fencedBackoff(ConsumerSetup setup) {
         if (fencedBackoff == null) {
             fencedBackoff = setup.newFencedBackoff();
         }

@@ -12,6 +12,7 @@ import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.memory.MultiFault;
+import io.millrace.coordination.time.Retry;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.SourceBlock;
 import io.millrace.ingest.consume.LoopFixture.World;
@@ -517,7 +518,7 @@ final class ConsumerLoopTest {
 
     private static OwnedPartition partition() {
         return new OwnedPartition(P0, new LedgerKey("group", TOPIC, 0),
-                new RetryBackoff(Duration.ofMillis(1), Duration.ofSeconds(1), new Random(1)), 0);
+                Retry.withJitter(Duration.ofMillis(1), Duration.ofSeconds(1), new Random(1)), 0);
     }
 
     @Test

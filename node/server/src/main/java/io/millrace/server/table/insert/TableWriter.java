@@ -6,6 +6,7 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.formats.input.OmittedMask;
 import io.millrace.server.catalog.TableKind;
@@ -91,7 +92,7 @@ public final class TableWriter {
 
     private void commit(PreparedWrites insert) {
         Deadline deadline = Deadline.after(ticker, options.timeout());
-        Duration pause = FIRST_PAUSE;
+        Retry retry = Retry.doubling(FIRST_PAUSE, LAST_PAUSE);
         while (true) {
             RuntimeException failure;
             try {
@@ -109,10 +110,9 @@ public final class TableWriter {
                                 + " or look. Cause: " + e.getMessage(),
                         e);
             }
-            if (deadline.isPassed() || !deadline.sleep(pause)) {
+            if (!retry.pause(deadline)) {
                 throw gaveUp(failure);
             }
-            pause = pause.multipliedBy(2).compareTo(LAST_PAUSE) < 0 ? pause.multipliedBy(2) : LAST_PAUSE;
         }
     }
 
