@@ -5,18 +5,17 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.NullableColumn;
+import io.millrace.values.column.Shape;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ValueWriter;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.DataType;
-import io.millrace.values.type.NullableType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
-import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.nothing.NothingType;
-import io.millrace.values.type.tuple.TupleType;
+import java.util.List;
 
 /**
  * Native: blocks column by column.
@@ -63,7 +62,8 @@ public final class NativeEncoder implements BlockEncoder {
         out.putVarint(schema.size());
         out.putVarint(block.rowCount());
         for (int i = 0; i < schema.size(); i++) {
-            DataType sent = TypeTraits.withoutLowCardinality(schema.field(i).type());
+            DataType type = schema.field(i).type();
+DataType sent = TypeTraits.contains(type, t -> t.shape() instanceof Shape.OfDictionary) ? TypeTraits.withoutLowCardinality(type) : type;
             RowBinaryEncoder.string(schema.field(i).name(), out);
             RowBinaryEncoder.string(sent.text(), out);
             if (clientRevision >= REVISION_WITH_CUSTOM_SERIALIZATION) {
@@ -79,41 +79,45 @@ public final class NativeEncoder implements BlockEncoder {
             values(type, d.copyFlat(), out);
             return;
         }
-        switch (type) {
-            case NullableType n -> {
-                NullableColumn nc = (NullableColumn) c;
-                for (int r = 0; r < c.rowCount(); r++) {
-                    out.put(nc.isNull(r) ? 1 : 0);
-                }
-                values(n.inner(), nc.values(), out);
-            }
-            case ArrayType a -> {
-                ArrayColumn ac = (ArrayColumn) c;
-                int start = c.rowCount() == 0 ? 0 : ac.startAt(0);
-                int end = c.rowCount() == 0 ? 0 : ac.endAt(c.rowCount() - 1);
-                for (int r = 0; r < c.rowCount(); r++) {
-                    out.putLittleEndian(ac.endAt(r) - start, 8);
-                }
-                values(a.element(), ac.elements().slice(start, end), out);
-            }
-            case TupleType t -> {
-                TupleColumn tc = (TupleColumn) c;
-                for (int i = 0; i < t.elements().size(); i++) {
-                    values(t.elements().get(i), tc.elements().get(i), out);
-                }
-                if (t.elements().isEmpty()) {
-                    out.repeat("0", c.rowCount());
-                }
-            }
-            case NothingType n -> out.repeat("0", c.rowCount());
-            default -> {
-                ValueWriter writer = type.newWriter(settings);
-                for (int r = 0; r < c.rowCount(); r++) {
-                    writer.binary(c, r, out);
-                }
-            }
-        }
-    }
+List<DataType> inner = type.innerTypes();
+switch (type.shape()) {
+case Shape.OfInteger _, Shape.OfWideInteger _, Shape.OfFloat _, Shape.OfFixedBytes _, Shape.OfLongPair _, Shape.OfBytes _ -> leaves(type, c, out);
+case Shape.OfDictionary _ -> values(inner.getFirst(), c, out);
+case Shape.OfNullable _ -> {
+for (int r = 0; r < c.rowCount(); r++) {
+out.put(c.isNull(r) ? 1 : 0);
+}
+values(inner.getFirst(), ((NullableColumn) c).values(), out);
+}
+case Shape.OfArray _ -> {
+ArrayColumn array = (ArrayColumn) c;
+int start = array.startAt(0);
+for (int r = 0; r < c.rowCount(); r++) {
+out.putLittleEndian(array.endAt(r) - start, 8);
+}
+values(inner.getFirst(), array.elements().slice(start, array.startAt(c.rowCount())), out);
+}
+case Shape.OfTuple _ -> {
+for (int i = 0; i < inner.size(); i++) {
+values(inner.get(i), ((TupleColumn) c).elements().get(i), out);
+}
+if (inner.isEmpty()) {
+out.repeat("0", c.rowCount());
+}
+}
+}
+}
+
+private void leaves(DataType type, Column c, ByteSink out) {
+if (type == NothingType.NOTHING) {
+out.repeat("0", c.rowCount());
+return;
+}
+ValueWriter writer = type.newWriter(settings);
+for (int r = 0; r < c.rowCount(); r++) {
+writer.binary(c, r, out);
+}
+}
 
     @Override
     public void end(OutputStatistics statistics, ByteSink out) {

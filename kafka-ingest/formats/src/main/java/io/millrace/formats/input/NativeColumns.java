@@ -1,0 +1,178 @@
+package io.millrace.formats.input;
+
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.ArrayColumn;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.column.FixedBytesColumn;
+import io.millrace.values.column.NullableColumn;
+import io.millrace.values.column.Shape;
+import io.millrace.values.column.TupleColumn;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.BinaryScan;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.text.ReadContext;
+import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A position in Native data, from which whole columns are read. Every value takes at least one byte, so each count is checked against
+ * the bytes that are left before memory is taken for it. Used by one thread, for one block.
+ */
+final class NativeColumns {
+    private static final long SHARED_DICTIONARIES = 1;
+    private static final int HAS_ADDITIONAL_KEYS = 0x200;
+    private static final int HAS_GLOBAL_DICTIONARY = 0x100;
+
+    private final ReadContext context;
+    private final byte[] bytes;
+    private final int end;
+    private int at;
+
+    NativeColumns(ReadContext context, byte[] bytes, int from, int endExclusive) {
+        this.context = context;
+        this.bytes = bytes;
+        this.at = from;
+        this.end = endExclusive;
+    }
+
+    int position() {
+        return at;
+    }
+
+    int readCount() {
+        long read = BinaryScan.varint(bytes, at, end);
+        at = BinaryScan.position(read);
+        return BinaryScan.value(read);
+    }
+
+    String readText() {
+        int length = readCount();
+        return new String(bytes, skip(length), length, StandardCharsets.UTF_8);
+    }
+
+    Column readColumn(DataType type, int rows) {
+        prefixes(type);
+        return values(type, rows);
+    }
+
+    /** Appends the values of a type that has no inner types. */
+    void readLeaves(ValueReader reader, int rows) {
+        for (int row = 0; row < rows; row++) {
+            at = reader.binary(bytes, at, end);
+        }
+    }
+
+    /** The versions of all dictionaries of a column stand before its first value. */
+    private void prefixes(DataType type) {
+        if (type.shape() instanceof Shape.OfDictionary && unsigned(8) != SHARED_DICTIONARIES) {
+            throw incorrect("Unknown version of LowCardinality");
+        }
+        type.innerTypes().forEach(this::prefixes);
+    }
+
+    private Column values(DataType type, int rows) {
+        Shape shape = type.shape();
+        require(rows, Math.max(1, shape.widthBytes()));
+        List<DataType> inner = type.innerTypes();
+        return switch (shape) {
+            // Even an empty builder takes room for several values, which may be very wide.
+            case Shape.OfFixedBytes s when rows == 0 -> new FixedBytesColumn(new byte[0], s.widthBytes(), 0, 0);
+            case Shape.OfInteger _, Shape.OfWideInteger _, Shape.OfFloat _, Shape.OfFixedBytes _, Shape.OfLongPair _, Shape.OfBytes _ -> {
+                ColumnBuilder to = type.newBuilder(rows);
+                readLeaves(type.newReader(context, to), rows);
+                yield to.build();
+            }
+            case Shape.OfNullable _ -> {
+                int from = skip(rows);
+                yield new NullableColumn(Arrays.copyOfRange(bytes, from, from + rows), 0, values(inner.getFirst(), rows));
+            }
+            case Shape.OfDictionary s -> dictionary(TypeTraits.plain(inner.getFirst()), s.isNullable(), rows);
+            case Shape.OfArray _ -> array(inner.getFirst(), rows);
+            case Shape.OfTuple _ -> tuple(inner, rows);
+        };
+    }
+
+    private Column tuple(List<DataType> types, int rows) {
+        if (types.isEmpty()) {
+            skip(rows);
+        }
+        List<Column> elements = new ArrayList<>();
+        for (DataType type : types) {
+            elements.add(values(type, rows));
+        }
+        return new TupleColumn(elements, rows);
+    }
+
+    private Column array(DataType element, int rows) {
+        require(rows, 8);
+        int[] offsets = new int[Allowance.arrayLength(rows + 1L, 4)];
+        for (int row = 0; row < rows; row++) {
+            offsets[row + 1] = size();
+            if (offsets[row + 1] < offsets[row]) {
+                throw incorrect("Array offsets do not ascend");
+            }
+        }
+        return new ArrayColumn(offsets, 0, rows, values(element, offsets[rows]));
+    }
+
+    private Column dictionary(DataType entryType, boolean isNullable, int rows) {
+        if (rows == 0) {
+            return new DictionaryColumn(values(entryType, 0), isNullable, new int[0], 0, 0);
+        }
+        long flags = unsigned(8);
+        if ((flags & HAS_GLOBAL_DICTIONARY) != 0 || (flags & HAS_ADDITIONAL_KEYS) == 0) {
+            throw incorrect("LowCardinality needs keys of its own");
+        }
+        Column entries = values(entryType, size());
+        long count = unsigned(8);
+        if (count != rows) {
+            throw incorrect("LowCardinality has " + count + " rows instead of " + rows);
+        }
+        int[] codes = new int[Allowance.arrayLength(rows, 4)];
+        for (int row = 0; row < rows; row++) {
+            long code = unsigned(1 << (int) (flags & 3));
+            if (code < 0 || code >= entries.rowCount()) {
+                throw incorrect("LowCardinality index " + code + " is beyond the " + entries.rowCount() + " keys");
+            }
+            codes[row] = (int) code;
+        }
+        return new DictionaryColumn(entries, isNullable, codes, 0, rows);
+    }
+
+    private int size() {
+        long size = unsigned(8);
+        if (size < 0 || size > Integer.MAX_VALUE) {
+            throw new ParseFailure(ErrorCode.TOO_LARGE_ARRAY_SIZE, "Too large array size: " + Long.toUnsignedString(size), at);
+        }
+        return (int) size;
+    }
+
+    private long unsigned(int widthBytes) {
+        return ValueReader.littleEndian(bytes, skip(widthBytes), end, widthBytes) & -1L >>> 64 - 8 * widthBytes;
+    }
+
+    /** Returns where the skipped bytes start. */
+    private int skip(int count) {
+        require(count, 1);
+        at += count;
+        return at - count;
+    }
+
+    private void require(int count, int bytesEach) {
+        long size = (long) count * bytesEach;
+        if (size > end - at) {
+            throw ValueReader.allData(at, end, (int) Math.min(size, Integer.MAX_VALUE));
+        }
+    }
+
+    ParseFailure incorrect(String what) {
+        return new ParseFailure(ErrorCode.INCORRECT_DATA, what + " in Native data", at);
+    }
+}
