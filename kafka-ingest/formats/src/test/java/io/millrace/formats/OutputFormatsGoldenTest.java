@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,7 +27,7 @@ final class OutputFormatsGoldenTest {
             "Native");
 
     static List<Golden> outputs() {
-        return Golden.load("outputs.txt");
+        return Stream.of("outputs.txt", "tuple-outputs.txt").flatMap(file -> Golden.load(file).stream()).toList();
     }
 
     @ParameterizedTest

@@ -22,6 +22,7 @@ final class CsvReader extends HeaderedReader {
     private final boolean detect;
     private final boolean variable;
     private final int skipLines;
+    private final CsvTuples tuples;
 
     CsvReader(Schema schema, FormatSettings settings, boolean names, boolean types) {
         super(schema, settings, names, types);
@@ -32,6 +33,7 @@ final class CsvReader extends HeaderedReader {
         this.trim = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_TRIM_WHITESPACES);
         this.detect = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_DETECT_HEADER);
         this.variable = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_ALLOW_VARIABLE_NUMBER_OF_COLUMNS);
+        this.tuples = new CsvTuples(schema, settings);
         this.skipLines = settings.count(FormatSetting.INPUT_FORMAT_CSV_SKIP_FIRST_LINES);
     }
 
@@ -60,6 +62,41 @@ final class CsvReader extends HeaderedReader {
             }
             q++;
         }
+    }
+
+    @Override
+    void joinNames(List<String> line, boolean isHeader, int p) {
+        String stray = tuples.joinNames(line);
+        if (stray != null && isHeader) {
+            throw new ParseFailure(ErrorCode.INCORRECT_DATA,
+                    "'" + stray + "' is an element of a tuple: the header must name all its elements, in order", p)
+                    .inHeader();
+        }
+    }
+
+    @Override
+    void joinTypes(List<String> line) {
+        tuples.joinTypes(line);
+    }
+
+    /** Whether the field is empty or NULL. At the start of a tuple it may stand for the first element or for the whole tuple. */
+    private boolean isMissing(byte[] b, int p, int end) {
+        return NullableReader.endsCsv(b, p, end, delimiter) || FieldReaders.isEmptyString(b, p, end)
+                || FieldText.after(nullText, b, p, end) >= 0;
+    }
+
+    /** Whether the current row has a field for each element of each tuple. */
+    private boolean hasAllFields(byte[] b, int end) {
+        int missing = -1;
+        for (int i = 0; i < fieldCount(); i++) {
+            missing += tuples.width(columnAt(i));
+        }
+        int q = blanks(b, skipField(b, at, end), end);
+        while (missing > 0 && q < end && b[q] == delimiter) {
+            q = blanks(b, skipField(b, q + 1, end), end);
+            missing--;
+        }
+        return missing == 0;
     }
 
     private int blanks(byte[] b, int p, int end) {
@@ -109,6 +146,9 @@ final class CsvReader extends HeaderedReader {
     @Override
     int field(int column, boolean last, byte[] b, int p, int end) {
         int q = blanks(b, p, end);
+        if (tuples.width(column) > 1 && isMissing(b, q, end) && hasAllFields(b, end)) {
+            return value(column, b, q, end);
+        }
         boolean empty = last ? q >= end || b[q] == '\n' || b[q] == '\r' : q < end && b[q] == delimiter;
         if (empty && emptyAsDefault) {
             fields.appendOmitted(column);
@@ -116,6 +156,7 @@ final class CsvReader extends HeaderedReader {
         }
         // Programs that quote all fields write "" where a number is missing.
         if (emptyAsDefault && FieldReaders.isEmptyString(b, q, end) && !holdsText(column)
+                && !tuples.startsWithText(column)
                 && NullableReader.endsCsv(b, blanks(b, q + 2, end), end, delimiter)) {
             fields.appendOmitted(column);
             return q + 2;
@@ -127,7 +168,11 @@ final class CsvReader extends HeaderedReader {
                 return r;
             }
         }
-        return badAsDefault ? valueOrDefault(column, b, q, end) : fields.get(column).csv(b, q, end);
+        return value(column, b, q, end);
+    }
+
+    private int value(int column, byte[] b, int p, int end) {
+        return badAsDefault ? valueOrDefault(column, b, p, end) : fields.get(column).csv(b, p, end);
     }
 
     /** With input_format_csv_use_default_on_bad_values a field that cannot be read whole is the column's default. */
@@ -144,7 +189,11 @@ final class CsvReader extends HeaderedReader {
         }
         to.truncate(before);
         fields.appendOmitted(column);
-        return fields.context.field.csv(b, p, end);
+        int q = fields.context.field.csv(b, p, end);
+        for (int i = 1; i < tuples.width(column); i++) {
+            q = skipField(b, between(b, q, end), end);
+        }
+        return q;
     }
 
     @Override

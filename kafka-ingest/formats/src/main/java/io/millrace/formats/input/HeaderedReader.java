@@ -52,6 +52,21 @@ abstract class HeaderedReader extends RowReader {
 
     abstract int skipField(byte[] b, int p, int end);
 
+    /**
+     * Leaves one name for each column, where the format may have several.
+     *
+     * @param isHeader false if the line may be data
+     */
+    void joinNames(List<String> line, boolean isHeader, int p) {}
+
+    /** The same for the line of types. */
+    void joinTypes(List<String> line) {}
+
+    /** The column at a position in the row; negative if it is skipped. */
+    final int columnAt(int position) {
+        return order[position];
+    }
+
     /** How many fields a row has. */
     final int fieldCount() {
         return order.length;
@@ -84,7 +99,9 @@ abstract class HeaderedReader extends RowReader {
         if (names && q < end) {
             List<String> found = new ArrayList<>();
             q = headerLine(b, q, end, found);
-            if (settings.isOn(FormatSetting.INPUT_FORMAT_WITH_NAMES_USE_HEADER)) {
+            boolean usesHeader = settings.isOn(FormatSetting.INPUT_FORMAT_WITH_NAMES_USE_HEADER);
+            joinNames(found, usesHeader, q);
+            if (usesHeader) {
                 inOrderOf(found, q);
             }
             if (types) {
@@ -149,7 +166,7 @@ abstract class HeaderedReader extends RowReader {
     }
 
     private static String otherDelimiter(List<String> found) {
-        String name = found.getFirst();
+        String name = found.isEmpty() ? "" : found.getFirst();
         for (String delimiter : found.size() > 1 ? List.<String> of() : List.of("\t", ";", "|", ",")) {
             if (name.contains(delimiter)) {
                 return "; are its fields separated by " + (delimiter.equals("\t") ? "tabs" : "'" + delimiter + "'")
@@ -162,6 +179,7 @@ abstract class HeaderedReader extends RowReader {
     private int typesLine(byte[] b, int p, int end, List<String> found) {
         List<String> texts = new ArrayList<>();
         int q = headerLine(b, p, end, texts);
+        joinTypes(texts);
         if (texts.size() != found.size()) {
             throw inHeader("The number of data types differs from the number of column names in input data", q);
         }
@@ -190,12 +208,14 @@ abstract class HeaderedReader extends RowReader {
         } catch (ParseFailure e) {
             throw e.inHeader();
         }
+        joinNames(found, false, q);
         if (!isHeader(found)) {
             return p;
         }
         inOrderOf(found, q);
         List<String> second = new ArrayList<>();
         int r = q < end ? headerLine(b, q, end, second) : q;
+        joinTypes(second);
         boolean isTypes = second.size() == found.size();
         for (int i = 0; isTypes && i < second.size(); i++) {
             isTypes = order[i] >= 0 && second.get(i).equals(fields.schema.field(order[i]).type().text());

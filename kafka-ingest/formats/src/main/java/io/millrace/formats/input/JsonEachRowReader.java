@@ -1,6 +1,7 @@
 package io.millrace.formats.input;
 
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.JsonScan;
@@ -9,7 +10,6 @@ import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
 import io.millrace.values.type.Schema;
-import java.nio.charset.StandardCharsets;
 
 /**
  * JSONEachRow: objects one after another, with white space, commas or nothing between, or all in one array. The first of two equal
@@ -33,6 +33,9 @@ final class JsonEachRowReader extends RowReader {
     private final long[] otherCaseInRow;
     private long rowSerial;
     private int seenCount;
+    /** How many objects of nested columns are open. */
+    private int depth;
+    private final ByteSink dotted = new ByteSink(32);
     private boolean inBrackets;
     private boolean ended;
 
@@ -85,6 +88,7 @@ final class JsonEachRowReader extends RowReader {
             return NO_ROW;
         }
         rowSerial++;
+        depth = 0;
         seenCount = 0;
         q = members(b, q, end);
         if (seenCount < readers.length) {
@@ -160,7 +164,7 @@ final class JsonEachRowReader extends RowReader {
             throw ColumnNames.ambiguous(key.text(), p);
         }
         if (nested && p < end && b[p] == '{') {
-            return nested(b, p, end, key.text());
+            return nested(b, p, end, key);
         }
         if (!skipUnknown) {
             throw new ParseFailure(ErrorCode.INCORRECT_DATA,
@@ -208,16 +212,23 @@ final class JsonEachRowReader extends RowReader {
     }
 
     /** {@code "n": {"a": 1}} fills the column {@code n.a}, with input_format_import_nested_json. */
-    private int nested(byte[] b, int p, int end, String outer) {
+    private int nested(byte[] b, int p, int end, JsonKeys.Key outer) {
+        if (++depth > maxDepth) {
+            throw new ParseFailure(ErrorCode.TOO_DEEP_RECURSION,
+                    "JSON is nested more than " + maxDepth + " levels deep", p);
+        }
         int q = JsonScan.skipSpace(b, p + 1, end);
         while (true) {
             if (q < end && b[q] == '}') {
+                depth--;
                 return q + 1;
             }
             int afterKey = context.json.read(b, q, end);
-            byte[] dotted = (outer + "." + new String(context.json.source, context.json.from, context.json.length,
-                    StandardCharsets.UTF_8)).getBytes(StandardCharsets.UTF_8);
-            JsonKeys.Key key = keys.find(dotted, 0, dotted.length);
+            dotted.clear();
+            dotted.put(outer.name);
+            dotted.put('.');
+            dotted.put(context.json.source, context.json.from, context.json.length);
+            JsonKeys.Key key = keys.find(dotted.array(), 0, dotted.length());
             int colon = JsonScan.expect(':', b, JsonScan.skipSpace(b, afterKey, end), end);
             q = JsonScan.skipSpace(b, value(b, JsonScan.skipSpace(b, colon, end), end, key), end);
             if (q < end && b[q] != '}') {

@@ -84,14 +84,15 @@ final class NativeColumns {
         return switch (shape) {
             // Even an empty builder takes room for several values, which may be very wide.
             case Shape.OfFixedBytes s when rows == 0 -> new FixedBytesColumn(new byte[0], s.widthBytes(), 0, 0);
-            case Shape.OfInteger _, Shape.OfWideInteger _, Shape.OfFloat _, Shape.OfFixedBytes _, Shape.OfLongPair _, Shape.OfBytes _ -> {
+            case Shape.OfInteger _,Shape.OfWideInteger _,Shape.OfFloat _,Shape.OfFixedBytes _,Shape.OfLongPair _,Shape.OfBytes _ -> {
                 ColumnBuilder to = type.newBuilder(rows);
                 readLeaves(type.newReader(context, to), rows);
                 yield to.build();
             }
             case Shape.OfNullable _ -> {
                 int from = skip(rows);
-                yield new NullableColumn(Arrays.copyOfRange(bytes, from, from + rows), 0, values(inner.getFirst(), rows));
+                yield new NullableColumn(Arrays.copyOfRange(bytes, from, from + rows), 0,
+                        values(inner.getFirst(), rows));
             }
             case Shape.OfDictionary s -> dictionary(TypeTraits.plain(inner.getFirst()), s.isNullable(), rows);
             case Shape.OfArray _ -> array(inner.getFirst(), rows);
@@ -149,7 +150,8 @@ final class NativeColumns {
     private int size() {
         long size = unsigned(8);
         if (size < 0 || size > Integer.MAX_VALUE) {
-            throw new ParseFailure(ErrorCode.TOO_LARGE_ARRAY_SIZE, "Too large array size: " + Long.toUnsignedString(size), at);
+            throw new ParseFailure(ErrorCode.TOO_LARGE_ARRAY_SIZE,
+                    "Too large array size: " + Long.toUnsignedString(size), at);
         }
         return (int) size;
     }

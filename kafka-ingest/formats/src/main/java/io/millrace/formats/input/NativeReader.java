@@ -43,57 +43,58 @@ final class NativeReader extends RowReader {
             at = p;
             return NO_ROW;
         }
-NativeColumns in = new NativeColumns(fields.context, b, p, end);
-int columns = in.readCount();
-int rows = in.readCount();
-if (columns == 0 && rows > 0) {
-throw in.incorrect("A block has " + rows + " rows but no columns");
-}
-boolean[] present = new boolean[schema.size()];
-for (int i = 0; i < columns; i++) {
-String name = in.readText();
-DataType type = DataTypes.parse(in.readText());
-if (rows > 0) {
-column(name, type, rows, present, in);
-}
-}
-for (int i = 0; i < present.length; i++) {
-for (int r = 0; !present[i] && r < rows; r++) {
-fields.appendOmitted(i);
-}
-}
-return in.position();
-}
+        NativeColumns in = new NativeColumns(fields.context, b, p, end);
+        int columns = in.readCount();
+        int rows = in.readCount();
+        if (columns == 0 && rows > 0) {
+            throw in.incorrect("A block has " + rows + " rows but no columns");
+        }
+        boolean[] present = new boolean[schema.size()];
+        for (int i = 0; i < columns; i++) {
+            String name = in.readText();
+            DataType type = DataTypes.parse(in.readText());
+            if (rows > 0) {
+                column(name, type, rows, present, in);
+            }
+        }
+        for (int i = 0; i < present.length; i++) {
+            for (int r = 0; !present[i] && r < rows; r++) {
+                fields.appendOmitted(i);
+            }
+        }
+        return in.position();
+    }
 
-private void column(String name, DataType type, int rows, boolean[] present, NativeColumns in) {
-int position = schema.indexOf(name);
-if (position < 0) {
-if (!skipUnknown) {
-throw in.incorrect("Unknown column " + name);
-}
-in.readColumn(type, rows);
-return;
-}
-if (present[position]) {
-throw in.incorrect("Duplicate column " + name);
-}
-present[position] = true;
-DataType wanted = schema.field(position).type();
-if (!TypeTraits.withoutLowCardinality(type).equals(TypeTraits.withoutLowCardinality(wanted))) {
-throw new ParseFailure(ErrorCode.TYPE_MISMATCH, "Column " + name + " has type " + wanted.text() + " in the table, and " + type.text() + " in the Native data", in.position());
-}
-if (type.innerTypes().isEmpty()) {
-in.readLeaves(fields.get(position), rows);
-return;
-}
-Column read = in.readColumn(type, rows);
-// A dictionary's builder takes plain values, but not the other way round.
-Column values = type.equals(wanted) ? read : ColumnShapes.withoutDictionary(read);
-ColumnBuilder to = fields.target().column(position);
-for (int row = 0; row < rows; row++) {
-to.appendFrom(values, row);
-}
-}
+    private void column(String name, DataType type, int rows, boolean[] present, NativeColumns in) {
+        int position = schema.indexOf(name);
+        if (position < 0) {
+            if (!skipUnknown) {
+                throw in.incorrect("Unknown column " + name);
+            }
+            in.readColumn(type, rows);
+            return;
+        }
+        if (present[position]) {
+            throw in.incorrect("Duplicate column " + name);
+        }
+        present[position] = true;
+        DataType wanted = schema.field(position).type();
+        if (!TypeTraits.withoutLowCardinality(type).equals(TypeTraits.withoutLowCardinality(wanted))) {
+            throw new ParseFailure(ErrorCode.TYPE_MISMATCH, "Column " + name + " has type " + wanted.text()
+                    + " in the table, and " + type.text() + " in the Native data", in.position());
+        }
+        if (type.innerTypes().isEmpty()) {
+            in.readLeaves(fields.get(position), rows);
+            return;
+        }
+        Column read = in.readColumn(type, rows);
+        // A dictionary's builder takes plain values, but not the other way round.
+        Column values = type.equals(wanted) ? read : ColumnShapes.withoutDictionary(read);
+        ColumnBuilder to = fields.target().column(position);
+        for (int row = 0; row < rows; row++) {
+            to.appendFrom(values, row);
+        }
+    }
 
     @Override
     boolean canResync() {

@@ -59,6 +59,10 @@ final class RowBinaryReader extends HeaderedReader {
 
     @Override
     int rowEnd(byte[] b, int p, int end, long rowNumber) {
+        if (p == at) {
+            throw new ParseFailure(ErrorCode.INCORRECT_DATA,
+                    "RowBinary has data, but a row of these columns takes no bytes", p);
+        }
         return p;
     }
 

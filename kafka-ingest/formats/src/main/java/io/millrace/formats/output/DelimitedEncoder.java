@@ -23,6 +23,7 @@ final class DelimitedEncoder implements BlockEncoder {
     private final Notation notation;
     private final boolean names;
     private final boolean types;
+    private final boolean splitsTuples;
     private final byte[] separator;
     private final byte[] lineEnd;
 
@@ -33,6 +34,8 @@ final class DelimitedEncoder implements BlockEncoder {
         this.names = names;
         this.types = types;
         boolean csv = notation == Notation.CSV;
+        this.splitsTuples = csv && settings.isOn(FormatSetting.OUTPUT_FORMAT_CSV_SERIALIZE_TUPLE_INTO_SEPARATE_COLUMNS)
+                && settings.isOn(FormatSetting.OUTPUT_FORMAT_CSV_HEADER_SERIALIZE_TUPLE_INTO_SEPARATE_COLUMNS);
         String delimiter = settings.text(FormatSetting.FORMAT_CSV_DELIMITER);
         this.separator = switch (notation) {
             case CSV -> delimiter.getBytes(StandardCharsets.UTF_8);
@@ -48,7 +51,7 @@ final class DelimitedEncoder implements BlockEncoder {
 
     @Override
     public void begin(ByteSink out) {
-        List<Field> fields = notation == Notation.CSV ? TupleWriter.csvFields(schema.fields()) : schema.fields();
+        List<Field> fields = splitsTuples ? TupleWriter.csvFields(schema.fields()) : schema.fields();
         if (names) {
             header(fields.stream().map(f -> f.name()).toList(), out);
         }

@@ -63,7 +63,9 @@ public final class NativeEncoder implements BlockEncoder {
         out.putVarint(block.rowCount());
         for (int i = 0; i < schema.size(); i++) {
             DataType type = schema.field(i).type();
-DataType sent = TypeTraits.contains(type, t -> t.shape() instanceof Shape.OfDictionary) ? TypeTraits.withoutLowCardinality(type) : type;
+            DataType sent = TypeTraits.contains(type, t -> t.shape() instanceof Shape.OfDictionary)
+                    ? TypeTraits.withoutLowCardinality(type)
+                    : type;
             RowBinaryEncoder.string(schema.field(i).name(), out);
             RowBinaryEncoder.string(sent.text(), out);
             if (clientRevision >= REVISION_WITH_CUSTOM_SERIALIZATION) {
@@ -79,45 +81,46 @@ DataType sent = TypeTraits.contains(type, t -> t.shape() instanceof Shape.OfDict
             values(type, d.copyFlat(), out);
             return;
         }
-List<DataType> inner = type.innerTypes();
-switch (type.shape()) {
-case Shape.OfInteger _, Shape.OfWideInteger _, Shape.OfFloat _, Shape.OfFixedBytes _, Shape.OfLongPair _, Shape.OfBytes _ -> leaves(type, c, out);
-case Shape.OfDictionary _ -> values(inner.getFirst(), c, out);
-case Shape.OfNullable _ -> {
-for (int r = 0; r < c.rowCount(); r++) {
-out.put(c.isNull(r) ? 1 : 0);
-}
-values(inner.getFirst(), ((NullableColumn) c).values(), out);
-}
-case Shape.OfArray _ -> {
-ArrayColumn array = (ArrayColumn) c;
-int start = array.startAt(0);
-for (int r = 0; r < c.rowCount(); r++) {
-out.putLittleEndian(array.endAt(r) - start, 8);
-}
-values(inner.getFirst(), array.elements().slice(start, array.startAt(c.rowCount())), out);
-}
-case Shape.OfTuple _ -> {
-for (int i = 0; i < inner.size(); i++) {
-values(inner.get(i), ((TupleColumn) c).elements().get(i), out);
-}
-if (inner.isEmpty()) {
-out.repeat("0", c.rowCount());
-}
-}
-}
-}
+        List<DataType> inner = type.innerTypes();
+        switch (type.shape()) {
+            case Shape.OfInteger _,Shape.OfWideInteger _,Shape.OfFloat _,Shape.OfFixedBytes _,Shape.OfLongPair _,Shape.OfBytes _ ->
+                leaves(type, c, out);
+            case Shape.OfDictionary _ -> values(inner.getFirst(), c, out);
+            case Shape.OfNullable _ -> {
+                for (int r = 0; r < c.rowCount(); r++) {
+                    out.put(c.isNull(r) ? 1 : 0);
+                }
+                values(inner.getFirst(), ((NullableColumn) c).values(), out);
+            }
+            case Shape.OfArray _ -> {
+                ArrayColumn array = (ArrayColumn) c;
+                int start = array.startAt(0);
+                for (int r = 0; r < c.rowCount(); r++) {
+                    out.putLittleEndian(array.endAt(r) - start, 8);
+                }
+                values(inner.getFirst(), array.elements().slice(start, array.startAt(c.rowCount())), out);
+            }
+            case Shape.OfTuple _ -> {
+                for (int i = 0; i < inner.size(); i++) {
+                    values(inner.get(i), ((TupleColumn) c).elements().get(i), out);
+                }
+                if (inner.isEmpty()) {
+                    out.repeat("0", c.rowCount());
+                }
+            }
+        }
+    }
 
-private void leaves(DataType type, Column c, ByteSink out) {
-if (type == NothingType.NOTHING) {
-out.repeat("0", c.rowCount());
-return;
-}
-ValueWriter writer = type.newWriter(settings);
-for (int r = 0; r < c.rowCount(); r++) {
-writer.binary(c, r, out);
-}
-}
+    private void leaves(DataType type, Column c, ByteSink out) {
+        if (type == NothingType.NOTHING) {
+            out.repeat("0", c.rowCount());
+            return;
+        }
+        ValueWriter writer = type.newWriter(settings);
+        for (int r = 0; r < c.rowCount(); r++) {
+            writer.binary(c, r, out);
+        }
+    }
 
     @Override
     public void end(OutputStatistics statistics, ByteSink out) {

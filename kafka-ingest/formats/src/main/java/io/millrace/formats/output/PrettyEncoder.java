@@ -35,7 +35,7 @@ final class PrettyEncoder implements BlockEncoder {
     PrettyEncoder(Schema schema, FormatSettings settings, PrettyGrid.Style style, boolean color) {
         this.schema = schema;
         this.settings = settings;
-        this.writers = new Writers(schema, settings, false);
+        this.writers = new Writers(schema, settings.forPretty(), false);
         this.cells = new PrettyCells(schema, settings);
         this.style = style;
         this.color = color && PrettyCells.isColored(settings);

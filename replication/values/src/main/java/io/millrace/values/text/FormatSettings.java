@@ -14,13 +14,15 @@ public final class FormatSettings {
     private final EnumMap<FormatSetting, Double> numbers;
     private final ZoneId serverZone;
     private final InstantSource clock;
+    private final boolean isPretty;
 
     private FormatSettings(EnumMap<FormatSetting, String> texts, EnumMap<FormatSetting, Double> numbers,
-            ZoneId serverZone, InstantSource clock) {
+            ZoneId serverZone, InstantSource clock, boolean isPretty) {
         this.texts = texts;
         this.numbers = numbers;
         this.serverZone = serverZone;
         this.clock = clock;
+        this.isPretty = isPretty;
     }
 
     /** ClickHouse's defaults. {@code clock} tells the year for texts that leave it out. */
@@ -30,7 +32,7 @@ public final class FormatSettings {
         for (FormatSetting setting : FormatSetting.values()) {
             store(setting, setting.defaultText(), texts, numbers);
         }
-        return new FormatSettings(texts, numbers, serverZone, clock);
+        return new FormatSettings(texts, numbers, serverZone, clock, false);
     }
 
     public static FormatSettings defaults(ZoneId serverZone) {
@@ -69,7 +71,7 @@ public final class FormatSettings {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, "Invalid time zone: " + value, e);
             }
         }
-        return new FormatSettings(newTexts, newNumbers, zone, clock);
+        return new FormatSettings(newTexts, newNumbers, zone, clock, isPretty);
     }
 
     private static void store(FormatSetting setting, String value, EnumMap<FormatSetting, String> texts,
@@ -102,6 +104,15 @@ public final class FormatSettings {
             default -> throw new UserException(ErrorCode.CANNOT_PARSE_BOOL,
                     "Cannot parse bool from string '" + value + "' for setting " + setting.settingName());
         };
+    }
+
+    /** A copy for the writers of the Pretty formats. */
+    public FormatSettings forPretty() {
+        return new FormatSettings(texts, numbers, serverZone, clock, true);
+    }
+
+    public boolean isPretty() {
+        return isPretty;
     }
 
     public boolean isOn(FormatSetting setting) {

@@ -1,6 +1,7 @@
 package io.millrace.values.type;
 
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.Shape;
 import io.millrace.values.text.FieldText;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
@@ -14,6 +15,8 @@ public final class ElementReader {
     private final ValueReader reader;
     private final boolean nullAsDefault;
     private final boolean emptyAsDefault;
+    private final boolean nullCsvAsDefault;
+    private final boolean emptyCsvAsDefault;
     private final byte[] csvNull;
 
     public ElementReader(DataType type, ReadContext context, ColumnBuilder to) {
@@ -21,6 +24,10 @@ public final class ElementReader {
         this.reader = type.newReader(context, to);
         this.nullAsDefault = settings.isOn(FormatSetting.INPUT_FORMAT_NULL_AS_DEFAULT) && !type.isNullable();
         this.emptyAsDefault = settings.isOn(FormatSetting.INPUT_FORMAT_JSON_EMPTY_AS_DEFAULT);
+        // The first field of a tuple is for its first element to judge.
+        boolean isOneField = !(type.shape() instanceof Shape.OfTuple);
+        this.nullCsvAsDefault = isOneField && nullAsDefault;
+        this.emptyCsvAsDefault = isOneField && settings.isOn(FormatSetting.INPUT_FORMAT_CSV_EMPTY_AS_DEFAULT);
         this.csvNull = settings.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION).getBytes(StandardCharsets.UTF_8);
     }
 
@@ -48,7 +55,10 @@ public final class ElementReader {
     }
 
     public int csv(byte[] b, int p, int end) {
-        int q = nullAsDefault ? FieldText.after(csvNull, b, p, end) : -1;
+        if (emptyCsvAsDefault && NullableReader.endsCsv(b, p, end, reader.context.field.delimiter())) {
+            return defaultUpTo(p);
+        }
+        int q = nullCsvAsDefault ? FieldText.after(csvNull, b, p, end) : -1;
         return q >= 0 && NullableReader.endsCsv(b, q, end, reader.context.field.delimiter()) ? defaultUpTo(q)
                 : reader.csv(b, p, end);
     }

@@ -63,7 +63,7 @@ public record MapType(DataType key, DataType value) implements DataType {
 
     /** The same with the names that the settings {@code *_json_map_as_array_of_tuples} use. */
     ArrayType asJsonArray() {
-        return new ArrayType(new TupleType(List.of(key, value), List.of("key", "value")));
+        return new ArrayType(new TupleType(List.of(key, value), List.of("keys", "values")));
     }
 
     @Override

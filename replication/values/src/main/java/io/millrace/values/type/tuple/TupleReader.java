@@ -16,6 +16,9 @@ import java.util.Arrays;
 
 /** Tuples: in parentheses as text, arrays or objects in JSON, and in CSV a field for each element. */
 final class TupleReader extends CompositeReader {
+    /** Empty tuples take no bytes in RowBinary, so the input does not limit their number. */
+    private static final int MAX_EMPTY_TUPLES = 1 << 24;
+
     private final ElementReader[] elements;
     private final byte[][] names;
     /** Which elements the current JSON object has had. */
@@ -66,7 +69,7 @@ final class TupleReader extends CompositeReader {
 
     @Override
     public int json(byte[] b, int p, int end) {
-        if (readsObjects && p < end && b[p] == '{') {
+        if (readsObjects) {
             return object(b, p, end);
         }
         int q = JsonScan.skipSpace(b, JsonScan.expect('[', b, p, end), end);
@@ -79,7 +82,7 @@ final class TupleReader extends CompositeReader {
     private int object(byte[] b, int p, int end) {
         Arrays.fill(seen, false);
         int seenCount = 0;
-        int q = JsonScan.skipSpace(b, p + 1, end);
+        int q = JsonScan.skipSpace(b, JsonScan.expect('{', b, p, end), end);
         for (boolean first = true; q < end && b[q] != '}'; first = false) {
             q = context.json.read(b, first ? q : JsonScan.expectSpacedComma(b, q, end), end);
             int index = indexOfKey(seenCount);
@@ -172,6 +175,10 @@ final class TupleReader extends CompositeReader {
 
     @Override
     public int binary(byte[] b, int p, int end) {
+        if (elements.length == 0 && rows.rowCount() >= MAX_EMPTY_TUPLES) {
+            throw new ParseFailure(ErrorCode.TOO_LARGE_ARRAY_SIZE,
+                    "More than " + MAX_EMPTY_TUPLES + " empty tuples in a block", p);
+        }
         int q = p;
         for (ElementReader element : elements) {
             q = element.binary(b, q, end);

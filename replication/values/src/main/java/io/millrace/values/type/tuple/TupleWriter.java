@@ -23,6 +23,7 @@ public final class TupleWriter extends ValueWriter {
     /** The names as JSON strings; empty if the tuple is written as an array. */
     private final List<byte[]> keys = new ArrayList<>();
     private final boolean skipsNulls;
+    private final boolean isTextJson;
     private final ByteSink scratch = new ByteSink(64);
 
     TupleWriter(TupleType type, FormatSettings settings) {
@@ -36,6 +37,8 @@ public final class TupleWriter extends ValueWriter {
         }
         this.skipsNulls = !keys.isEmpty()
                 && settings.isOn(FormatSetting.OUTPUT_FORMAT_JSON_SKIP_NULL_VALUE_IN_NAMED_TUPLES);
+        this.isTextJson = type.hasNames() && settings.isPretty()
+                && settings.isOn(FormatSetting.OUTPUT_FORMAT_PRETTY_NAMED_TUPLES_AS_JSON);
         this.splitsCsv = settings.isOn(FormatSetting.OUTPUT_FORMAT_CSV_SERIALIZE_TUPLE_INTO_SEPARATE_COLUMNS);
         this.csvDelimiter = settings.text(FormatSetting.FORMAT_CSV_DELIMITER).getBytes(StandardCharsets.UTF_8);
     }
@@ -59,6 +62,10 @@ public final class TupleWriter extends ValueWriter {
 
     @Override
     public void text(Column c, int row, ByteSink out) {
+        if (isTextJson) {
+            jsonCell(c, row, out);
+            return;
+        }
         List<Column> values = ((TupleColumn) c).elements();
         out.put('(');
         for (int i = 0; i < elements.size(); i++) {
@@ -68,6 +75,18 @@ public final class TupleWriter extends ValueWriter {
             elements.get(i).quoted(values.get(i), row, out);
         }
         out.put(')');
+    }
+
+    /** JSON for a cell of a Pretty table: indented by spaces, with the last bracket at the left edge. */
+    private void jsonCell(Column c, int row, ByteSink out) {
+        scratch.clear();
+        prettyJson(c, row, 1, scratch);
+        byte[] json = scratch.array();
+        int last = scratch.length() - 1;
+        for (int i = 0; i < last - 1; i++) {
+            out.put(json[i] == '\t' ? ' ' : json[i]);
+        }
+        out.put(json[last]);
     }
 
     @Override
