@@ -1,6 +1,7 @@
 package io.millrace.clustertests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.clustertests.oracle.IdenticalReplicas;
 import io.millrace.clustertests.oracle.ProducerRecordBook;
@@ -12,6 +13,7 @@ import io.millrace.clustertests.process.Cluster;
 import io.millrace.clustertests.process.ClusterFixture;
 import io.millrace.clustertests.process.Distribution;
 import io.millrace.clustertests.process.Node;
+import io.millrace.clustertests.sql.SqlException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +35,11 @@ class UpgradeIT {
     private static final int PARTITIONS = 4;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(5);
+    /** These need format level 3, so the older release must be below it. */
+    private static final List<String> NEW_FEATURES = List.of(
+            "CREATE TABLE addresses (ip IPv4) ENGINE = MergeTree ORDER BY ip",
+            "CREATE TABLE inferred ENGINE = Memory AS SELECT toIPv4('10.0.0.1') AS ip",
+            "CREATE VIEW computed AS SELECT toString(toIPv4('10.0.0.1')) AS ip");
 
     @RegisterExtension
     static final ClusterFixture FIXTURE = ClusterFixture.started(new Cluster.Spec("upgrade", 2, 5_000, 6_000));
@@ -70,6 +77,26 @@ class UpgradeIT {
         }
     }
 
+    private void refuseNewFeatures() {
+        for (String statement : NEW_FEATURES) {
+            assertThatThrownBy(() -> run(cluster.nodes().getFirst(), statement)).isInstanceOfSatisfying(
+                    SqlException.class, e -> assertThat(e.code()).as(e.getMessage()).isEqualTo(344));
+            System.out.println("upgrade: refused with 344: " + statement);
+        }
+    }
+
+    private void acceptNewFeatures() throws Exception {
+        for (String statement : NEW_FEATURES) {
+            run(cluster.nodes().getFirst(), statement);
+            System.out.println("upgrade: accepted: " + statement);
+        }
+        run(cluster.nodes().getLast(), "INSERT INTO addresses SELECT ip FROM computed");
+        for (Node node : cluster.nodes()) {
+            Await.until(node + " has the address", DRAIN_TIMEOUT,
+                    () -> node.sql().number("SELECT count() FROM addresses WHERE toString(ip) = '10.0.0.1'") == 1);
+        }
+    }
+
     private void awaitShare(ProducerRecordBook book, double share) throws InterruptedException {
         Await.until("part of the messages is sent", DRAIN_TIMEOUT, () -> book.count() >= MESSAGES * share);
     }
@@ -95,12 +122,14 @@ class UpgradeIT {
             awaitShare(book, 0.1);
             restart(0, newer, "is upgraded");
             makeTables("mixed");
+            refuseNewFeatures();
             awaitShare(book, 0.3);
             restart(0, older, "is back at the older release");
             awaitShare(book, 0.5);
             restart(0, newer, "is upgraded again");
             restart(1, newer, "is upgraded");
             makeTables("upgraded");
+            acceptNewFeatures();
             awaitShare(book, 1);
             producer.check();
         }

@@ -8,8 +8,10 @@ public final class FormatLevel {
     /** Of releases that tell none. */
     public static final int FIRST = 1;
 
-    /** Of this release. 2: statements that name the level they need. */
-    public static final int CURRENT = 2;
+    /** Statements name the level that they need, so a node never skips one. The DDL log may be truncated. */
+    public static final int SECOND = 2;
+    /** Of this release. 3: IP addresses, wide integers, Tuple, Map, Nested, aggregate states, and more functions. */
+    public static final int CURRENT = 3;
 
     private FormatLevel() {}
 }

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * All databases at one index of the DDL log. Immutable; read by any thread.
  *
  * @param ddlIndex the last entry of the DDL log that is in it; -1 for none
- * @param formatLevel of the release that applied the log so far; an older one may have passed over what it could not read
+ * @param formatLevel 1 if a node of level 1 applied the log and may have skipped statements; otherwise 2, also in later releases
  */
 public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int formatLevel) {
     /** The database that is there from the start and cannot be dropped away for good. */
@@ -25,7 +25,7 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
     /** A new cluster: one empty database, of the same UUID on every node. */
     public static final Catalog EMPTY = new Catalog(
             Map.of(DEFAULT_DATABASE, new DatabaseEntry(DEFAULT_DATABASE, new UUID(0, 1), Map.of())), -1,
-            FormatLevel.CURRENT);
+            FormatLevel.SECOND);
 
     public Catalog {
         databases = Collections.unmodifiableMap(new TreeMap<>(databases));

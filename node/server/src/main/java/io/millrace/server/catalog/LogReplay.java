@@ -64,10 +64,10 @@ public final class LogReplay {
             Optional<DatabaseEntry> database = result.database(table.database());
             if (database.isEmpty() || result.entry(table.name()).isPresent()) {
                 LOG.error("The catalog stays as it is: the log has no place for table {}", table.name());
-                return own.of(FormatLevel.CURRENT);
+                return own.of(FormatLevel.SECOND);
             }
             result = result.with(table);
         }
-        return result.of(FormatLevel.CURRENT);
+        return result.of(FormatLevel.SECOND);
     }
 }

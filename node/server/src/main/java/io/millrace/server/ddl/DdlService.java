@@ -91,7 +91,7 @@ public final class DdlService {
                 .complete(statement);
         CatalogStep step = CatalogMachine.propose(catalog, complete);
         host.check(catalog, step);
-        int formatLevel = level.require(complete);
+        int formatLevel = level.require(complete, types(columnsOf));
         // step 2
         Deadline deadline = Deadline.after(ticker, timeout);
         long index = append(SqlText.format(complete), formatLevel, deadline);

@@ -26,7 +26,7 @@ public final class FirstCatalog {
         Optional<Catalog> stored = store.load();
         if (stored.isPresent()) {
             log.requireKept(stored.get().ddlIndex());
-            if (stored.get().formatLevel() >= FormatLevel.CURRENT) {
+            if (stored.get().formatLevel() >= FormatLevel.SECOND) {
                 return stored.get();
             }
         } else if (progress.isPublished()) {
@@ -53,6 +53,6 @@ public final class FirstCatalog {
                     + " the DDL log does not begin with the first any more: start this node with an empty data directory,"
                     + " so that it takes everything from the others");
         }
-        return new Catalog(stored.databases(), stored.ddlIndex(), FormatLevel.CURRENT);
+        return new Catalog(stored.databases(), stored.ddlIndex(), FormatLevel.SECOND);
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.NodeBehind;
+import io.millrace.server.catalog.ColumnTypes;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -24,14 +25,14 @@ final class LevelCheck {
      *
      * @throws UserException SUPPORT_IS_DISABLED (344) naming the nodes that are behind
      */
-    int require(DdlStatement statement) {
-        Optional<String> feature = LaterFeatures.of(statement);
+    int require(DdlStatement statement, ColumnTypes types) {
+        Optional<LaterFeature> feature = LaterFeatures.highest(statement, types);
         if (feature.isEmpty()) {
             return FormatLevel.FIRST;
         }
         List<NodeBehind> behind;
         try {
-            behind = cluster.behind(FormatLevel.CURRENT);
+            behind = cluster.behind(feature.get().formatLevel());
         } catch (RetriableException e) {
             throw new UserException(ErrorCode.KEEPER_EXCEPTION,
                     "ZooKeeper cannot be reached, so the statement was not run on any node. It may be sent again. Cause: "
@@ -39,10 +40,10 @@ final class LevelCheck {
                     e);
         }
         if (!behind.isEmpty()) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, feature.get()
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, feature.get().name()
                     + " can be used as soon as all nodes of the cluster understand it. These have to be upgraded first: "
                     + behind.stream().map(NodeBehind::toString).collect(Collectors.joining(", ")));
         }
-        return FormatLevel.CURRENT;
+        return feature.get().formatLevel();
     }
 }

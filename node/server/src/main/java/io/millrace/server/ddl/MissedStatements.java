@@ -20,7 +20,7 @@ final class MissedStatements {
      */
     static Catalog load(CatalogStore store, DdlLog log) {
         Catalog stored = store.load().orElse(Catalog.EMPTY);
-        if (stored.formatLevel() >= FormatLevel.CURRENT) {
+        if (stored.formatLevel() >= FormatLevel.SECOND) {
             return stored;
         }
         LogReplay replay = new LogReplay();

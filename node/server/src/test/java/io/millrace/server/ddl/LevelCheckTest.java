@@ -11,22 +11,64 @@ import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.thread.Threads;
+import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.Catalogs;
+import io.millrace.server.catalog.ColumnTypes;
+import io.millrace.server.catalog.Completion;
+import io.millrace.server.table.insert.TableFixture;
+import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.TypeName;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class LevelCheckTest {
+    private static final ColumnTypes TYPES = new ColumnTypes() {
+        @Override
+        public List<DdlStatement.ColumnDefinition> ofQuery(Query query) {
+            return SelectExecutor.describe(query, TableFixture.CONTEXTS.get(), new TableFixture(Catalog.EMPTY))
+                    .fields()
+                    .stream()
+                    .map(f -> DdlStatement.ColumnDefinition.of(f.name(), SqlParser.parseType(f.type().text())))
+                    .toList();
+        }
+
+        @Override
+        public TypeName ofExpression(Expression expression, List<DdlStatement.ColumnDefinition> columns) {
+            Schema schema = new Schema(
+                    columns.stream().map(c -> new Field(c.name(), DataTypes.parse(c.type().toString()))).toList());
+            return SqlParser.parseType(CompiledExpressions.compile(List.of(expression), schema, TableFixture.CONTEXTS)
+                    .fields()
+                    .getFirst()
+                    .type()
+                    .text());
+        }
+    };
+
     private final MemoryZnodes znodes = new MemoryZooKeeper(() -> Instant.EPOCH).connect();
     private final Members members = new Members(znodes,
             new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM));
     private final LevelCheck check = new LevelCheck(new ClusterLevel(znodes, members));
+
+    private int require(String statement) {
+        return check.require(Catalogs.parse(statement), TYPES);
+    }
 
     private void register(String name, int formatLevel) {
         members.register(NodeInfo.of(name, "i-" + name, "run", "0.1.0", 0, Map.of(), Map.of())
@@ -41,7 +83,7 @@ final class LevelCheckTest {
     void whatTheFirstReleaseKnowsGoesOnDuringAnUpgrade(String statement) {
         register("n1", FormatLevel.CURRENT);
         register("n2", FormatLevel.FIRST);
-        assertThat(check.require(Catalogs.parse(statement))).isEqualTo(FormatLevel.FIRST);
+        assertThat(require(statement)).isEqualTo(FormatLevel.FIRST);
     }
 
     @ParameterizedTest
@@ -55,7 +97,7 @@ final class LevelCheckTest {
     void whatItDoesNotKnowIsRefusedUntilAllNodesAreUpgraded(String statement, String feature) {
         register("n1", FormatLevel.CURRENT);
         register("n2", FormatLevel.FIRST);
-        assertThatThrownBy(() -> check.require(Catalogs.parse(statement))).isInstanceOfSatisfying(UserException.class,
+        assertThatThrownBy(() -> require(statement)).isInstanceOfSatisfying(UserException.class,
                 e -> assertThat(e.code()).isEqualTo(ErrorCode.SUPPORT_IS_DISABLED))
                 .hasMessageStartingWith(feature)
                 .hasMessageContaining("n2 (release 0.1.0, format level 1)");
@@ -64,6 +106,66 @@ final class LevelCheckTest {
     @Test
     void afterTheUpgradeItIsLoggedWithTheLevelThatItNeeds() {
         register("n1", FormatLevel.CURRENT);
-        assertThat(check.require(Catalogs.parse("TRUNCATE TABLE t"))).isEqualTo(FormatLevel.CURRENT);
+        assertThat(require("TRUNCATE TABLE t")).isEqualTo(FormatLevel.CURRENT);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
+        "CREATE TABLE t (a UInt8 CODEC(Delta(1), ZSTD(3))) ENGINE = MergeTree ORDER BY tuple() | 2",
+        "CREATE TABLE t (a UInt8) ENGINE = MergeTree ORDER BY a DESC | 2",
+        "CREATE VIEW v AS SELECT CAST(1 AS DOUBLE PRECISION), CAST(1 AS NVARCHAR) | 2",
+        "CREATE TABLE t (a UInt8) ENGINE = MergeTree ORDER BY a SETTINGS allow_nullable_key = 1 | 2",
+        "CREATE MATERIALIZED VIEW v TO t AS WITH w AS (SELECT a FROM u) SELECT a FROM w | 2",
+        "CREATE TABLE t (a UInt8, d Date DEFAULT today()) ENGINE = MergeTree PARTITION BY (a, toYYYYMM(d)) ORDER BY (a, -a) | 1",
+        "CREATE TABLE t (a UInt8, d Date) ENGINE = MergeTree(d, (a, d), 8192) | 1",
+        "CREATE VIEW v AS SELECT COUNT(DISTINCT a), sumArrayIf(b, c), LOWER(s), d + INTERVAL 1 DAY, x[1], (1, 2).1 FROM numbers(3) | 1",
+        "CREATE VIEW v AS WITH x -> x + 1 AS next, 'Int8' AS n SELECT next(1), accurateCast(a, n) FROM u WHERE (a, b) IN ((1, 2)) | 1",
+        "CREATE VIEW v AS SELECT JSONExtract(j, 'Map', 'Array(String)'), arrayReduce('quantile(0.5)', a) FROM values('a Int8', 1) | 1"})
+    void whatLevelTwoKnowsIsLoggedSoThatItReadsIt(String statement, int level) {
+        register("n1", FormatLevel.CURRENT);
+        register("n2", FormatLevel.SECOND);
+        assertThat(require(statement)).isEqualTo(level);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
+        "CREATE TABLE t (a UInt8 CODEC(ZSTD), b Array(Nullable(IPv6))) ENGINE = Null | the type IPv6",
+        "CREATE TABLE t (a SimpleAggregateFunction(sum, UInt64)) ENGINE = Null | the type SimpleAggregateFunction",
+        "CREATE TABLE t (a UInt8) ENGINE = MergeTree ORDER BY (a, (a, 1)) | the type Tuple",
+        "CREATE TABLE t (a UInt8) ENGINE = MergeTree PARTITION BY (a, tuple(a)) ORDER BY a | the type Tuple",
+        "CREATE TABLE t (a UInt8, d Date) ENGINE = MergeTree(d, (a, (a, d)), 8192) | the type Tuple",
+        "CREATE TABLE t (a String DEFAULT toString(toIPv4(1))) ENGINE = Null | the function toIPv4",
+        "CREATE TABLE t (a UInt8) ENGINE = Log | ENGINE = Log",
+        "ALTER TABLE t ADD COLUMN m Map(String, UInt8) | the type Map",
+        "ALTER TABLE t MODIFY QUERY SELECT sumStateIf(a, b) FROM u | the function sumStateIf",
+        "CREATE VIEW v AS SELECT 1 FROM u JOIN w ON a IN (SELECT b::UInt128 FROM x) | the type UInt128",
+        "CREATE VIEW v AS SELECT accurateCastOrNull(a, 'Int128') FROM u | the type Int128",
+        "CREATE VIEW v AS SELECT JSONExtract(j, 'Tuple(a UInt8)') FROM u | the type Tuple",
+        "CREATE VIEW v AS SELECT arrayReduce('sumForEach', a) FROM u | the function sumForEach",
+        "CREATE VIEW v AS SELECT * FROM values('a UInt8, b IPv4', (1, 2)) | the type IPv4",
+        "CREATE VIEW v AS SELECT 1 FROM u ORDER BY notInventedYet(a) | the function notInventedYet"})
+    void whatLevelTwoLacksWaitsForItsUpgrade(String statement, String feature) {
+        assertNeedsLevelThree(Catalogs.parse(statement), feature);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CREATE TABLE t ENGINE = Memory AS SELECT (1, 2) AS a",
+        "CREATE TABLE t (a DEFAULT (1, 2)) ENGINE = Memory",
+        "CREATE MATERIALIZED VIEW v ENGINE = Memory AS SELECT [(number, 2)] AS a FROM numbers(1)"})
+    void inferredTypesCountToo(String statement) {
+        assertNeedsLevelThree(
+                new Completion(Catalog.EMPTY, "default", UUID::randomUUID, TYPES).complete(Catalogs.parse(statement)),
+                "the type Tuple");
+    }
+
+    private void assertNeedsLevelThree(DdlStatement statement, String feature) {
+        register("n1", FormatLevel.CURRENT);
+        assertThat(check.require(statement, TYPES)).isEqualTo(3);
+        register("n2", FormatLevel.SECOND);
+        assertThatThrownBy(() -> check.require(statement, TYPES))
+                .isInstanceOfSatisfying(UserException.class,
+                        e -> assertThat(e.code()).isEqualTo(ErrorCode.SUPPORT_IS_DISABLED))
+                .hasMessageStartingWith(feature + " can be used")
+                .hasMessageContaining("n2 (release 0.1.0, format level 2)");
     }
 }

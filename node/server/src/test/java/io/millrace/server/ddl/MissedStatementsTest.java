@@ -39,8 +39,8 @@ final class MissedStatementsTest {
             catalog = Catalogs.after(catalog, statement);
         }
         String text = new String(CatalogCodec.encode(catalog.at(current.catalog().ddlIndex())), StandardCharsets.UTF_8);
-        assertThat(text).contains("\"formatLevel\":" + FormatLevel.CURRENT + ",").doesNotContain(passedOver);
-        old.save(CatalogCodec.decode(text.replace("\"formatLevel\":" + FormatLevel.CURRENT + ",", "")
+        assertThat(text).contains("\"formatLevel\":" + FormatLevel.SECOND + ",").doesNotContain(passedOver);
+        old.save(CatalogCodec.decode(text.replace("\"formatLevel\":" + FormatLevel.SECOND + ",", "")
                 .getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -68,6 +68,6 @@ final class MissedStatementsTest {
         Catalog loaded = MissedStatements.load(old, current.log);
         assertThat(loaded.tables()).hasSize(2);
         assertThat(loaded.ddlIndex()).isEqualTo(current.catalog().ddlIndex());
-        assertThat(loaded.formatLevel()).isEqualTo(FormatLevel.CURRENT);
+        assertThat(loaded.formatLevel()).isEqualTo(FormatLevel.SECOND);
     }
 }

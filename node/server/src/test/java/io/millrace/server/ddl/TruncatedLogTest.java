@@ -311,4 +311,26 @@ final class TruncatedLogTest {
         assertThat(cluster.node("b").catalog()).isEqualTo(a.catalog());
         assertThat(Catalogs.table(a.catalog(), "t11").columns()).hasSize(1);
     }
+
+    @Test
+    void aCatalogOfLevelTwoOpensAfterTruncationAndNothingWrittenKeepsTheNodeFromGoingBack() {
+        cluster.keptStatements = FEW;
+        Node a = cluster.node("a");
+        log(a, 60);
+        assertThat(a.caughtUp().truncate()).isPositive();
+        // Took the snapshot, and was stopped before it published its progress.
+        Node b = cluster.node("b");
+        Catalog stored = new Catalog(b.catalog().databases(), b.catalog().ddlIndex(), 2);
+        b.disk.save(stored);
+        a.following();
+
+        Node upgraded = cluster.restarted(b, "b-2").following();
+        assertThat(upgraded.catalog()).isEqualTo(stored);
+        upgraded.run("CREATE TABLE later (a UInt8 CODEC(ZSTD)) ENGINE = MergeTree ORDER BY a");
+
+        assertThat(upgraded.log.read(stored.ddlIndex(), BATCH)).extracting(each -> each.statement().formatLevel())
+                .containsExactly(2);
+        assertThat(upgraded.disk.load().orElseThrow().formatLevel()).isEqualTo(2);
+        assertThat(cluster.node("c").catalog().formatLevel()).as("of the snapshot").isEqualTo(2);
+    }
 }

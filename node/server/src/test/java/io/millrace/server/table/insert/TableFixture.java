@@ -45,7 +45,7 @@ public final class TableFixture implements TableResolver {
     private final Catalog catalog;
     private final Map<UUID, TableEngine> tables = new HashMap<>();
 
-    TableFixture(Catalog catalog) {
+    public TableFixture(Catalog catalog) {
         this.catalog = catalog;
     }
 

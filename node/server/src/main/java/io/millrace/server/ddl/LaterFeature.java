@@ -1,0 +1,25 @@
+package io.millrace.server.ddl;
+
+import io.millrace.coordination.codec.FormatLevel;
+import java.util.stream.Stream;
+
+/**
+ * Something in a statement that older nodes would refuse or misread.
+ *
+ * @param name as users know it
+ * @param formatLevel the least level that has it
+ */
+record LaterFeature(String name, int formatLevel) {
+    static Stream<LaterFeature> second(boolean isUsed, String name) {
+        return isUsed ? Stream.of(new LaterFeature(name, FormatLevel.SECOND)) : Stream.empty();
+    }
+
+    /** For everything that no older level is known to have. */
+    static Stream<LaterFeature> newest(boolean isUsed, String name) {
+        return isUsed ? newest(name) : Stream.empty();
+    }
+
+    static Stream<LaterFeature> newest(String name) {
+        return Stream.of(new LaterFeature(name, FormatLevel.CURRENT));
+    }
+}

@@ -1,0 +1,154 @@
+package io.millrace.server.ddl;
+
+import static io.millrace.server.ddl.LaterFeature.newest;
+
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.TypeName;
+import io.millrace.values.error.UserException;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the types and functions that format level 2 lacks, wherever they stand in a statement. */
+final class LaterNames {
+    /** Of level 1. In upper case, since some of them are known in any case. */
+    private static final Set<String> TYPES = Set.of("UINT8", "UINT16", "UINT32", "UINT64", "INT8", "INT16", "INT32",
+            "INT64", "FLOAT32", "FLOAT64", "BOOL", "BOOLEAN", "STRING", "UUID", "NOTHING", "FIXEDSTRING",
+            "LOWCARDINALITY", "NULLABLE", "ARRAY", "ENUM8", "ENUM16", "ENUM", "DATE", "DATE32", "DATETIME",
+            "DATETIME32",
+            "TIMESTAMP", "DATETIME64", "DECIMAL", "NUMERIC", "DEC", "DECIMAL32", "DECIMAL64", "DECIMAL128",
+            "DECIMAL256", "TINYINT", "INT1", "SMALLINT", "INT2", "INT", "INTEGER", "MEDIUMINT", "INT4", "BIGINT",
+            "SIGNED", "UNSIGNED", "FLOAT", "REAL", "SINGLE", "DOUBLE", "TEXT", "TINYTEXT", "MEDIUMTEXT", "LONGTEXT",
+            "BLOB", "TINYBLOB", "MEDIUMBLOB", "LONGBLOB", "CHAR", "VARCHAR", "CHARACTER", "BYTEA", "CLOB", "BINARY");
+
+    /** Words that level 2 added to the names of the same types. */
+    private static final Set<String> SYNONYMS = Set.of("FIXED", "BIT", "YEAR", "VARCHAR2", "NCHAR", "NVARCHAR",
+            "VARBINARY", "PRECISION", "VARYING");
+
+    private LaterNames() {}
+
+    static Stream<LaterFeature> in(DdlStatement statement) {
+        List<Record> nodes = nodesOf(statement);
+        Map<String, Expression> aliases = new HashMap<>();
+        for (Record node : nodes) {
+            if (node instanceof Expression.Aliased aliased) {
+                aliases.put(aliased.alias(), aliased.expression());
+            }
+        }
+        return nodes.stream()
+                .flatMap(node -> node instanceof Expression.FunctionCall call ? call(call, aliases) : type(node));
+    }
+
+    static Stream<LaterFeature> in(TypeName type) {
+        return nodesOf(type).stream().flatMap(LaterNames::type);
+    }
+
+    private static Stream<LaterFeature> type(Record node) {
+        if (!(node instanceof TypeName type)) {
+            return Stream.empty();
+        }
+        return Pattern.compile(" ")
+                .splitAsStream(type.name().toUpperCase(Locale.ROOT))
+                .filter(word -> !TYPES.contains(word))
+                .map(word -> new LaterFeature("the type " + type.name(),
+                        SYNONYMS.contains(word) ? FormatLevel.SECOND : FormatLevel.CURRENT));
+    }
+
+    private static Stream<LaterFeature> call(Expression.FunctionCall call, Map<String, Expression> aliases) {
+        if (!LevelTwoFunctions.has(call.name())) {
+            return newest(!(aliases.get(call.name()) instanceof Expression.Lambda), "the function " + call.name());
+        }
+        List<Expression> arguments = call.arguments()
+                .stream()
+                .map(a -> a instanceof Expression.Identifier name ? aliases.getOrDefault(name.joined(), a)
+                        : a.withoutAlias())
+                .toList();
+        if (arguments.size() < 2) {
+            return Stream.empty();
+        }
+        // These take the name of a type or of a function as a string.
+        return switch (call.name().toLowerCase(Locale.ROOT)) {
+            case "cast", "_cast", "accuratecast", "accuratecastornull", "accuratecastordefault" ->
+                typeArgument(arguments.get(1));
+            case "jsonextract" -> typeArgument(arguments.getLast());
+            case "arrayreduce" -> functionArgument(arguments.getFirst());
+            case "values" -> structureArgument(arguments.getFirst());
+            default -> Stream.empty();
+        };
+    }
+
+    private static Stream<LaterFeature> typeArgument(Expression argument) {
+        if (argument instanceof Expression.FunctionCall call && call.name().equals("toTypeName")) {
+            return Stream.empty(); // the value that has this type is checked by itself
+        }
+        return text(argument).flatMap(LaterNames::parse)
+                .map(LaterNames::in)
+                .orElseGet(() -> newest("the type " + SqlText.format(argument)));
+    }
+
+    private static Stream<LaterFeature> functionArgument(Expression argument) {
+        Optional<String> name = text(argument).map(text -> text.replaceFirst("(?s)\\(.*", "").strip());
+        return newest(name.filter(LevelTwoFunctions::has).isEmpty(),
+                "the function " + name.orElseGet(() -> SqlText.format(argument)));
+    }
+
+    /** A list of columns reads like the inside of a tuple. Any other text is a value. */
+    private static Stream<LaterFeature> structureArgument(Expression argument) {
+        return text(argument).flatMap(text -> parse("Tuple(" + text + ")"))
+                .stream()
+                .flatMap(tuple -> tuple.arguments().stream())
+                .flatMap(a -> a instanceof TypeName.Argument.Field column ? in(column.type()) : Stream.empty());
+    }
+
+    private static Optional<String> text(Expression argument) {
+        return argument instanceof Literal.StringLiteral literal ? Optional.of(literal.value()) : Optional.empty();
+    }
+
+    private static Optional<TypeName> parse(String text) {
+        try {
+            return Optional.of(SqlParser.parseType(text));
+        } catch (UserException notAType) {
+            return Optional.empty();
+        }
+    }
+
+    private static List<Record> nodesOf(Object tree) {
+        List<Record> nodes = new ArrayList<>();
+        collect(tree, nodes);
+        return nodes;
+    }
+
+    /** The syntax tree is made of records and lists. Reflection also reaches the clauses that are added to it later. */
+    private static void collect(@Nullable Object tree, List<Record> nodes) {
+        if (tree instanceof List<?> list) {
+            list.forEach(element -> collect(element, nodes));
+        } else if (tree instanceof ColumnDefinition column) {
+            // Not its codecs: they look like calls, but are no functions.
+            collect(Arrays.asList(column.type(), column.defaultExpression(), column.ttl()), nodes);
+        } else if (tree instanceof Record node) {
+            nodes.add(node);
+            for (RecordComponent component : node.getClass().getRecordComponents()) {
+                try {
+                    collect(component.getAccessor().invoke(node), nodes);
+                } catch (ReflectiveOperationException e) {
+                    throw new IllegalStateException("cannot read " + component, e);
+                }
+            }
+        }
+    }
+}
