@@ -59,7 +59,7 @@ final class ArchitectureTest {
                     "ephemeral fence table",
                     "lease member log", "ledger replica ddl", "commit", "zookeeper embedded"),
             new MavenModule("replication/values", "", "error hash", "calendar", "allowance", "column", "text", "type",
-                    "cast registry"),
+                    "cast registry", "input"),
             new MavenModule("replication/storage", "coordination values", "part", "medium", "rocks", "store", "table",
                     "transfer", "replica"),
             new MavenModule("kafka-ingest/formats", "values", "input output"),

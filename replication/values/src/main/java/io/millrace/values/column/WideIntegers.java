@@ -1,6 +1,7 @@
 package io.millrace.values.column;
 
 import java.math.BigInteger;
+import java.util.Arrays;
 import java.util.function.IntFunction;
 
 /** Little-endian two's complement integers of 4 to 32 bytes: how decimals and wide integers are stored. */
@@ -92,4 +93,13 @@ public final class WideIntegers {
         BigInteger low = value.mod(modulus);
         return isSigned && low.testBit(widthBytes * 8 - 1) ? low.subtract(modulus) : low;
     }
+
+/** Appends a long to a builder of wide integers, by way of {@code scratch}, which is as long as they are. */
+public static void appendLong(ColumnBuilder out, long value, boolean isSigned, byte[] scratch) {
+for (int i = 0; i < Long.BYTES; i++) {
+scratch[i] = (byte) (value >> 8 * i);
+}
+Arrays.fill(scratch, Long.BYTES, scratch.length, (byte) (isSigned && value < 0 ? -1 : 0));
+Append.bytes(out, scratch, 0, scratch.length);
+}
 }

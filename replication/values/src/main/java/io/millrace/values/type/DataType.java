@@ -6,6 +6,7 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
 import io.millrace.values.text.ValueWriter;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -36,7 +37,16 @@ public interface DataType {
         return null;
     }
 
-    /** As {@link #castFrom}, the other way. Of two types, the one that imports the other has the rules of both directions. */
+    /**
+     * A fast way for typed input, or null to use CAST. Where CAST has a rule, the results must be the same.
+     *
+     * @param from a number or a time of at most 8 bytes
+     */
+default @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+return null;
+}
+
+/** As {@link #castFrom}, the other way. Of two types, the one that imports the other has the rules of both directions. */
     default @Nullable Conversion castTo(DataType to, CastContext context) {
         return null;
     }

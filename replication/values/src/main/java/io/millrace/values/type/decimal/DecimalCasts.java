@@ -1,10 +1,12 @@
 package io.millrace.values.type.decimal;
 
+import io.millrace.values.column.Append;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.WideIntegers;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.Integers;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
@@ -12,6 +14,7 @@ import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.NoCommonType;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.ValueCast;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
@@ -162,4 +165,29 @@ final class DecimalCasts {
             default -> 76;
         };
     }
+
+/** From integers and decimals, while the result fits a long. */
+static @Nullable ValueCast ofValue(DataType from, DecimalType to) {
+int shift = to.scale() - from.scale();
+if (!(from instanceof DecimalType || NumberRules.isInteger(from)) || Math.abs(shift) > 18) {
+return null;
+}
+long up = Integers.powerOfTen(Math.max(0, shift));
+long down = Integers.powerOfTen(Math.max(0, -shift));
+long most = (to.widthBytes() == 4 ? Integer.MAX_VALUE : Long.MAX_VALUE) / up;
+long least = TypeTraits.isSigned(from) ? -most : 0;
+byte[] scratch = new byte[to.widthBytes()];
+return (bits, out) -> {
+long cut = bits / down;
+if (cut < least || cut > most) {
+return false;
+}
+if (scratch.length > Long.BYTES) {
+WideIntegers.appendLong(out, cut * up, true, scratch);
+} else {
+Append.bits(out, cut * up);
+}
+return true;
+};
+}
 }

@@ -13,7 +13,9 @@ import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DataTypeParser;
 import io.millrace.values.type.TypeFamily;
+import io.millrace.values.type.ValueCast;
 import io.millrace.values.type.number.NumberRules;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -62,7 +64,12 @@ public record DecimalType(int precision, int scale) implements DataType {
     }
 
     @Override
-    public @Nullable Conversion castFrom(DataType from, CastContext context) {
+public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+return DecimalCasts.ofValue(from, this);
+}
+
+@Override
+public @Nullable Conversion castFrom(DataType from, CastContext context) {
         return DecimalCasts.of(from, this);
     }
 

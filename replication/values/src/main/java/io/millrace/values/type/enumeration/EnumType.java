@@ -1,5 +1,6 @@
 package io.millrace.values.type.enumeration;
 
+import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.Shape;
 import io.millrace.values.text.FormatSettings;
@@ -12,10 +13,15 @@ import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DataTypeParser;
 import io.millrace.values.type.TypeFamily;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.ValueCast;
 import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
+import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -132,11 +138,30 @@ public final class EnumType implements DataType {
     }
 
     @Override
-    public @Nullable Conversion castFrom(DataType from, CastContext context) {
+public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+if (!NumberRules.isInteger(from)) {
+return null;
+}
+long[] known = entries.stream().mapToLong(Entry::value).filter(v -> v >= 0 || TypeTraits.isSigned(from)).toArray();
+return (bits, out) -> {
+boolean isKnown = Arrays.binarySearch(known, bits) >= 0;
+if (isKnown) {
+Append.bits(out, bits);
+}
+return isKnown;
+};
+}
+
+@Override
+public @Nullable Conversion castFrom(DataType from, CastContext context) {
         if (from instanceof EnumType other) {
             return column -> EnumCasts.byName(column, other, this);
         }
-        return NumberRules.isInteger(from) ? column -> EnumCasts.byValue(column, from, this) : null;
+        if (NumberRules.isFloating(from)) {
+Conversion cut = context.between(from, NumberType.INT64);
+return column -> EnumCasts.byValue(cut.apply(column), NumberType.INT64, this);
+}
+return NumberRules.isInteger(from) ? column -> EnumCasts.byValue(column, from, this) : null;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.values.type.ip;
 
+import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.Shape;
 import io.millrace.values.error.ErrorCode;
@@ -11,10 +12,12 @@ import io.millrace.values.type.CastContext;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeFamily;
+import io.millrace.values.type.ValueCast;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.wide.WideIntegerType;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +61,23 @@ public enum IpType implements DataType {
         return new IpWriter(this);
     }
 
-    @Override
-    public @Nullable Conversion castFrom(DataType from, CastContext context) {
+    /** Unlike CAST, and like ClickHouse's Avro input, this also takes signed integers: some formats have no others. */
+@Override
+public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+if (this != IPV4 || !from.isWholeNumber()) {
+return null;
+}
+return (bits, out) -> {
+boolean fits = bits >>> 32 == 0;
+if (fits) {
+Append.bits(out, bits);
+}
+return fits;
+};
+}
+
+@Override
+public @Nullable Conversion castFrom(DataType from, CastContext context) {
         return IpCasts.toAddress(from, this, context);
     }
 

@@ -10,6 +10,8 @@ import io.millrace.values.type.CastContext;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeFamily;
+import io.millrace.values.type.ValueCast;
+import java.time.ZoneId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +40,12 @@ public enum BoolType implements DataType {
     }
 
     @Override
-    public @Nullable Conversion castFrom(DataType from, CastContext context) {
+public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+return NumberRules.isInteger(from) ? ValueCast.ofBits(bits -> bits == 0 ? 0 : 1) : null;
+}
+
+@Override
+public @Nullable Conversion castFrom(DataType from, CastContext context) {
         return from instanceof NumberType ? column -> NumberCasts.toBool(column, from) : null;
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.values.type.number;
 
+import io.millrace.values.column.Append;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
@@ -9,6 +10,8 @@ import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
+import io.millrace.values.type.ValueCast;
+import org.jspecify.annotations.Nullable;
 
 /** Among numbers and Bool. Integers wrap, floats are cut towards zero. */
 final class NumberCasts {
@@ -67,4 +70,26 @@ final class NumberCasts {
         }
         return new ByteColumn(out, 0, out.length);
     }
+
+static @Nullable ValueCast ofValue(DataType from, NumberType to) {
+if (!to.isFloating()) {
+return NumberRules.isInteger(from) ? ValueCast.ofBits(bits -> bits) : null;
+}
+if (!NumberRules.isNumber(from)) {
+return null;
+}
+boolean isFloat = NumberRules.isFloating(from);
+return (bits, out) -> {
+if (from == NumberType.UINT64 && bits < 0) {
+return false;
+}
+double value = isFloat ? Double.longBitsToDouble(bits) : (double) bits;
+if (to == NumberType.FLOAT32) {
+Append.floating(out, (float) value);
+} else {
+Append.floating(out, value);
+}
+return true;
+};
+}
 }

@@ -11,6 +11,8 @@ import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DataTypeParser;
 import io.millrace.values.type.TypeFamily;
+import io.millrace.values.type.ValueCast;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -77,7 +79,12 @@ public enum NumberType implements DataType {
     }
 
     @Override
-    public @Nullable Conversion castFrom(DataType from, CastContext context) {
+public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+return NumberCasts.ofValue(from, this);
+}
+
+@Override
+public @Nullable Conversion castFrom(DataType from, CastContext context) {
         return NumberRules.isNumber(from) ? NumberCasts.of(from, this) : null;
     }
 

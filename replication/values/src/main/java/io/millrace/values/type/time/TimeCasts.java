@@ -1,6 +1,8 @@
 package io.millrace.values.type.time;
 
 import io.millrace.values.calendar.ZoneClock;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import io.millrace.values.text.Integers;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Conversion;
@@ -8,7 +10,9 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.ValueCast;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import java.time.ZoneId;
@@ -26,7 +30,7 @@ final class TimeCasts {
     static @Nullable Conversion of(DataType from, DataType to, ZoneId serverZone) {
         if (TimeType.isTime(to)) {
             if (TimeType.isTime(from)) {
-                return between(from, to, serverZone);
+                return longs(from, to, between(from, to, serverZone));
             }
             if (NumberRules.isInteger(from)) {
                 return longs(from, to, fromNumber(from, to, serverZone));
@@ -38,11 +42,18 @@ final class TimeCasts {
         }
         if (TimeType.isTime(from) && to instanceof NumberType number) {
             return toNumber(from, number);
-        }
-        return null;
+}
+return to == BoolType.BOOL ? longs(from, to, () -> v -> v == 0 ? 0 : 1) : null;
     }
 
-    private static ZoneId zoneOf(DataType type, ZoneId serverZone) {
+    static @Nullable ValueCast ofValue(DataType from, TimeType to, ZoneId serverZone) {
+if (TimeType.isTime(from)) {
+return ValueCast.ofBits(between(from, to, serverZone).get());
+}
+return NumberRules.isInteger(from) ? ValueCast.ofBits(fromNumber(from, to, serverZone).get()) : null;
+}
+
+private static ZoneId zoneOf(DataType type, ZoneId serverZone) {
         ZoneId zone = switch (type) {
             case DateTimeType t -> t.zone();
             case DateTime64Type t -> t.zone();
@@ -63,7 +74,7 @@ final class TimeCasts {
         };
     }
 
-    private static Conversion between(DataType from, DataType to, ZoneId serverZone) {
+    private static Supplier<LongUnaryOperator> between(DataType from, DataType to, ZoneId serverZone) {
         long fromTicks = from instanceof DateTime64Type t ? Integers.powerOfTen(t.precision()) : 1;
         boolean fromDate = from == DateType.DATE || from == DateType.DATE32;
         ZoneId fromZone = zoneOf(from, serverZone);
@@ -71,29 +82,29 @@ final class TimeCasts {
         if (to == DateType.DATE || to == DateType.DATE32) {
             long least = to == DateType.DATE ? 0 : -25567;
             long most = to == DateType.DATE ? 0xFFFF : 120529;
-            return longs(from, to, () -> {
+            return () -> {
                 ZoneClock clock = new ZoneClock(fromZone);
                 return fromDate ? v -> Math.clamp(v, least, most)
                         : v -> Math.clamp(clock.localDay(Math.floorDiv(v, fromTicks)), least, most);
-            });
+            };
         }
         if (to instanceof DateTimeType) {
-            return longs(from, to, () -> {
+            return () -> {
                 ZoneClock clock = new ZoneClock(toZone);
                 return fromDate ? v -> Math.clamp(clock.startOfDay(v), 0L, MAX_SECONDS)
                         : v -> Math.clamp(Math.floorDiv(v, fromTicks), 0L, MAX_SECONDS);
-            });
+            };
         }
         long toTicks = Integers.powerOfTen(((DateTime64Type) to).precision());
         if (fromDate) {
-            return longs(from, to, () -> {
+            return () -> {
                 ZoneClock clock = new ZoneClock(toZone);
-                return v -> clock.startOfDay(v) * toTicks;
-            });
+                return v -> nearestTicks(clock.startOfDay(v), toTicks);
+            };
         }
         return toTicks >= fromTicks
-                ? longs(from, to, () -> v -> v * (toTicks / fromTicks))
-                : longs(from, to, () -> v -> Math.floorDiv(v, fromTicks / toTicks));
+                ? () -> v -> scaled(v, toTicks / fromTicks, to)
+                : () -> v -> Math.floorDiv(v, fromTicks / toTicks);
     }
 
     private static Supplier<LongUnaryOperator> fromNumber(DataType from, DataType to, ZoneId serverZone) {
@@ -116,8 +127,20 @@ final class TimeCasts {
             return () -> v -> v < 0 ? unsigned ? MAX_SECONDS : 0 : Math.min(v, MAX_SECONDS);
         }
         long ticks = Integers.powerOfTen(((DateTime64Type) to).precision());
-        return () -> v -> Math.clamp(v, -2208988800L, 10413791999L) * ticks;
-    }
+        return () -> v -> nearestTicks(Math.clamp(unsigned && v < 0 ? Long.MAX_VALUE : v, -2208988800L, 10413791999L), ticks);
+}
+
+private static long nearestTicks(long seconds, long perSecond) {
+return Math.clamp(seconds, Long.MIN_VALUE / perSecond, Long.MAX_VALUE / perSecond) * perSecond;
+}
+
+private static long scaled(long value, long factor, DataType to) {
+long ticks = value * factor;
+if (Math.multiplyHigh(value, factor) != ticks >> 63) {
+throw new UserException(ErrorCode.DECIMAL_OVERFLOW, "Convert overflow: the time does not fit " + to.text());
+}
+return ticks;
+}
 
     private static Conversion fromFloat(DataType from, DataType to, ZoneId serverZone) {
         if (to instanceof DateTime64Type t) {
@@ -127,7 +150,10 @@ final class TimeCasts {
                 long[] out = new long[column.rowCount()];
                 for (int i = 0; i < out.length; i++) {
                     double seconds = Math.clamp(in.at(i), -2208988800.0, 10413791999.0);
-                    out[i] = Math.round(seconds * ticks);
+                    if (Double.isNaN(seconds)) {
+throw new UserException(ErrorCode.DECIMAL_OVERFLOW, "Cannot convert NaN to " + to.text());
+}
+out[i] = Math.round(seconds * ticks);
                 }
                 return ColumnShapes.ofLongs(to, out, out.length);
             };

@@ -3,6 +3,8 @@ package io.millrace.values.type.time;
 import io.millrace.values.type.CastContext;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.ValueCast;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +16,12 @@ public sealed interface TimeType extends DataType permits DateType, DateTimeType
     }
 
     @Override
-    default @Nullable Conversion castFrom(DataType from, CastContext context) {
+default @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+return TimeCasts.ofValue(from, this, serverZone);
+}
+
+@Override
+default @Nullable Conversion castFrom(DataType from, CastContext context) {
         return TimeCasts.of(from, this, context.serverZone());
     }
 

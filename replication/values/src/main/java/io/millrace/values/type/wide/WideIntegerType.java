@@ -2,6 +2,7 @@ package io.millrace.values.type.wide;
 
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.Shape;
+import io.millrace.values.column.WideIntegers;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
@@ -12,8 +13,10 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.NoCommonType;
 import io.millrace.values.type.TypeFamily;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.ValueCast;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberRules;
+import java.time.ZoneId;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -76,7 +79,20 @@ public enum WideIntegerType implements DataType {
     }
 
     @Override
-    public @Nullable Conversion castFrom(DataType from, CastContext context) {
+public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+if (!NumberRules.isInteger(from)) {
+return null;
+}
+boolean hasSign = TypeTraits.isSigned(from);
+byte[] scratch = new byte[widthBytes];
+return (bits, out) -> {
+WideIntegers.appendLong(out, bits, hasSign, scratch);
+return true;
+};
+}
+
+@Override
+public @Nullable Conversion castFrom(DataType from, CastContext context) {
         return WideIntegerCasts.toWide(from, this, context);
     }
 
