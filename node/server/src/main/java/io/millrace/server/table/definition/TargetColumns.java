@@ -11,6 +11,7 @@ import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
@@ -207,8 +208,6 @@ public final class TargetColumns {
     }
 
     private static Column defaults(DataType type, int rowCount) {
-        ColumnBuilder one = type.newBuilder(1);
-        one.appendDefault();
-        return one.build().gather(new int[rowCount], rowCount);
+        return Columns.defaults(type, rowCount).copyFull();
     }
 }
