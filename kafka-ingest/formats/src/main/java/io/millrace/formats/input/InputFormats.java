@@ -4,18 +4,57 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Schema;
-import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Input formats by name. */
 public final class InputFormats {
-    private static final String NAMES = "withnames";
-    private static final String TYPES = "withnamesandtypes";
+    private interface Format {
+RowReader open(Schema schema, FormatSettings settings, @Nullable ValuesExpressionFallback fallback);
+}
 
-    private InputFormats() {}
+private interface FormatWithHeader {
+RowReader open(Schema schema, FormatSettings settings, boolean hasNames, boolean hasTypes);
+}
+
+private static final Map<String, Format> BY_NAME = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+static {
+add(JsonEachRowReader::new, "JSONEachRow", "JSONLines", "NDJSON");
+addWithHeaders(JsonCompactReader::new, "JSONCompactEachRow");
+addWithHeaders(CsvReader::new, "CSV");
+addWithHeaders((schema, settings, names, types) -> new TsvReader(schema, settings, false, names, types), "TabSeparated", "TSV");
+addWithHeaders((schema, settings, names, types) -> new TsvReader(schema, settings, true, names, types), "TabSeparatedRaw", "TSVRaw", "Raw");
+addWithHeaders((schema, settings, names, types) -> new RowBinaryReader(schema, settings, names, types, false), "RowBinary");
+add((schema, settings) -> new RowBinaryReader(schema, settings, false, false, true), "RowBinaryWithDefaults");
+add(TskvReader::new, "TSKV");
+add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.JSON_OBJECT), "JSONAsString");
+add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.LINE), "LineAsString");
+add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.MESSAGE), "RawBLOB");
+add(NativeReader::new, "Native");
+BY_NAME.put("Values", ValuesReader::new);
+}
+
+private InputFormats() {}
+
+private static void add(BiFunction<Schema, FormatSettings, RowReader> format, String... names) {
+for (String name : names) {
+BY_NAME.put(name, (schema, settings, _) -> format.apply(schema, settings));
+}
+}
+
+private static void addWithHeaders(FormatWithHeader format, String... names) {
+for (String name : names) {
+add((schema, settings) -> format.open(schema, settings, false, false), name);
+add((schema, settings) -> format.open(schema, settings, true, false), name + "WithNames");
+add((schema, settings) -> format.open(schema, settings, true, true), name + "WithNamesAndTypes");
+}
+}
 
     public static boolean isKnown(String name) {
-        return family(name) != null;
+        return BY_NAME.containsKey(name);
     }
 
     /**
@@ -35,50 +74,10 @@ public final class InputFormats {
 
     static RowReader reader(String name, Schema schema, FormatSettings settings,
             @Nullable ValuesExpressionFallback fallback) {
-        String family = family(name);
-        if (family == null) {
+        Format format = BY_NAME.get(name);
+if (format == null) {
             throw new UserException(ErrorCode.UNKNOWN_FORMAT, "Unknown format " + name);
         }
-        String lower = name.toLowerCase(Locale.ROOT);
-        boolean types = lower.endsWith(TYPES);
-        boolean names = types || lower.endsWith(NAMES);
-        return switch (family) {
-            case "jsoneachrow" -> new JsonEachRowReader(schema, settings);
-            case "tsv" -> new TsvReader(schema, settings, false, names, types);
-            case "tsvraw" -> new TsvReader(schema, settings, true, names, types);
-            case "csv" -> new CsvReader(schema, settings, names, types);
-            case "jsoncompacteachrow" -> new JsonCompactReader(schema, settings, names, types);
-            case "rowbinary" -> new RowBinaryReader(schema, settings, names, types, false);
-            case "rowbinarywithdefaults" -> new RowBinaryReader(schema, settings, false, false, true);
-            case "tskv" -> new TskvReader(schema, settings);
-            case "values" -> new ValuesReader(schema, settings, fallback);
-            case "jsonasstring" -> new WholeTextReader(schema, settings, WholeTextReader.Unit.JSON_OBJECT);
-            case "lineasstring" -> new WholeTextReader(schema, settings, WholeTextReader.Unit.LINE);
-            case "rawblob" -> new WholeTextReader(schema, settings, WholeTextReader.Unit.MESSAGE);
-            case "native" -> new NativeReader(schema, settings);
-            default -> throw new IllegalStateException(family);
-        };
-    }
-
-    /** One name for all spellings and headers of a format, or null. */
-    private static @Nullable String family(String name) {
-        String lower = name.toLowerCase(Locale.ROOT);
-        String family = lower.endsWith(TYPES) ? lower.substring(0, lower.length() - TYPES.length())
-                : lower.endsWith(NAMES) ? lower.substring(0, lower.length() - NAMES.length()) : lower;
-        String found = switch (family) {
-            case "tabseparated", "tsv" -> "tsv";
-            case "tabseparatedraw", "tsvraw", "raw" -> "tsvraw";
-            case "csv", "jsoncompacteachrow", "rowbinary" -> family;
-            default -> null;
-        };
-        if (found != null || !family.equals(lower)) {
-            return found;
-        }
-        return switch (lower) {
-            case "jsoneachrow", "jsonlines", "ndjson" -> "jsoneachrow";
-            case "rowbinarywithdefaults", "tskv", "values", "jsonasstring", "lineasstring", "rawblob", "native" ->
-                lower;
-            default -> null;
-        };
-    }
+        return format.open(schema, settings, fallback);
+}
 }

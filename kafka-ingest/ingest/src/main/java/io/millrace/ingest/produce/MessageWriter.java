@@ -1,6 +1,7 @@
 package io.millrace.ingest.produce;
 
 import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.output.OutputFormats;
 import io.millrace.formats.output.OutputStatistics;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
@@ -11,7 +12,6 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTimeType;
-import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,7 @@ final class MessageWriter {
 
     MessageWriter(Schema schema, String format, BlockEncoder encoder, int maxRowsPerMessage) {
         this.encoder = encoder;
-        this.isBlockFormat = isBlockFormat(format);
+        this.isBlockFormat = !OutputFormats.isRowBased(format);
         this.maxRows = maxRowsPerMessage;
         int key = schema.indexOf("_key");
         this.keyColumn = key >= 0 && schema.field(key).type() == StringType.STRING ? key : -1;
@@ -38,11 +38,7 @@ final class MessageWriter {
                 : -1;
     }
 
-    static boolean isBlockFormat(String format) {
-        String lower = format.toLowerCase(Locale.ROOT);
-        return lower.startsWith("pretty") || lower.startsWith("jsoncolumns") || lower.startsWith("jsoncompactcolumns")
-                || lower.equals("native");
-    }
+    
 
     /** Hands every message of the block to {@code to}; an empty block gives none. */
     void write(Block block, Consumer<Message> to) {
