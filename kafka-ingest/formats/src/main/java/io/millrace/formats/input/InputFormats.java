@@ -12,46 +12,50 @@ import org.jspecify.annotations.Nullable;
 /** Input formats by name. */
 public final class InputFormats {
     private interface Format {
-RowReader open(Schema schema, FormatSettings settings, @Nullable ValuesExpressionFallback fallback);
-}
+        RowReader open(Schema schema, FormatSettings settings, @Nullable ValuesExpressionFallback fallback);
+    }
 
-private interface FormatWithHeader {
-RowReader open(Schema schema, FormatSettings settings, boolean hasNames, boolean hasTypes);
-}
+    private interface FormatWithHeader {
+        RowReader open(Schema schema, FormatSettings settings, boolean hasNames, boolean hasTypes);
+    }
 
-private static final Map<String, Format> BY_NAME = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    private static final Map<String, Format> BY_NAME = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
-static {
-add(JsonEachRowReader::new, "JSONEachRow", "JSONLines", "NDJSON");
-addWithHeaders(JsonCompactReader::new, "JSONCompactEachRow");
-addWithHeaders(CsvReader::new, "CSV");
-addWithHeaders((schema, settings, names, types) -> new TsvReader(schema, settings, false, names, types), "TabSeparated", "TSV");
-addWithHeaders((schema, settings, names, types) -> new TsvReader(schema, settings, true, names, types), "TabSeparatedRaw", "TSVRaw", "Raw");
-addWithHeaders((schema, settings, names, types) -> new RowBinaryReader(schema, settings, names, types, false), "RowBinary");
-add((schema, settings) -> new RowBinaryReader(schema, settings, false, false, true), "RowBinaryWithDefaults");
-add(TskvReader::new, "TSKV");
-add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.JSON_OBJECT), "JSONAsString");
-add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.LINE), "LineAsString");
-add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.MESSAGE), "RawBLOB");
-add(NativeReader::new, "Native");
-BY_NAME.put("Values", ValuesReader::new);
-}
+    static {
+        add(JsonEachRowReader::new, "JSONEachRow", "JSONLines", "NDJSON");
+        addWithHeaders(JsonCompactReader::new, "JSONCompactEachRow");
+        addWithHeaders(CsvReader::new, "CSV");
+        addWithHeaders((schema, settings, names, types) -> new TsvReader(schema, settings, false, names, types),
+                "TabSeparated", "TSV");
+        addWithHeaders((schema, settings, names, types) -> new TsvReader(schema, settings, true, names, types),
+                "TabSeparatedRaw", "TSVRaw", "Raw");
+        addWithHeaders((schema, settings, names, types) -> new RowBinaryReader(schema, settings, names, types, false),
+                "RowBinary");
+        add((schema, settings) -> new RowBinaryReader(schema, settings, false, false, true), "RowBinaryWithDefaults");
+        add(TskvReader::new, "TSKV");
+        add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.JSON_OBJECT),
+                "JSONAsString");
+        add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.LINE), "LineAsString");
+        add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.MESSAGE), "RawBLOB");
+        add(NativeReader::new, "Native");
+        BY_NAME.put("Values", ValuesReader::new);
+    }
 
-private InputFormats() {}
+    private InputFormats() {}
 
-private static void add(BiFunction<Schema, FormatSettings, RowReader> format, String... names) {
-for (String name : names) {
-BY_NAME.put(name, (schema, settings, _) -> format.apply(schema, settings));
-}
-}
+    private static void add(BiFunction<Schema, FormatSettings, RowReader> format, String... names) {
+        for (String name : names) {
+            BY_NAME.put(name, (schema, settings, _) -> format.apply(schema, settings));
+        }
+    }
 
-private static void addWithHeaders(FormatWithHeader format, String... names) {
-for (String name : names) {
-add((schema, settings) -> format.open(schema, settings, false, false), name);
-add((schema, settings) -> format.open(schema, settings, true, false), name + "WithNames");
-add((schema, settings) -> format.open(schema, settings, true, true), name + "WithNamesAndTypes");
-}
-}
+    private static void addWithHeaders(FormatWithHeader format, String... names) {
+        for (String name : names) {
+            add((schema, settings) -> format.open(schema, settings, false, false), name);
+            add((schema, settings) -> format.open(schema, settings, true, false), name + "WithNames");
+            add((schema, settings) -> format.open(schema, settings, true, true), name + "WithNamesAndTypes");
+        }
+    }
 
     public static boolean isKnown(String name) {
         return BY_NAME.containsKey(name);
@@ -75,9 +79,9 @@ add((schema, settings) -> format.open(schema, settings, true, true), name + "Wit
     static RowReader reader(String name, Schema schema, FormatSettings settings,
             @Nullable ValuesExpressionFallback fallback) {
         Format format = BY_NAME.get(name);
-if (format == null) {
+        if (format == null) {
             throw new UserException(ErrorCode.UNKNOWN_FORMAT, "Unknown format " + name);
         }
         return format.open(schema, settings, fallback);
-}
+    }
 }

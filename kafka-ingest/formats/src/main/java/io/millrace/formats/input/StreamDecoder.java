@@ -114,14 +114,14 @@ public final class StreamDecoder {
      * @throws UserException a row is bad; rows before it may be in blocks given out already
      */
     public @Nullable BlockBuilder next() {
-try {
-return nextBlock();
-} catch (DecoderUnavailableException e) {
-throw e.toUser("the data");
-}
-}
+        try {
+            return nextBlock();
+        } catch (DecoderUnavailableException e) {
+            throw e.toUser("the data");
+        }
+    }
 
-private @Nullable BlockBuilder nextBlock() {
+    private @Nullable BlockBuilder nextBlock() {
         if (!started && !begin()) {
             return null;
         }

@@ -38,8 +38,6 @@ final class MessageWriter {
                 : -1;
     }
 
-    
-
     /** Hands every message of the block to {@code to}; an empty block gives none. */
     void write(Block block, Consumer<Message> to) {
         int step = isBlockFormat ? Math.max(1, block.rowCount()) : maxRows;

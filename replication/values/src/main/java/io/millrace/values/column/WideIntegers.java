@@ -94,12 +94,12 @@ public final class WideIntegers {
         return isSigned && low.testBit(widthBytes * 8 - 1) ? low.subtract(modulus) : low;
     }
 
-/** Appends a long to a builder of wide integers, by way of {@code scratch}, which is as long as they are. */
-public static void appendLong(ColumnBuilder out, long value, boolean isSigned, byte[] scratch) {
-for (int i = 0; i < Long.BYTES; i++) {
-scratch[i] = (byte) (value >> 8 * i);
-}
-Arrays.fill(scratch, Long.BYTES, scratch.length, (byte) (isSigned && value < 0 ? -1 : 0));
-Append.bytes(out, scratch, 0, scratch.length);
-}
+    /** Appends a long to a builder of wide integers, by way of {@code scratch}, which is as long as they are. */
+    public static void appendLong(ColumnBuilder out, long value, boolean isSigned, byte[] scratch) {
+        for (int i = 0; i < Long.BYTES; i++) {
+            scratch[i] = (byte) (value >> 8 * i);
+        }
+        Arrays.fill(scratch, Long.BYTES, scratch.length, (byte) (isSigned && value < 0 ? -1 : 0));
+        Append.bytes(out, scratch, 0, scratch.length);
+    }
 }

@@ -28,252 +28,260 @@ import java.util.stream.IntStream;
  * begun around it, truncate the column's builder: this class remembers nothing of a value. Owned by one thread.
  */
 public final class TypedInput {
-private static final int SHOWN_BYTES = 100;
+    private static final int SHOWN_BYTES = 100;
 
-private final String name;
-private final DataType type;
-private final ZoneId zone;
-private final boolean takesNull;
-private final PlainInput plain;
-private final ValueText text;
-private final TypedInput[] inner;
-private final List<String> fieldNames;
-private ColumnBuilder column;
-/** The column without its mask of NULLs. */
-private ColumnBuilder values;
+    private final String name;
+    private final DataType type;
+    private final ZoneId zone;
+    private final boolean takesNull;
+    private final PlainInput plain;
+    private final ValueText text;
+    private final TypedInput[] inner;
+    private final List<String> fieldNames;
+    private ColumnBuilder column;
+    /** The column without its mask of NULLs. */
+    private ColumnBuilder values;
 
-/** @param name of the column, for errors */
-public TypedInput(String name, DataType type, FormatSettings settings, ColumnBuilder column) {
-DataType plainType = TypeTraits.plain(type);
-this.name = name;
-this.type = type;
-this.zone = settings.zone();
-this.takesNull = type.isNullable() || settings.isOn(FormatSetting.INPUT_FORMAT_NULL_AS_DEFAULT);
-this.plain = new PlainInput(plainType, settings);
-this.text = new ValueText(plainType, settings, !settings.text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap"));
-this.column = column;
-this.values = valuesOf(column);
-this.inner = new TypedInput[plainType.innerTypes().size()];
-this.fieldNames = plainType instanceof TupleType tuple ? IntStream.range(0, inner.length).mapToObj(tuple::nameAt).toList() : List.of();
-for (int i = 0; i < inner.length; i++) {
-String place = name + (fieldNames.isEmpty() ? "[]" : "." + fieldNames.get(i));
-inner[i] = new TypedInput(place, plainType.innerTypes().get(i), settings, innerBuilder(i));
-}
-}
+    /** @param name of the column, for errors */
+    public TypedInput(String name, DataType type, FormatSettings settings, ColumnBuilder column) {
+        DataType plainType = TypeTraits.plain(type);
+        this.name = name;
+        this.type = type;
+        this.zone = settings.zone();
+        this.takesNull = type.isNullable() || settings.isOn(FormatSetting.INPUT_FORMAT_NULL_AS_DEFAULT);
+        this.plain = new PlainInput(plainType, settings);
+        this.text = new ValueText(plainType, settings,
+                !settings.text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap"));
+        this.column = column;
+        this.values = valuesOf(column);
+        this.inner = new TypedInput[plainType.innerTypes().size()];
+        this.fieldNames = plainType instanceof TupleType tuple
+                ? IntStream.range(0, inner.length).mapToObj(tuple::nameAt).toList()
+                : List.of();
+        for (int i = 0; i < inner.length; i++) {
+            String place = name + (fieldNames.isEmpty() ? "[]" : "." + fieldNames.get(i));
+            inner[i] = new TypedInput(place, plainType.innerTypes().get(i), settings, innerBuilder(i));
+        }
+    }
 
-/** Directs values to another builder of the same type. */
-public void bind(ColumnBuilder target) {
-column = target;
-values = valuesOf(target);
-for (int i = 0; i < inner.length; i++) {
-inner[i].bind(innerBuilder(i));
-}
-}
+    /** Directs values to another builder of the same type. */
+    public void bind(ColumnBuilder target) {
+        column = target;
+        values = valuesOf(target);
+        for (int i = 0; i < inner.length; i++) {
+            inner[i].bind(innerBuilder(i));
+        }
+    }
 
-private static ColumnBuilder valuesOf(ColumnBuilder column) {
-return column instanceof NullableColumnBuilder nullable ? nullable.values() : column;
-}
+    private static ColumnBuilder valuesOf(ColumnBuilder column) {
+        return column instanceof NullableColumnBuilder nullable ? nullable.values() : column;
+    }
 
-private ColumnBuilder innerBuilder(int index) {
-return values instanceof ArrayColumnBuilder array ? array.elements() : ((TupleColumnBuilder) values).elements().get(index);
-}
+    private ColumnBuilder innerBuilder(int index) {
+        return values instanceof ArrayColumnBuilder array ? array.elements()
+                : ((TupleColumnBuilder) values).elements().get(index);
+    }
 
-public DataType type() {
-return type;
-}
+    public DataType type() {
+        return type;
+    }
 
-/** NULL, or the type's default under {@code input_format_null_as_default}. A DEFAULT expression is left to the caller. */
-public void putNull() {
-if (!takesNull) {
-throw failure(ErrorCode.CANNOT_INSERT_NULL_IN_ORDINARY_COLUMN, "Cannot store NULL: the type is not Nullable, and input_format_null_as_default is off");
-}
-column.appendDefault();
-}
+    /** NULL, or the type's default under {@code input_format_null_as_default}. A DEFAULT expression is left to the caller. */
+    public void putNull() {
+        if (!takesNull) {
+            throw failure(ErrorCode.CANNOT_INSERT_NULL_IN_ORDINARY_COLUMN,
+                    "Cannot store NULL: the type is not Nullable, and input_format_null_as_default is off");
+        }
+        column.appendDefault();
+    }
 
-/** For a time this is seconds, as in CAST. A format that means ticks calls {@link #putInstant}. */
-public void putLong(long value) {
-put(PlainInput.Source.SIGNED, value);
-}
+    /** For a time this is seconds, as in CAST. A format that means ticks calls {@link #putInstant}. */
+    public void putLong(long value) {
+        put(PlainInput.Source.SIGNED, value);
+    }
 
-public void putUnsigned(long value) {
-put(PlainInput.Source.UNSIGNED, value);
-}
+    public void putUnsigned(long value) {
+        put(PlainInput.Source.UNSIGNED, value);
+    }
 
-public void putBoolean(boolean value) {
-put(PlainInput.Source.BOOLEAN, value ? 1 : 0);
-}
+    public void putBoolean(boolean value) {
+        put(PlainInput.Source.BOOLEAN, value ? 1 : 0);
+    }
 
-public void putFloat(float value) {
-put(PlainInput.Source.FLOAT, Double.doubleToRawLongBits(value));
-}
+    public void putFloat(float value) {
+        put(PlainInput.Source.FLOAT, Double.doubleToRawLongBits(value));
+    }
 
-public void putDouble(double value) {
-put(PlainInput.Source.DOUBLE, Double.doubleToRawLongBits(value));
-}
+    public void putDouble(double value) {
+        put(PlainInput.Source.DOUBLE, Double.doubleToRawLongBits(value));
+    }
 
-/** Days since 1970-01-01. */
-public void putDay(int day) {
-put(PlainInput.Source.DAY, day);
-}
+    /** Days since 1970-01-01. */
+    public void putDay(int day) {
+        put(PlainInput.Source.DAY, day);
+    }
 
-private void put(PlainInput.Source source, long bits) {
-try {
-plain.append(source, bits, values);
-} catch (UserException e) {
-throw located(e);
-}
-endValue();
-}
+    private void put(PlainInput.Source source, long bits) {
+        try {
+            plain.append(source, bits, values);
+        } catch (UserException e) {
+            throw located(e);
+        }
+        endValue();
+    }
 
-/** Ticks of 10^-precision seconds since 1970. As a date or a text, the instant is read in UTC. */
-public void putInstant(long ticks, int precision) {
-try {
-plain.appendInstant(ticks, precision, values);
-} catch (UserException e) {
-throw located(e);
-}
-endValue();
-}
+    /** Ticks of 10^-precision seconds since 1970. As a date or a text, the instant is read in UTC. */
+    public void putInstant(long ticks, int precision) {
+        try {
+            plain.appendInstant(ticks, precision, values);
+        } catch (UserException e) {
+            throw located(e);
+        }
+        endValue();
+    }
 
-/** The number {@code unscaled} / 10^scale. */
-public void putDecimal(long unscaled, int scale) {
-try {
-plain.appendDecimal(unscaled, scale, values);
-} catch (UserException e) {
-throw located(e);
-}
-endValue();
-}
+    /** The number {@code unscaled} / 10^scale. */
+    public void putDecimal(long unscaled, int scale) {
+        try {
+            plain.appendDecimal(unscaled, scale, values);
+        } catch (UserException e) {
+            throw located(e);
+        }
+        endValue();
+    }
 
-/** The same, with the unscaled number in big-endian two's complement. */
-public void putDecimal(byte[] bytes, int from, int length, int scale) {
-try {
-plain.appendDecimal(bytes, from, length, scale, values);
-} catch (UserException e) {
-throw located(e);
-}
-endValue();
-}
+    /** The same, with the unscaled number in big-endian two's complement. */
+    public void putDecimal(byte[] bytes, int from, int length, int scale) {
+        try {
+            plain.appendDecimal(bytes, from, length, scale, values);
+        } catch (UserException e) {
+            throw located(e);
+        }
+        endValue();
+    }
 
-/** A string. Other types parse it as their text. As in CAST, most Nullable types take a bad text as NULL. */
-public void putBytes(byte[] bytes, int from, int length) {
-try {
-text.parse(bytes, from, from + length, values);
-endValue();
-} catch (UserException e) {
-if (!type.isNullable() || !castsToNull(bytes, from, length)) {
-String shown = TextEscapes.quote(ParseFailure.shown(bytes, from, from + length, SHOWN_BYTES));
-throw failure(e.code(), "Value " + shown + ": " + e.getMessage());
-}
-column.appendDefault();
-}
-}
+    /** A string. Other types parse it as their text. As in CAST, most Nullable types take a bad text as NULL. */
+    public void putBytes(byte[] bytes, int from, int length) {
+        try {
+            text.parse(bytes, from, from + length, values);
+            endValue();
+        } catch (UserException e) {
+            if (!type.isNullable() || !castsToNull(bytes, from, length)) {
+                String shown = TextEscapes.quote(ParseFailure.shown(bytes, from, from + length, SHOWN_BYTES));
+                throw failure(e.code(), "Value " + shown + ": " + e.getMessage());
+            }
+            column.appendDefault();
+        }
+    }
 
-private boolean castsToNull(byte[] bytes, int from, int length) {
-try {
-return Casts.of(StringType.STRING, type, zone).apply(new StringColumn(bytes, new int[] {from, from + length}, 0, 1)).isNull(0);
-} catch (UserException e) {
-throw located(e);
-}
-}
+    private boolean castsToNull(byte[] bytes, int from, int length) {
+        try {
+            return Casts.of(StringType.STRING, type, zone)
+                    .apply(new StringColumn(bytes, new int[] {from, from + length}, 0, 1))
+                    .isNull(0);
+        } catch (UserException e) {
+            throw located(e);
+        }
+    }
 
     /**
      * Bytes whose length the format's schema fixes. If the length is right, they are a UUID or an IPv6 address in network order, or a
      * little-endian wide integer. Otherwise as {@link #putBytes}.
      */
-public void putFixedBytes(byte[] bytes, int from, int length) {
-if (plain.tryAppendBinary(bytes, from, length, values)) {
-endValue();
-} else {
-putBytes(bytes, from, length);
-}
-}
+    public void putFixedBytes(byte[] bytes, int from, int length) {
+        if (plain.tryAppendBinary(bytes, from, length, values)) {
+            endValue();
+        } else {
+            putBytes(bytes, from, length);
+        }
+    }
 
-/** Put each element into the returned input, then call {@link #endList}. */
-public TypedInput beginList() {
-require(values instanceof ArrayColumnBuilder, "a list");
-return inner[0];
-}
+    /** Put each element into the returned input, then call {@link #endList}. */
+    public TypedInput beginList() {
+        require(values instanceof ArrayColumnBuilder, "a list");
+        return inner[0];
+    }
 
-public void endList() {
-((ArrayColumnBuilder) values).endRow();
-endValue();
-}
+    public void endList() {
+        ((ArrayColumnBuilder) values).endRow();
+        endValue();
+    }
 
-/** For each entry put a {@link #key} and a {@link #value} and call {@link #endEntry}. Then call {@link #endMap}. */
-public void beginMap() {
-require(values instanceof ArrayColumnBuilder && inner[0].fieldNames.size() == 2, "a map");
-}
+    /** For each entry put a {@link #key} and a {@link #value} and call {@link #endEntry}. Then call {@link #endMap}. */
+    public void beginMap() {
+        require(values instanceof ArrayColumnBuilder && inner[0].fieldNames.size() == 2, "a map");
+    }
 
-public TypedInput key() {
-return inner[0].field(0);
-}
+    public TypedInput key() {
+        return inner[0].field(0);
+    }
 
-public TypedInput value() {
-return inner[0].field(1);
-}
+    public TypedInput value() {
+        return inner[0].field(1);
+    }
 
-public void endEntry() {
-inner[0].endRecord();
-}
+    public void endEntry() {
+        inner[0].endRecord();
+    }
 
-public void endMap() {
-endList();
-}
+    public void endMap() {
+        endList();
+    }
 
-/** Put values into any of the {@link #field}s, in any order, then call {@link #endRecord}. */
-public void beginRecord() {
-require(values instanceof TupleColumnBuilder, "a record");
-}
+    /** Put values into any of the {@link #field}s, in any order, then call {@link #endRecord}. */
+    public void beginRecord() {
+        require(values instanceof TupleColumnBuilder, "a record");
+    }
 
-/** The index of a field, or -1 if the type has no such field. Fields without names are called "1", "2" and so on. */
-public int fieldIndex(String field) {
-return fieldNames.indexOf(field);
-}
+    /** The index of a field, or -1 if the type has no such field. Fields without names are called "1", "2" and so on. */
+    public int fieldIndex(String field) {
+        return fieldNames.indexOf(field);
+    }
 
-/** @param index from 0 */
-public TypedInput field(int index) {
-if (index >= fieldNames.size()) {
-throw failure(ErrorCode.TYPE_MISMATCH, "Cannot store a record of more than " + fieldNames.size() + " fields");
-}
-return inner[index];
-}
+    /** @param index from 0 */
+    public TypedInput field(int index) {
+        if (index >= fieldNames.size()) {
+            throw failure(ErrorCode.TYPE_MISMATCH,
+                    "Cannot store a record of more than " + fieldNames.size() + " fields");
+        }
+        return inner[index];
+    }
 
-/** Fields that got no value get their default. */
-public void endRecord() {
-for (TypedInput field : inner) {
-int given = field.column.rowCount() - values.rowCount();
-if (given == 0) {
-field.column.appendDefault();
-} else if (given > 1) {
-throw field.failure(ErrorCode.INCORRECT_DATA, "A record has " + given + " values for one field");
-}
-}
-((TupleColumnBuilder) values).endRow();
-endValue();
-}
+    /** Fields that got no value get their default. */
+    public void endRecord() {
+        for (TypedInput field : inner) {
+            int given = field.column.rowCount() - values.rowCount();
+            if (given == 0) {
+                field.column.appendDefault();
+            } else if (given > 1) {
+                throw field.failure(ErrorCode.INCORRECT_DATA, "A record has " + given + " values for one field");
+            }
+        }
+        ((TupleColumnBuilder) values).endRow();
+        endValue();
+    }
 
-private void endValue() {
-if (column instanceof NullableColumnBuilder nullable) {
-nullable.endValue();
-}
-}
+    private void endValue() {
+        if (column instanceof NullableColumnBuilder nullable) {
+            nullable.endValue();
+        }
+    }
 
-private void require(boolean fits, String what) {
-if (!fits) {
-throw failure(ErrorCode.TYPE_MISMATCH, "Cannot store " + what);
-}
-}
+    private void require(boolean fits, String what) {
+        if (!fits) {
+            throw failure(ErrorCode.TYPE_MISMATCH, "Cannot store " + what);
+        }
+    }
 
-private UserException failure(ErrorCode code, String message) {
-return new UserException(code, message + place());
-}
+    private UserException failure(ErrorCode code, String message) {
+        return new UserException(code, message + place());
+    }
 
-private UserException located(UserException e) {
-return new UserException(e.code(), e.getMessage() + place(), e);
-}
+    private UserException located(UserException e) {
+        return new UserException(e.code(), e.getMessage() + place(), e);
+    }
 
-private String place() {
-return ": (while reading column " + name + " of type " + type.text() + ")";
-}
+    private String place() {
+        return ": (while reading column " + name + " of type " + type.text() + ")";
+    }
 }

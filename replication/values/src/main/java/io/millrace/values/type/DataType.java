@@ -42,11 +42,11 @@ public interface DataType {
      *
      * @param from a number or a time of at most 8 bytes
      */
-default @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
-return null;
-}
+    default @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+        return null;
+    }
 
-/** As {@link #castFrom}, the other way. Of two types, the one that imports the other has the rules of both directions. */
+    /** As {@link #castFrom}, the other way. Of two types, the one that imports the other has the rules of both directions. */
     default @Nullable Conversion castTo(DataType to, CastContext context) {
         return null;
     }

@@ -12,13 +12,13 @@ public interface ValueCast {
      * @param to a builder of the target type, or of a dictionary over it
      * @return false, with nothing appended, to leave the value to CAST, which also reports errors
      */
-boolean append(long bits, ColumnBuilder to);
+    boolean append(long bits, ColumnBuilder to);
 
-/** For a target that is stored as an integer and takes every value. */
-static ValueCast ofBits(LongUnaryOperator convert) {
-return (bits, to) -> {
-Append.bits(to, convert.applyAsLong(bits));
-return true;
-};
-}
+    /** For a target that is stored as an integer and takes every value. */
+    static ValueCast ofBits(LongUnaryOperator convert) {
+        return (bits, to) -> {
+            Append.bits(to, convert.applyAsLong(bits));
+            return true;
+        };
+    }
 }

@@ -34,95 +34,95 @@ import java.util.function.Supplier;
 
 /** Plays the part of a format: puts the value of a column into a {@link TypedInput}, with the call that its type asks for. */
 final class Feed {
-static final FormatSettings STRICT = FormatSettings.defaults(ZoneOffset.UTC);
-static final FormatSettings WRAPPING = STRICT.with(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW, "wrap");
+    static final FormatSettings STRICT = FormatSettings.defaults(ZoneOffset.UTC);
+    static final FormatSettings WRAPPING = STRICT.with(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW, "wrap");
 
-private Feed() {}
+    private Feed() {}
 
-static Column parse(DataType type, String text) {
-ColumnBuilder out = type.newBuilder(1);
-byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-new ValueText(type, STRICT).parse(bytes, 0, bytes.length, out);
-return out.build();
-}
+    static Column parse(DataType type, String text) {
+        ColumnBuilder out = type.newBuilder(1);
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        new ValueText(type, STRICT).parse(bytes, 0, bytes.length, out);
+        return out.build();
+    }
 
-/** The one row that {@code put} appends as a tab-separated field, or {@code !!} and the error's code. */
-static String answer(DataType type, FormatSettings settings, Consumer<TypedInput> put) {
-ColumnBuilder out = type.newBuilder(1);
-TypedInput input = new TypedInput("v", type, settings, type.newBuilder(0));
-input.bind(out);
-return answer(type, () -> {
-put.accept(input);
-return out.build();
-});
-}
+    /** The one row that {@code put} appends as a tab-separated field, or {@code !!} and the error's code. */
+    static String answer(DataType type, FormatSettings settings, Consumer<TypedInput> put) {
+        ColumnBuilder out = type.newBuilder(1);
+        TypedInput input = new TypedInput("v", type, settings, type.newBuilder(0));
+        input.bind(out);
+        return answer(type, () -> {
+            put.accept(input);
+            return out.build();
+        });
+    }
 
-static String answer(DataType type, Supplier<Column> make) {
-try {
-Column column = make.get();
-assertThat(column.rowCount()).isOne();
-ByteSink text = new ByteSink(64);
-type.newWriter(STRICT).escaped(column, 0, text);
-return text.copyString();
-} catch (UserException e) {
-return "!! " + e.code().number();
-}
-}
+    static String answer(DataType type, Supplier<Column> make) {
+        try {
+            Column column = make.get();
+            assertThat(column.rowCount()).isOne();
+            ByteSink text = new ByteSink(64);
+            type.newWriter(STRICT).escaped(column, 0, text);
+            return text.copyString();
+        } catch (UserException e) {
+            return "!! " + e.code().number();
+        }
+    }
 
-static void put(DataType type, Column column, int row, TypedInput to) {
-switch (column) {
-case NullableColumn c when c.isNull(row) -> to.putNull();
-case NullableColumn c -> put(TypeTraits.plain(type), c.values(), row, to);
-case ArrayColumn c when type instanceof MapType map -> {
-List<Column> entries = ((TupleColumn) c.elements()).elements();
-to.beginMap();
-for (int e = c.startAt(row); e < c.endAt(row); e++) {
-put(map.key(), entries.get(0), e, to.key());
-put(map.value(), entries.get(1), e, to.value());
-to.endEntry();
-}
-to.endMap();
-}
-case ArrayColumn c -> {
-TypedInput elements = to.beginList();
-for (int e = c.startAt(row); e < c.endAt(row); e++) {
-put(type.innerTypes().getFirst(), c.elements(), e, elements);
-}
-to.endList();
-}
-case TupleColumn c -> {
-to.beginRecord();
-for (int i = 0; i < c.elements().size(); i++) {
-int field = ((TupleType) to.type()).hasNames() ? to.fieldIndex(((TupleType) type).nameAt(i)) : i;
-if (field >= 0) {
-put(type.innerTypes().get(i), c.elements().get(i), row, to.field(field));
-}
-}
-to.endRecord();
-}
-case StringColumn c -> to.putBytes(c.bytes(), c.startAt(row), c.lengthAt(row));
-case FixedBytesColumn c when type instanceof DecimalType -> {
-byte[] bytes = new byte[c.width()];
-for (int i = 0; i < bytes.length; i++) {
-bytes[bytes.length - 1 - i] = c.bytes()[c.startAt(row) + i];
-}
-to.putDecimal(bytes, 0, bytes.length, type.scale());
-}
-case FixedBytesColumn c -> to.putFixedBytes(c.bytes(), c.startAt(row), c.width());
-case FloatColumn c -> to.putFloat(c.valueAt(row));
-case DoubleColumn c -> to.putDouble(c.valueAt(row));
-default -> put(type, Cells.integer(column, row, true), to);
-}
-}
+    static void put(DataType type, Column column, int row, TypedInput to) {
+        switch (column) {
+            case NullableColumn c when c.isNull(row) -> to.putNull();
+            case NullableColumn c -> put(TypeTraits.plain(type), c.values(), row, to);
+            case ArrayColumn c when type instanceof MapType map -> {
+                List<Column> entries = ((TupleColumn) c.elements()).elements();
+                to.beginMap();
+                for (int e = c.startAt(row); e < c.endAt(row); e++) {
+                    put(map.key(), entries.get(0), e, to.key());
+                    put(map.value(), entries.get(1), e, to.value());
+                    to.endEntry();
+                }
+                to.endMap();
+            }
+            case ArrayColumn c -> {
+                TypedInput elements = to.beginList();
+                for (int e = c.startAt(row); e < c.endAt(row); e++) {
+                    put(type.innerTypes().getFirst(), c.elements(), e, elements);
+                }
+                to.endList();
+            }
+            case TupleColumn c -> {
+                to.beginRecord();
+                for (int i = 0; i < c.elements().size(); i++) {
+                    int field = ((TupleType) to.type()).hasNames() ? to.fieldIndex(((TupleType) type).nameAt(i)) : i;
+                    if (field >= 0) {
+                        put(type.innerTypes().get(i), c.elements().get(i), row, to.field(field));
+                    }
+                }
+                to.endRecord();
+            }
+            case StringColumn c -> to.putBytes(c.bytes(), c.startAt(row), c.lengthAt(row));
+            case FixedBytesColumn c when type instanceof DecimalType -> {
+                byte[] bytes = new byte[c.width()];
+                for (int i = 0; i < bytes.length; i++) {
+                    bytes[bytes.length - 1 - i] = c.bytes()[c.startAt(row) + i];
+                }
+                to.putDecimal(bytes, 0, bytes.length, type.scale());
+            }
+            case FixedBytesColumn c -> to.putFixedBytes(c.bytes(), c.startAt(row), c.width());
+            case FloatColumn c -> to.putFloat(c.valueAt(row));
+            case DoubleColumn c -> to.putDouble(c.valueAt(row));
+            default -> put(type, Cells.integer(column, row, true), to);
+        }
+    }
 
-private static void put(DataType type, long bits, TypedInput to) {
-switch (type) {
-case BoolType _ -> to.putBoolean(bits != 0);
-case DateType _ -> to.putDay((int) bits);
-case DateTime64Type t -> to.putInstant(bits, t.precision());
-case DecimalType d -> to.putDecimal(bits, d.scale());
-case NumberType n when !n.isSigned() -> to.putUnsigned(bits);
-default -> to.putLong(bits);
-}
-}
+    private static void put(DataType type, long bits, TypedInput to) {
+        switch (type) {
+            case BoolType _ -> to.putBoolean(bits != 0);
+            case DateType _ -> to.putDay((int) bits);
+            case DateTime64Type t -> to.putInstant(bits, t.precision());
+            case DecimalType d -> to.putDecimal(bits, d.scale());
+            case NumberType n when !n.isSigned() -> to.putUnsigned(bits);
+            default -> to.putLong(bits);
+        }
+    }
 }

@@ -166,28 +166,28 @@ final class DecimalCasts {
         };
     }
 
-/** From integers and decimals, while the result fits a long. */
-static @Nullable ValueCast ofValue(DataType from, DecimalType to) {
-int shift = to.scale() - from.scale();
-if (!(from instanceof DecimalType || NumberRules.isInteger(from)) || Math.abs(shift) > 18) {
-return null;
-}
-long up = Integers.powerOfTen(Math.max(0, shift));
-long down = Integers.powerOfTen(Math.max(0, -shift));
-long most = (to.widthBytes() == 4 ? Integer.MAX_VALUE : Long.MAX_VALUE) / up;
-long least = TypeTraits.isSigned(from) ? -most : 0;
-byte[] scratch = new byte[to.widthBytes()];
-return (bits, out) -> {
-long cut = bits / down;
-if (cut < least || cut > most) {
-return false;
-}
-if (scratch.length > Long.BYTES) {
-WideIntegers.appendLong(out, cut * up, true, scratch);
-} else {
-Append.bits(out, cut * up);
-}
-return true;
-};
-}
+    /** From integers and decimals, while the result fits a long. */
+    static @Nullable ValueCast ofValue(DataType from, DecimalType to) {
+        int shift = to.scale() - from.scale();
+        if (!(from instanceof DecimalType || NumberRules.isInteger(from)) || Math.abs(shift) > 18) {
+            return null;
+        }
+        long up = Integers.powerOfTen(Math.max(0, shift));
+        long down = Integers.powerOfTen(Math.max(0, -shift));
+        long most = (to.widthBytes() == 4 ? Integer.MAX_VALUE : Long.MAX_VALUE) / up;
+        long least = TypeTraits.isSigned(from) ? -most : 0;
+        byte[] scratch = new byte[to.widthBytes()];
+        return (bits, out) -> {
+            long cut = bits / down;
+            if (cut < least || cut > most) {
+                return false;
+            }
+            if (scratch.length > Long.BYTES) {
+                WideIntegers.appendLong(out, cut * up, true, scratch);
+            } else {
+                Append.bits(out, cut * up);
+            }
+            return true;
+        };
+    }
 }

@@ -64,12 +64,12 @@ public record DecimalType(int precision, int scale) implements DataType {
     }
 
     @Override
-public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
-return DecimalCasts.ofValue(from, this);
-}
+    public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+        return DecimalCasts.ofValue(from, this);
+    }
 
-@Override
-public @Nullable Conversion castFrom(DataType from, CastContext context) {
+    @Override
+    public @Nullable Conversion castFrom(DataType from, CastContext context) {
         return DecimalCasts.of(from, this);
     }
 

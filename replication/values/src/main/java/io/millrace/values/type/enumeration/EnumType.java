@@ -138,30 +138,33 @@ public final class EnumType implements DataType {
     }
 
     @Override
-public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
-if (!NumberRules.isInteger(from)) {
-return null;
-}
-long[] known = entries.stream().mapToLong(Entry::value).filter(v -> v >= 0 || TypeTraits.isSigned(from)).toArray();
-return (bits, out) -> {
-boolean isKnown = Arrays.binarySearch(known, bits) >= 0;
-if (isKnown) {
-Append.bits(out, bits);
-}
-return isKnown;
-};
-}
+    public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+        if (!NumberRules.isInteger(from)) {
+            return null;
+        }
+        long[] known = entries.stream()
+                .mapToLong(Entry::value)
+                .filter(v -> v >= 0 || TypeTraits.isSigned(from))
+                .toArray();
+        return (bits, out) -> {
+            boolean isKnown = Arrays.binarySearch(known, bits) >= 0;
+            if (isKnown) {
+                Append.bits(out, bits);
+            }
+            return isKnown;
+        };
+    }
 
-@Override
-public @Nullable Conversion castFrom(DataType from, CastContext context) {
+    @Override
+    public @Nullable Conversion castFrom(DataType from, CastContext context) {
         if (from instanceof EnumType other) {
             return column -> EnumCasts.byName(column, other, this);
         }
         if (NumberRules.isFloating(from)) {
-Conversion cut = context.between(from, NumberType.INT64);
-return column -> EnumCasts.byValue(cut.apply(column), NumberType.INT64, this);
-}
-return NumberRules.isInteger(from) ? column -> EnumCasts.byValue(column, from, this) : null;
+            Conversion cut = context.between(from, NumberType.INT64);
+            return column -> EnumCasts.byValue(cut.apply(column), NumberType.INT64, this);
+        }
+        return NumberRules.isInteger(from) ? column -> EnumCasts.byValue(column, from, this) : null;
     }
 
     @Override

@@ -62,22 +62,22 @@ public enum IpType implements DataType {
     }
 
     /** Unlike CAST, and like ClickHouse's Avro input, this also takes signed integers: some formats have no others. */
-@Override
-public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
-if (this != IPV4 || !from.isWholeNumber()) {
-return null;
-}
-return (bits, out) -> {
-boolean fits = bits >>> 32 == 0;
-if (fits) {
-Append.bits(out, bits);
-}
-return fits;
-};
-}
+    @Override
+    public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+        if (this != IPV4 || !from.isWholeNumber()) {
+            return null;
+        }
+        return (bits, out) -> {
+            boolean fits = bits >>> 32 == 0;
+            if (fits) {
+                Append.bits(out, bits);
+            }
+            return fits;
+        };
+    }
 
-@Override
-public @Nullable Conversion castFrom(DataType from, CastContext context) {
+    @Override
+    public @Nullable Conversion castFrom(DataType from, CastContext context) {
         return IpCasts.toAddress(from, this, context);
     }
 

@@ -40,12 +40,12 @@ public enum BoolType implements DataType {
     }
 
     @Override
-public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
-return NumberRules.isInteger(from) ? ValueCast.ofBits(bits -> bits == 0 ? 0 : 1) : null;
-}
+    public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+        return NumberRules.isInteger(from) ? ValueCast.ofBits(bits -> bits == 0 ? 0 : 1) : null;
+    }
 
-@Override
-public @Nullable Conversion castFrom(DataType from, CastContext context) {
+    @Override
+    public @Nullable Conversion castFrom(DataType from, CastContext context) {
         return from instanceof NumberType ? column -> NumberCasts.toBool(column, from) : null;
     }
 

@@ -71,25 +71,25 @@ final class NumberCasts {
         return new ByteColumn(out, 0, out.length);
     }
 
-static @Nullable ValueCast ofValue(DataType from, NumberType to) {
-if (!to.isFloating()) {
-return NumberRules.isInteger(from) ? ValueCast.ofBits(bits -> bits) : null;
-}
-if (!NumberRules.isNumber(from)) {
-return null;
-}
-boolean isFloat = NumberRules.isFloating(from);
-return (bits, out) -> {
-if (from == NumberType.UINT64 && bits < 0) {
-return false;
-}
-double value = isFloat ? Double.longBitsToDouble(bits) : (double) bits;
-if (to == NumberType.FLOAT32) {
-Append.floating(out, (float) value);
-} else {
-Append.floating(out, value);
-}
-return true;
-};
-}
+    static @Nullable ValueCast ofValue(DataType from, NumberType to) {
+        if (!to.isFloating()) {
+            return NumberRules.isInteger(from) ? ValueCast.ofBits(bits -> bits) : null;
+        }
+        if (!NumberRules.isNumber(from)) {
+            return null;
+        }
+        boolean isFloat = NumberRules.isFloating(from);
+        return (bits, out) -> {
+            if (from == NumberType.UINT64 && bits < 0) {
+                return false;
+            }
+            double value = isFloat ? Double.longBitsToDouble(bits) : (double) bits;
+            if (to == NumberType.FLOAT32) {
+                Append.floating(out, (float) value);
+            } else {
+                Append.floating(out, value);
+            }
+            return true;
+        };
+    }
 }

@@ -79,12 +79,12 @@ public enum NumberType implements DataType {
     }
 
     @Override
-public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
-return NumberCasts.ofValue(from, this);
-}
+    public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+        return NumberCasts.ofValue(from, this);
+    }
 
-@Override
-public @Nullable Conversion castFrom(DataType from, CastContext context) {
+    @Override
+    public @Nullable Conversion castFrom(DataType from, CastContext context) {
         return NumberRules.isNumber(from) ? NumberCasts.of(from, this) : null;
     }
 

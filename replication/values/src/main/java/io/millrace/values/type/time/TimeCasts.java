@@ -42,18 +42,18 @@ final class TimeCasts {
         }
         if (TimeType.isTime(from) && to instanceof NumberType number) {
             return toNumber(from, number);
-}
-return to == BoolType.BOOL ? longs(from, to, () -> v -> v == 0 ? 0 : 1) : null;
+        }
+        return to == BoolType.BOOL ? longs(from, to, () -> v -> v == 0 ? 0 : 1) : null;
     }
 
     static @Nullable ValueCast ofValue(DataType from, TimeType to, ZoneId serverZone) {
-if (TimeType.isTime(from)) {
-return ValueCast.ofBits(between(from, to, serverZone).get());
-}
-return NumberRules.isInteger(from) ? ValueCast.ofBits(fromNumber(from, to, serverZone).get()) : null;
-}
+        if (TimeType.isTime(from)) {
+            return ValueCast.ofBits(between(from, to, serverZone).get());
+        }
+        return NumberRules.isInteger(from) ? ValueCast.ofBits(fromNumber(from, to, serverZone).get()) : null;
+    }
 
-private static ZoneId zoneOf(DataType type, ZoneId serverZone) {
+    private static ZoneId zoneOf(DataType type, ZoneId serverZone) {
         ZoneId zone = switch (type) {
             case DateTimeType t -> t.zone();
             case DateTime64Type t -> t.zone();
@@ -127,20 +127,21 @@ private static ZoneId zoneOf(DataType type, ZoneId serverZone) {
             return () -> v -> v < 0 ? unsigned ? MAX_SECONDS : 0 : Math.min(v, MAX_SECONDS);
         }
         long ticks = Integers.powerOfTen(((DateTime64Type) to).precision());
-        return () -> v -> nearestTicks(Math.clamp(unsigned && v < 0 ? Long.MAX_VALUE : v, -2208988800L, 10413791999L), ticks);
-}
+        return () -> v -> nearestTicks(Math.clamp(unsigned && v < 0 ? Long.MAX_VALUE : v, -2208988800L, 10413791999L),
+                ticks);
+    }
 
-private static long nearestTicks(long seconds, long perSecond) {
-return Math.clamp(seconds, Long.MIN_VALUE / perSecond, Long.MAX_VALUE / perSecond) * perSecond;
-}
+    private static long nearestTicks(long seconds, long perSecond) {
+        return Math.clamp(seconds, Long.MIN_VALUE / perSecond, Long.MAX_VALUE / perSecond) * perSecond;
+    }
 
-private static long scaled(long value, long factor, DataType to) {
-long ticks = value * factor;
-if (Math.multiplyHigh(value, factor) != ticks >> 63) {
-throw new UserException(ErrorCode.DECIMAL_OVERFLOW, "Convert overflow: the time does not fit " + to.text());
-}
-return ticks;
-}
+    private static long scaled(long value, long factor, DataType to) {
+        long ticks = value * factor;
+        if (Math.multiplyHigh(value, factor) != ticks >> 63) {
+            throw new UserException(ErrorCode.DECIMAL_OVERFLOW, "Convert overflow: the time does not fit " + to.text());
+        }
+        return ticks;
+    }
 
     private static Conversion fromFloat(DataType from, DataType to, ZoneId serverZone) {
         if (to instanceof DateTime64Type t) {
@@ -151,9 +152,9 @@ return ticks;
                 for (int i = 0; i < out.length; i++) {
                     double seconds = Math.clamp(in.at(i), -2208988800.0, 10413791999.0);
                     if (Double.isNaN(seconds)) {
-throw new UserException(ErrorCode.DECIMAL_OVERFLOW, "Cannot convert NaN to " + to.text());
-}
-out[i] = Math.round(seconds * ticks);
+                        throw new UserException(ErrorCode.DECIMAL_OVERFLOW, "Cannot convert NaN to " + to.text());
+                    }
+                    out[i] = Math.round(seconds * ticks);
                 }
                 return ColumnShapes.ofLongs(to, out, out.length);
             };

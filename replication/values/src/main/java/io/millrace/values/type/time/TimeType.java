@@ -16,12 +16,12 @@ public sealed interface TimeType extends DataType permits DateType, DateTimeType
     }
 
     @Override
-default @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
-return TimeCasts.ofValue(from, this, serverZone);
-}
+    default @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+        return TimeCasts.ofValue(from, this, serverZone);
+    }
 
-@Override
-default @Nullable Conversion castFrom(DataType from, CastContext context) {
+    @Override
+    default @Nullable Conversion castFrom(DataType from, CastContext context) {
         return TimeCasts.of(from, this, context.serverZone());
     }
 

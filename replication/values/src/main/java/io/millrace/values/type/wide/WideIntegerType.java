@@ -79,20 +79,20 @@ public enum WideIntegerType implements DataType {
     }
 
     @Override
-public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
-if (!NumberRules.isInteger(from)) {
-return null;
-}
-boolean hasSign = TypeTraits.isSigned(from);
-byte[] scratch = new byte[widthBytes];
-return (bits, out) -> {
-WideIntegers.appendLong(out, bits, hasSign, scratch);
-return true;
-};
-}
+    public @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
+        if (!NumberRules.isInteger(from)) {
+            return null;
+        }
+        boolean hasSign = TypeTraits.isSigned(from);
+        byte[] scratch = new byte[widthBytes];
+        return (bits, out) -> {
+            WideIntegers.appendLong(out, bits, hasSign, scratch);
+            return true;
+        };
+    }
 
-@Override
-public @Nullable Conversion castFrom(DataType from, CastContext context) {
+    @Override
+    public @Nullable Conversion castFrom(DataType from, CastContext context) {
         return WideIntegerCasts.toWide(from, this, context);
     }
 
