@@ -179,7 +179,7 @@ final class ContainersIT {
         copy.start();
         assertThat(older.awaitEnd()).as("exit status").isEqualTo(3);
         assertThat(older.printed()).contains("another process has started as node millrace2",
-                "give each a name of its own");
+                "give each its own name");
         say("of two containers of one name the older stops");
     }
 

@@ -139,7 +139,7 @@ public final class BlockWindow {
             }
             return deleted;
         } catch (UnknownOutcomeException e) {
-            throw new RetriableException("pruning of " + table + " was interrupted; the next one goes on", e);
+            throw new RetriableException("pruning of " + table + " was interrupted; it continues in the next run", e);
         }
     }
 
@@ -150,7 +150,7 @@ public final class BlockWindow {
         } catch (ZnodeConflictException e) {
             return 0;
         } catch (UnknownOutcomeException e) {
-            throw new RetriableException("pruning of " + table + " was interrupted; the next one goes on", e);
+            throw new RetriableException("pruning of " + table + " was interrupted; it continues in the next run", e);
         }
     }
 

@@ -106,8 +106,8 @@ public final class DdlSnapshots {
         try {
             return znodes.multi(ops);
         } catch (ZnodeConflictException | UnknownOutcomeException e) {
-            throw new RetriableException("the snapshot of the DDL log is being written by another node too, or the"
-                    + " connection was lost; the next truncation goes on", e);
+            throw new RetriableException("another node is also writing the DDL log snapshot, or the"
+                    + " connection was lost; the next truncation retries", e);
         }
     }
 

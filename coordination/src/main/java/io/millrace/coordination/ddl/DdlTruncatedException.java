@@ -7,8 +7,8 @@ public final class DdlTruncatedException extends CorruptionException {
     private static final long serialVersionUID = 1L;
 
     DdlTruncatedException(long fromIndexExclusive, long firstKeptIndex) {
-        super("the DDL log begins at statement " + firstKeptIndex + ", and what was applied here ends at "
-                + fromIndexExclusive + ": start this node with an empty data directory, so that it takes everything"
-                + " from the others");
+        super("the DDL log begins at statement " + firstKeptIndex + ", but this node has only applied up to "
+                + fromIndexExclusive + ": start this node with an empty data directory, so that"
+                + " it copies everything from the other nodes");
     }
 }

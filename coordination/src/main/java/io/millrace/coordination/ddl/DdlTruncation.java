@@ -74,7 +74,7 @@ public final class DdlTruncation {
         boolean isWorthIt = slowest.index() + 1 - firstKept > 2L * keptStatements;
         String holdsUp = isWorthIt ? "" : slowest.node();
         if (!isWorthIt && !holdsUp.equals(heldUpBy)) {
-            LOG.info("The DDL log is truncated when node {} has applied more of it; so far it has up to statement {}",
+            LOG.info("The DDL log cannot be truncated until node {} catches up; it has applied up to statement {}",
                     slowest.node(), slowest.index());
         }
         heldUpBy = holdsUp;
@@ -145,7 +145,7 @@ public final class DdlTruncation {
                 }
             }
         } catch (UnknownOutcomeException e) {
-            throw new RetriableException("truncation of the DDL log was interrupted; the next one goes on", e);
+            throw new RetriableException("truncation of the DDL log was interrupted; it continues in the next run", e);
         }
     }
 
@@ -153,7 +153,7 @@ public final class DdlTruncation {
         try {
             znodes.multi(ops);
         } catch (ZnodeConflictException | UnknownOutcomeException e) {
-            throw new RetriableException("truncation of the DDL log was interrupted; the next one goes on", e);
+            throw new RetriableException("truncation of the DDL log was interrupted; it continues in the next run", e);
         }
     }
 }

@@ -54,7 +54,7 @@ public final class EmbeddedZooKeeper implements AutoCloseable {
      */
     public static EmbeddedZooKeeper start(Path directory, String host, int port) throws IOException {
         // Errors are logged and end the server, never the process.
-        ServiceUtils.setSystemExitProcedure(code -> LOG.error("the embedded ZooKeeper ends itself: code={}", code));
+        ServiceUtils.setSystemExitProcedure(code -> LOG.error("the embedded ZooKeeper is exiting: code={}", code));
         FilePadding.setPreallocSize(LOG_PREALLOCATION_BYTES);
         Path data = Files.createDirectories(directory);
         FileTxnSnapLog files = new FileTxnSnapLog(data.toFile(), data.toFile());

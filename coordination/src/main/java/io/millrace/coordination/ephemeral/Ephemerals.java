@@ -94,7 +94,7 @@ public final class Ephemerals implements AutoCloseable {
             try {
                 round();
             } catch (RuntimeException e) {
-                LOG.error("a round of keeping ephemerals failed; the next one tries again", e);
+                LOG.error("refreshing ephemeral znodes failed; retrying", e);
             }
             try {
                 wakeUps.awaitBeyond(seen, interval);
@@ -194,7 +194,7 @@ public final class Ephemerals implements AutoCloseable {
                 leave();
             } else if (before != next) {
                 if (next == HoldState.BLOCKED) {
-                    LOG.info("{} is held by another: {}", path, blocker);
+                    LOG.info("{} is held by another session: {}", path, blocker);
                 } else {
                     LOG.debug("ephemeral {}: {} -> {}", path, before, next);
                 }

@@ -85,7 +85,7 @@ public final class WriterFence {
                     return new WriterFence(znodes, ticker, node, mine, version, failpoints);
                 }
                 if (!before.installationId().equals(installationId)) {
-                    LOG.warn("node {} was known with another data directory (installation {}, now {})", node,
+                    LOG.warn("node {} previously used another data directory (installation {}, now {})", node,
                             before.installationId(), installationId);
                 }
                 znodes.multi(List.of(new ZnodeOp.SetData(path, mine.encode(), version)));
@@ -148,7 +148,7 @@ public final class WriterFence {
             } catch (RetriableException e) {
                 failure = e;
             } catch (UnknownOutcomeException e) {
-                LOG.info("the outcome of a write is unknown; settling it: {}", e.getMessage());
+                LOG.info("the outcome of a write is unknown; checking it: {}", e.getMessage());
                 Optional<R> found = settle(used, write::find, deadline, e);
                 if (found.isPresent()) {
                     return found.get();

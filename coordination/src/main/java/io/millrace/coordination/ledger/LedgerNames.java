@@ -100,8 +100,10 @@ public final class LedgerNames {
                 failure = e;
             }
             if (!Retry.every(PAUSE).pause(deadline)) {
-                throw new RetriableException("whose ledgers " + named.parentPath() + " has was not decided within "
-                        + timeout, failure);
+                throw new RetriableException(
+                        "the Kafka cluster for the ledgers of " + named.parentPath() + " was not decided within "
+                                + timeout,
+                        failure);
             }
         }
     }

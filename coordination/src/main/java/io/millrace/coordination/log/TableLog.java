@@ -202,7 +202,7 @@ public final class TableLog {
         } catch (ZnodeConflictException e) {
             return e.kind() == Kind.BAD_VERSION;
         } catch (UnknownOutcomeException e) {
-            throw new RetriableException("log " + table + " has rolled or not; the next look tells", e);
+            throw new RetriableException("log " + table + " may or may not have rolled; it will be checked again", e);
         }
     }
 
@@ -249,7 +249,8 @@ public final class TableLog {
             }
             return deleted;
         } catch (UnknownOutcomeException e) {
-            throw new RetriableException("truncation of " + table + " was interrupted; the next one goes on", e);
+            throw new RetriableException("truncation of " + table + " was interrupted; it continues in the next run",
+                    e);
         }
     }
 
@@ -260,7 +261,8 @@ public final class TableLog {
         } catch (ZnodeConflictException e) {
             return false;
         } catch (UnknownOutcomeException e) {
-            throw new RetriableException("truncation of " + table + " was interrupted; the next one goes on", e);
+            throw new RetriableException("truncation of " + table + " was interrupted; it continues in the next run",
+                    e);
         }
     }
 

@@ -54,7 +54,7 @@ public final class ReplicaRegistry {
                 }
                 found = znodes.read(path);
             } catch (UnknownOutcomeException e) {
-                throw new RetriableException("replica " + replica + " of " + table + " may not be entered yet", e);
+                throw new RetriableException("replica " + replica + " of " + table + " may not be registered yet", e);
             }
         }
         ReplicaState state = found.map(znode -> ReplicaState.decode(znode.text(), path))

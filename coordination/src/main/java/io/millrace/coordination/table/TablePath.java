@@ -17,17 +17,18 @@ public record TablePath(String path) implements Comparable<TablePath> {
     public TablePath {
         if (!path.startsWith("/") || path.length() < 2 || path.endsWith("/") || path.contains("//")) {
             throw new IllegalArgumentException(
-                    "a table's path starts with '/', has no empty part and no '/' at the end: '" + path + "'");
+                    "a table's path must start with '/', and have no empty part and no '/' at the end: '" + path + "'");
         }
         String[] segments = path.substring(1).split("/", -1);
         for (String segment : segments) {
             if (segment.equals(".") || segment.equals("..")) {
-                throw new IllegalArgumentException("a table's path has no '.' or '..': '" + path + "'");
+                throw new IllegalArgumentException("a table's path must not contain '.' or '..': '" + path + "'");
             }
         }
         if (RESERVED.contains(segments[0]) || segments.length < 2) {
             throw new IllegalArgumentException(
-                    "a table's path has at least two parts and does not start with one of " + RESERVED + ": '" + path
+                    "a table's path must have at least two parts and must not start with one of " + RESERVED + ": '"
+                            + path
                             + "'");
         }
     }

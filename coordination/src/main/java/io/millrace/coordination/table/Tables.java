@@ -190,7 +190,7 @@ public final class Tables {
                 if (e.opIndex() == 0 || !ownPaths(table).equals(List.of(table.log()))) {
                     throw e;
                 }
-                LOG.info("dropped table {} leaves its path, which holds what is not its own", table);
+                LOG.info("the path of dropped table {} is kept, because it contains other znodes", table);
                 znodes.multi(List.of(head));
             }
         } catch (ZnodeConflictException e) {
@@ -216,7 +216,7 @@ public final class Tables {
     }
 
     private static RetriableException notAllRemoved(String path, RuntimeException cause) {
-        return new RetriableException("a dropped table is not all removed yet: " + path, cause);
+        return new RetriableException("a dropped table is not fully removed yet: " + path, cause);
     }
 
     /**

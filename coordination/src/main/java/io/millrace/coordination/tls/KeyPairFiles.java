@@ -53,18 +53,18 @@ final class KeyPairFiles {
         String told = "The certificate in " + certificateFile + " (" + certificateName + "), of "
                 + own.getSubjectX500Principal();
         if (own.getNotAfter().toInstant().isBefore(now)) {
-            throw new TlsException(told + ", has expired: it was good until " + own.getNotAfter().toInstant()
-                    + ". Put a new one there", null);
+            throw new TlsException(told + ", has expired: it was valid until " + own.getNotAfter().toInstant()
+                    + ". Replace it", null);
         }
         if (own.getNotBefore().toInstant().isAfter(now)) {
-            throw new TlsException(told + ", is good only from " + own.getNotBefore().toInstant()
-                    + " on. Check this machine's clock, or put another one there", null);
+            throw new TlsException(told + ", is not valid before " + own.getNotBefore().toInstant()
+                    + ". Check this machine's clock, or replace the certificate", null);
         }
         PrivateKey key = key(keyName, keyFile, settings.keyPassword());
         if (!belongTogether(key, own.getPublicKey())) {
-            throw new TlsException("The key in " + keyFile + " (" + keyName + ") is not the one of the certificate in "
+            throw new TlsException("The key in " + keyFile + " (" + keyName + ") does not match the certificate in "
                     + certificateFile + " (" + certificateName + "), of " + own.getSubjectX500Principal()
-                    + ". Name the two files that were made together, the node's own certificate first in its file",
+                    + ". Use a matching key and certificate, with the node's certificate first in its file",
                     null);
         }
         return new KeyPair(chain, key);
@@ -130,8 +130,10 @@ final class KeyPairFiles {
                 throw new TlsException("This Java does not know keys of " + algorithm, e);
             }
         }
-        throw new TlsException(name + " names " + file + ", whose key is damaged, or neither of RSA nor of a curve that"
-                + " Java knows. Make one by: openssl ecparam -name prime256v1 -genkey -noout", why);
+        throw new TlsException(
+                name + " names " + file + ", whose key is damaged, or is not an RSA or EC key that Java supports. To"
+                        + " create a key: openssl ecparam -name prime256v1 -genkey -noout",
+                why);
     }
 
     private static byte[] decrypted(String name, String file, byte[] der, @Nullable String password) {

@@ -47,8 +47,9 @@ public final class KeyStoreFiles {
      */
     public static KeyStoreFiles in(Path directory, TlsSettings settings, InstantSource clock) {
         if (settings.check() == Check.NONE) {
-            throw new TlsException("ZooKeeper's certificate is always checked, but certificates are not to be checked."
-                    + " Name the authority that made it (" + settings.names().authorities() + ") and have it checked",
+            throw new TlsException("ZooKeeper's certificate is always checked, but the configuration"
+                    + " turns verification off. Set its certificate authority (" + settings.names().authorities()
+                    + ") and turn verification on",
                     null);
         }
         KeyStoreFiles files = new KeyStoreFiles(directory, settings, clock);
@@ -90,7 +91,7 @@ public final class KeyStoreFiles {
             String why = String.valueOf(e.getMessage());
             if (!why.equals(complaint)) {
                 complaint = why;
-                LOG.error("The new certificates cannot be used for ZooKeeper, and the ones before stay in use: {}",
+                LOG.error("The new certificates cannot be used for ZooKeeper; the previous ones stay in use: {}",
                         why);
             }
         }

@@ -121,7 +121,7 @@ public final class TlsFiles {
         refused = null;
         warnedAt = Instant.EPOCH;
         LOG.info("New certificates are used from now on: {}{}", settings,
-                certificateEnd().map(end -> ", good until " + end).orElse(""));
+                certificateEnd().map(end -> ", valid until " + end).orElse(""));
         warnOfEnd();
     }
 
@@ -132,7 +132,7 @@ public final class TlsFiles {
             isRefusalTold = false;
         } else if (!isRefusalTold) {
             isRefusalTold = true;
-            LOG.error("The new certificates cannot be used, and the ones before stay in use{}: {}",
+            LOG.error("The new certificates cannot be used; the previous ones stay in use{}: {}",
                     certificateEnd().map(end -> " (good until " + end + ")").orElse(""), why.getMessage());
         }
     }
@@ -142,9 +142,9 @@ public final class TlsFiles {
         Instant now = clock.instant();
         if (end != null && now.isAfter(end.minus(WARNING_BEFORE_END)) && now.isAfter(warnedAt.plus(WARNING_PAUSE))) {
             warnedAt = now;
-            LOG.warn("The certificate in {} ({}) {} {}. Put a new one with its key there; it is used without a restart",
+            LOG.warn("The certificate in {} ({}) {} {}. Replace it and its key; no restart is needed",
                     settings.certificate(), settings.names().certificate(),
-                    now.isAfter(end) ? "has expired, and nobody believes it since" : "expires at", end);
+                    now.isAfter(end) ? "has expired and is not trusted since" : "expires at", end);
         }
     }
 
@@ -154,7 +154,7 @@ public final class TlsFiles {
         }
         try {
             if (Files.getPosixFilePermissions(Path.of(settings.key())).contains(PosixFilePermission.OTHERS_READ)) {
-                LOG.warn("Every user of this machine may read the private key in {}; take that away: chmod o-r {}",
+                LOG.warn("Every user of this machine may read the private key in {}; to fix this, run: chmod o-r {}",
                         settings.key(), settings.key());
             }
         } catch (IOException | UnsupportedOperationException e) {

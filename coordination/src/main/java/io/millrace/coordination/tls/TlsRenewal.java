@@ -35,7 +35,7 @@ public final class TlsRenewal implements AutoCloseable {
                 try {
                     each.look();
                 } catch (RuntimeException e) {
-                    LOG.error("Looking at certificates failed unexpectedly; they stay as they are", e);
+                    LOG.error("Checking for new certificates failed unexpectedly; the current ones stay in use", e);
                 }
             }
         }

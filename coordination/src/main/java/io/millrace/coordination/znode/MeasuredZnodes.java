@@ -37,7 +37,7 @@ public final class MeasuredZnodes implements Znodes {
         static Kind of(Meters meters, String event, String help, String operation) {
             return new Kind(meters.counter(EVENTS + event, help),
                     meters.durations("millrace_zookeeper_request_seconds",
-                            "From a request to ZooKeeper to its answer, waiting for a connection included.",
+                            "Latency of ZooKeeper requests, including the wait for a connection.",
                             "operation",
                             operation));
         }
@@ -57,7 +57,7 @@ public final class MeasuredZnodes implements Znodes {
                 "Requests without an answer from ZooKeeper.");
         this.gets = Kind.of(meters, "Get", "Values read from ZooKeeper.", "get");
         this.lists = Kind.of(meters, "List", "Lists of children read from ZooKeeper.", "list");
-        this.checks = Kind.of(meters, "Exists", "Questions to ZooKeeper whether a node exists.", "exists");
+        this.checks = Kind.of(meters, "Exists", "ZooKeeper exists requests.", "exists");
         this.multis = Kind.of(meters, "Multi", "Transactions in ZooKeeper.",
                 "multi");
         this.lostAtSeconds = new AtomicLong(znodes.sessionState().isConnected() ? 0 : clock.instant().getEpochSecond());
@@ -79,7 +79,7 @@ public final class MeasuredZnodes implements Znodes {
         meters.gauge("ClickHouseMetrics_ZooKeeperRequest", "Requests to ZooKeeper that wait for an answer.",
                 inFlight::get);
         meters.gauge("ClickHouseMetrics_ZooKeeperConnectionLossStartedTimestampSeconds",
-                "Since when there is no connection to ZooKeeper, as a Unix time; 0 while there is one.",
+                "Unix time when the ZooKeeper connection was lost; 0 while connected.",
                 lostAtSeconds::get);
     }
 

@@ -20,7 +20,7 @@ public final class ZnodeConflictException extends ConflictException {
      * @param path    its path
      */
     public ZnodeConflictException(int opIndex, Kind kind, String path) {
-        super("the operation on a znode does not fit: op=" + opIndex + " kind=" + kind + " path=" + path);
+        super("conflict in a znode operation: op=" + opIndex + " kind=" + kind + " path=" + path);
         this.opIndex = opIndex;
         this.kind = kind;
         this.path = path;

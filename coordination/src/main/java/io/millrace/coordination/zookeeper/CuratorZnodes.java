@@ -133,8 +133,8 @@ public final class CuratorZnodes implements Znodes {
         switch (seen) {
             case CONNECTING, CONNECTED -> LOG.info("Connected to ZooKeeper at {}", servers);
             case RECONNECTED -> LOG.info("Connected to ZooKeeper at {} again", servers);
-            case SUSPENDED -> LOG.warn("The connection to ZooKeeper at {} is lost; trying on", servers);
-            case LOST -> LOG.warn("The session with ZooKeeper at {} is over, after {} s without an answer; trying on",
+            case SUSPENDED -> LOG.warn("The connection to ZooKeeper at {} is lost; retrying", servers);
+            case LOST -> LOG.warn("The session with ZooKeeper at {} has expired after {} s without an answer; retrying",
                     servers, config.sessionTimeout().toSeconds());
         }
     }
@@ -291,7 +291,7 @@ public final class CuratorZnodes implements Znodes {
             if (e.getCause() instanceof KeeperException refusal) {
                 throw MultiRequest.refused(String.valueOf(refusal.getPath()), refusal.code(), refusal);
             }
-            throw new RetriableException("ZooKeeper did not answer in time; repeat it, which does no harm", e);
+            throw new RetriableException("ZooKeeper did not answer in time; it is safe to retry", e);
         }
     }
 

@@ -103,7 +103,7 @@ final class MultiRequest {
 
     static RuntimeException refused(String path, KeeperException.Code code, KeeperException cause) {
         return new RetriableException(switch (code) {
-            case NOAUTH, AUTHFAILED -> "ZooKeeper keeps " + path + " for another identity than this node's (" + code
+            case NOAUTH, AUTHFAILED -> "ZooKeeper denies access to " + path + " for this node's identity (" + code
                     + "): give this node the zookeeper.identity of the cluster's other nodes";
             default -> "ZooKeeper refused a request: path=" + path + " code=" + code;
         }, cause);

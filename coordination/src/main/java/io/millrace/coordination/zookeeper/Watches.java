@@ -81,7 +81,7 @@ final class Watches {
     }
 
     private void usePlain(ZooKeeper zooKeeper, int rc) {
-        LOG.info("The ZooKeeper server takes no persistent watches (code {}); plain ones are used", rc);
+        LOG.info("The ZooKeeper server does not support persistent watches (code {}); using one-time watches", rc);
         kind = Kind.PLAIN;
         armPlain(zooKeeper);
     }

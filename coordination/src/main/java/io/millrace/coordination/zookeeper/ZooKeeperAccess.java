@@ -19,7 +19,7 @@ public record ZooKeeperAccess(Optional<String> identity, boolean closesZnodes, O
             throw new IllegalArgumentException("an identity has the form user:password");
         }
         if (closesZnodes && identity.isEmpty()) {
-            throw new IllegalArgumentException("only who has an identity can close znodes");
+            throw new IllegalArgumentException("restricting access to znodes needs an identity");
         }
     }
 

@@ -9,6 +9,6 @@ final class TablePathTest {
     @ParameterizedTest
     @ValueSource(strings = {"/nodes/t", "/kafka/t", "/kafka-names/t", "/kafka-clusters/t"})
     void noTableIsMadeAmongWhatBelongsToOthers(String path) {
-        assertThatThrownBy(() -> new TablePath(path)).hasMessageContaining("does not start with one of");
+        assertThatThrownBy(() -> new TablePath(path)).hasMessageContaining("must not start with one of");
     }
 }

@@ -34,7 +34,7 @@ public final class BrokerMain {
         for (String setting : options.all("set")) {
             int equals = setting.indexOf('=');
             if (equals < 1) {
-                throw new UsageException("--set wants Kafka's name=value, not '" + setting + "'");
+                throw new UsageException("--set expects a Kafka setting as name=value, not '" + setting + "'");
             }
             extra.put(setting.substring(0, equals), setting.substring(equals + 1));
         }

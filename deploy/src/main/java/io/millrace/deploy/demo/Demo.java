@@ -160,7 +160,7 @@ final class Demo {
                 state.exceptions().forEach(exception -> text.append("\n    ").append(exception));
             }
         } catch (IOException silent) {
-            text.append("\n  the nodes do not tell more: ").append(silent.getMessage());
+            text.append("\n  no more details from the nodes: ").append(silent.getMessage());
         }
         return new CommandException(text + "\nthe end of the log of " + name + ":\n" + cluster.explain(name));
     }
@@ -191,7 +191,7 @@ final class Demo {
         if (!ended.isEmpty()) {
             LocalProcess first = ended.getFirst();
             throw new CommandException(
-                    first.name() + " ended by itself, status " + first.exitStatus() + "; the end of its log:\n"
+                    first.name() + " exited unexpectedly, status " + first.exitStatus() + "; the end of its log:\n"
                             + cluster.explain(first.name()));
         }
     }

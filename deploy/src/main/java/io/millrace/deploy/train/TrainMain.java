@@ -37,7 +37,7 @@ public final class TrainMain {
     private static int run(CommandLine line) throws IOException, InterruptedException {
         String classPath = System.getProperty("java.class.path");
         if (!classPath.endsWith(".jar")) {
-            throw new CommandException("only an installation can be trained, started by its millrace script");
+            throw new CommandException("training needs an installed distribution; run it with bin/millrace train");
         }
         Path cache = AotCache.of(Path.of(classPath));
         if (line.has("if-missing") && Files.exists(cache)) {
@@ -48,8 +48,8 @@ public final class TrainMain {
         try {
             Files.createFile(lock);
         } catch (FileAlreadyExistsException busy) {
-            throw new CommandException("another process makes " + cache + " just now; delete " + lock
-                    + " if that is not so", busy);
+            throw new CommandException("another process is creating " + cache + "; delete " + lock
+                    + " if no such process is running", busy);
         }
         Path unfinished = cache.resolveSibling(cache.getFileName() + ".unfinished");
         Path directory = Files.createTempDirectory("millrace-train-");

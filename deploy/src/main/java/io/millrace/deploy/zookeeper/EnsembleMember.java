@@ -53,7 +53,7 @@ final class EnsembleMember extends QuorumPeerMain {
             config.parseProperties(properties);
         } catch (ConfigException wrong) {
             throw new CommandException(
-                    "the ensemble " + String.join(",", servers) + " cannot be: " + wrong.getMessage(),
+                    "the ensemble " + String.join(",", servers) + " is invalid: " + wrong.getMessage(),
                     wrong);
         }
         Thread.ofPlatform().daemon().name("zookeeper-" + id).start(() -> member.run(config));
@@ -65,8 +65,8 @@ final class EnsembleMember extends QuorumPeerMain {
         List<String> servers = List.of(text.split(",", -1));
         for (String server : servers) {
             if (!SERVER.matcher(server).matches()) {
-                throw new UsageException("--servers wants host:peer port:election port;client port of each server,"
-                        + " separated by commas, not '" + server + "'");
+                throw new UsageException("--servers expects host:peer port:election port;client port"
+                        + " for each server, separated by commas, not '" + server + "'");
             }
         }
         return servers;

@@ -110,7 +110,8 @@ final class Acquisition {
             case StartPosition.Group start -> held = take(partition, topicId, start.offset());
             case StartPosition.ByPolicy none -> {
                 if (setup.resetPolicy() == ResetPolicy.FAIL) {
-                    lost(partition, "the group has no committed offset and auto_offset_reset forbids to choose one");
+                    lost(partition,
+                            "the group has no committed offset and auto_offset_reset does not allow choosing one");
                     return;
                 }
                 held = take(partition, topicId, byPolicy(tp));
@@ -122,9 +123,9 @@ final class Acquisition {
             case StartPosition.TopicRecreated recreated -> {
                 if (setup.resetPolicy() == ResetPolicy.FAIL) {
                     lost(partition,
-                            "TOPIC_RECREATED: the ledger is of topic id " + recreated.oldTopicId() + " at offset "
+                            "TOPIC_RECREATED: the ledger belongs to topic id " + recreated.oldTopicId() + " at offset "
                                     + recreated.oldOffset() + ", the topic's id is " + topicId
-                                    + ", and auto_offset_reset forbids to go on");
+                                    + ", and auto_offset_reset does not allow continuing");
                     return;
                 }
                 held = take(partition, topicId, 0);
@@ -154,7 +155,7 @@ final class Acquisition {
         Optional<String> now = setup.topicIds().lookup(topic);
         if (!now.equals(Optional.of(topicId))) {
             throw new RetriableException("the id of topic " + topic + " was " + topicId + " and is "
-                    + now.orElse("none") + " now that the ledger is taken; decided anew");
+                    + now.orElse("none") + " after taking the ledger; retrying");
         }
     }
 
@@ -191,7 +192,7 @@ final class Acquisition {
         LedgerState state = held.value();
         if (state.nextOffset() != reset.from()) {
             throw new RetriableException("the ledger moved from " + reset.from() + " to " + state.nextOffset()
-                    + " while it was taken; decided anew");
+                    + " while it was taken; retrying");
         }
         String why = "GROUP_RESET: the group's offset was set from " + reset.from() + " to " + reset.to();
         log.record(partition.key() + ": " + why);
@@ -202,7 +203,7 @@ final class Acquisition {
             StartPosition.TopicRecreated recreated, String cluster, String topicId) {
         LedgerState state = held.value();
         if (!state.topicId().equals(recreated.oldTopicId())) {
-            throw new RetriableException("the ledger changed while it was taken; decided anew");
+            throw new RetriableException("the ledger changed while it was taken; retrying");
         }
         requireStill(partition.topicPartition().topic(), topicId);
         long next = clusterLedger.countedInShared(partition.key(), topicId)
@@ -243,8 +244,8 @@ final class Acquisition {
             }
             Versioned<LedgerState> held = partition.ledger().orElseGet(() -> take(partition, topicId.get(), to));
             if (isFormer(held.value(), topicId.get())) {
-                throw new RetriableException("the brokers say that the topic's id is " + topicId.get()
-                        + ", which was before " + held.value().topicId());
+                throw new RetriableException("the brokers report topic id " + topicId.get()
+                        + ", which is older than " + held.value().topicId());
             }
             String why = "SEEK: moved from " + held.value().nextOffset() + " to " + to;
             log.record(partition.key() + ": " + why);
@@ -261,7 +262,7 @@ final class Acquisition {
         } catch (ConflictException e) {
             fenced(partition);
         } catch (RuntimeException e) {
-            log.failed(partition.topicPartition() + ": the seek to " + to + " failed; ask again", e);
+            log.failed(partition.topicPartition() + ": the seek to " + to + " failed; try again", e);
         }
     }
 
@@ -313,14 +314,14 @@ final class Acquisition {
             // The brokers have the offset, and no such epoch: their log was put back from elsewhere, or an older one.
             pass(partition, held, at, "EPOCH_UNKNOWN: no broker knows leader epoch " + held.value().leaderEpoch()
                     + " of the message before offset " + at
-                    + "; that it is still there cannot be told, reading goes on by the offset alone");
+                    + "; cannot verify that message, so reading continues by offset only");
         }
     }
 
     private void pass(OwnedPartition partition, Versioned<LedgerState> held, long to, String why) {
         log.record(partition.key() + ": " + why);
         if (setup.resetPolicy() == ResetPolicy.FAIL) {
-            lost(partition, why + ", and auto_offset_reset forbids to pass over it");
+            lost(partition, why + ", and auto_offset_reset does not allow skipping it");
         } else {
             moveTo(partition, held, to, why);
         }

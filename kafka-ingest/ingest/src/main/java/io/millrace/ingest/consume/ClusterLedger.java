@@ -56,7 +56,7 @@ final class ClusterLedger {
                         idsBefore(shared, topicId));
         ledgers.createBeside(key.shared(), found.get().version(), key, first);
         if (counted.isPresent()) {
-            log.record(key + ": goes on at offset " + first.nextOffset() + ", where " + key.shared() + " was");
+            log.record(key + ": continues at offset " + first.nextOffset() + ", taken from " + key.shared() + "");
         }
         return Optional.of(first);
     }

@@ -242,7 +242,7 @@ final class CommitPipeline {
                 missingSinceNs = ticker.nanoTime();
                 failure = e;
             }
-            if (!pause("asking whether the topics are still the same before the commit", failure)) {
+            if (!pause("the check of topic ids before the commit", failure)) {
                 return new Result.Abandoned();
             }
         }
@@ -254,7 +254,7 @@ final class CommitPipeline {
             return false;
         }
         Duration pause = backoff.nextPause();
-        log.failed(what + " failed, tried again in " + pause.toMillis() + " ms", e);
+        log.failed(what + " failed, retrying in " + pause.toMillis() + " ms", e);
         long endNs = ticker.nanoTime() + pause.toNanos();
         while (!closed && endNs - ticker.nanoTime() > 0) {
             try {

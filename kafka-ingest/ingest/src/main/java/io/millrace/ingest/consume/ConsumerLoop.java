@@ -127,7 +127,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         }
         for (OwnedPartition partition : assignment.inPhase(PartitionPhase.FENCED)) {
             if (partition.isAwake(nowNs)) {
-                partition.become(PartitionPhase.ACQUIRING, "the group still says that it is ours");
+                partition.become(PartitionPhase.ACQUIRING, "the group still assigns it to this consumer");
                 partition.sleepUntil(nowNs);
             }
         }
@@ -271,9 +271,10 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
 
     private void gone(ClosedBlock block, String topic) {
         log.record(
-                "topic " + topic + " does not exist any more, and nobody can say whether what was read last was of the"
-                        + " topic that the ledgers count for: a block of " + block.counts().messages()
-                        + " messages was dropped; those of other topics are read again");
+                "topic " + topic
+                        + " does not exist any more, so its last messages cannot be matched to the ledgers: a block of "
+                        + block.counts().messages()
+                        + " messages was dropped; messages of other topics are read again");
         takeAnew(topic, "the topic does not exist");
     }
 

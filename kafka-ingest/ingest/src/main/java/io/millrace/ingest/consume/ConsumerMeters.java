@@ -14,24 +14,24 @@ record ConsumerMeters(Counter messagesRead, Counter messagesFailed, Counter rows
     static ConsumerMeters of(Meters meters) {
         return new ConsumerMeters(
                 meters.counter("ClickHouseProfileEvents_KafkaMessagesRead",
-                        "Messages read from Kafka; what is read again counts again."),
+                        "Messages read from Kafka, including repeated reads."),
                 meters.counter("ClickHouseProfileEvents_KafkaMessagesFailed",
                         "Messages from Kafka that could not be parsed."),
                 meters.counter("ClickHouseProfileEvents_KafkaRowsRead",
-                        "Rows read from Kafka; what is read again counts again."),
+                        "Rows read from Kafka, including repeated reads."),
                 meters.counter("ClickHouseProfileEvents_KafkaRowsRejected",
                         "Rows that were dropped after a failure or a rebalance, to be read again."),
                 meters.counter("ClickHouseProfileEvents_KafkaCommits",
                         "Blocks from Kafka that were committed with their offsets."),
                 meters.counter("ClickHouseProfileEvents_KafkaRebalanceRevocations",
-                        "Times that topic partitions were taken from a consumer."),
+                        "Topic partition revocations."),
                 meters.counter("ClickHouseProfileEvents_KafkaRebalanceAssignments",
-                        "Times that topic partitions were given to a consumer."),
+                        "Topic partition assignments."),
                 meters.counter("millrace_kafka_failures_total",
-                        "Failures of consumers, each tried again: of brokers, views, targets, commits."),
+                        "Consumer failures (broker, view, target or commit). Each is retried."),
                 BlockStage.FILL.in(meters), BlockStage.DECODE.in(meters),
                 meters.durations("millrace_message_visible_seconds",
-                        "From a message's timestamp to its rows being visible here, for the first message of each topic"
-                                + " partition in each block, which has waited longest."));
+                        "Time from a message's timestamp until its rows are visible on this node,"
+                                + " for the first message of each topic partition in a block."));
     }
 }

@@ -121,7 +121,7 @@ final class ConsumerThread implements Runnable {
                 loop.close(deadlineNs, departure);
             }
         } catch (RuntimeException e) {
-            log.failed("the end of a Kafka client", e);
+            log.failed("closing a Kafka client", e);
         }
     }
 
@@ -159,7 +159,7 @@ final class ConsumerThread implements Runnable {
         try {
             connection.evict(index);
         } catch (RuntimeException e) {
-            log.failed("the member of before the restart could not be removed from the group", e);
+            log.failed("the group member from before the restart could not be removed", e);
         }
     }
 
@@ -168,7 +168,7 @@ final class ConsumerThread implements Runnable {
     }
 
     private void pause(String what, RuntimeException e, Duration pause) {
-        log.failed(what + ", tried again in " + pause.toMillis() + " ms", e);
+        log.failed(what + ", retrying in " + pause.toMillis() + " ms", e);
         long endNs = setup.inNs(pause);
         while (stop == null && !isRetired && endNs - setup.ticker().nanoTime() > 0) {
             lastRoundNs = setup.ticker().nanoTime();

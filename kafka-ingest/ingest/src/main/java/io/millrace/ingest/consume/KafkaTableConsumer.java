@@ -172,7 +172,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
         for (Slot slot : slots) {
             if (!isStopped && slot.thread.isHanging()) {
                 slot.log.record("the Kafka client has not returned for " + setup.tuning().hangTimeout()
-                        + "; it was given up and a new one made");
+                        + "; it was replaced with a new client");
                 slot.log.rebuilt();
                 slot.thread.retire();
                 slot.generation++;

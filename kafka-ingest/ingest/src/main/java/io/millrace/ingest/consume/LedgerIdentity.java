@@ -41,8 +41,9 @@ final class LedgerIdentity {
                         ledger -> !TopicIds.areOfTwo(ledger.topicId(), topicId), isStrangeForLong(tp));
         if (key.isEmpty()) {
             strangeSinceNs.putIfAbsent(tp, setup.ticker().nanoTime());
-            log.record(tp + ": the ledgers of group " + setup.group() + " are of another topic of that name; if nobody"
-                    + " goes on with them for " + patience().toSeconds() + " s they are another Kafka cluster's");
+            log.record(tp + ": the ledgers of group " + setup.group()
+                    + " belong to another topic of that name; if no consumer claims them within "
+                    + patience().toSeconds() + " s, they are treated as another Kafka cluster's");
             partition.sleepUntil(setup.inNs(ASK_AGAIN));
             return false;
         }
@@ -67,7 +68,7 @@ final class LedgerIdentity {
      * @throws RetriableException as long as that is not sure; it says what is waited for
      */
     void leave(OwnedPartition partition, LedgerState ledger, String cluster, String topicId) {
-        String lags = "a broker that lags says that the topic's id is " + topicId + ", which was before "
+        String lags = "a lagging broker reports topic id " + topicId + ", which is older than "
                 + ledger.topicId();
         String takenIn = TopicChange.from(ledger, topicId).map(TopicChange::cluster).orElse("");
         if (cluster.isEmpty() || cluster.equals(takenIn) || !partition.key().equals(partition.key().shared())) {
@@ -78,12 +79,12 @@ final class LedgerIdentity {
                 + " took the ledger for it";
         List<NodeBehind> behind = setup.ledgers().names().nodesThatKnowNoClusters();
         if (!behind.isEmpty()) {
-            throw new RetriableException(either + ". Then reading goes on where it was as soon as these are upgraded: "
+            throw new RetriableException(either + ". In that case reading resumes when these nodes are upgraded: "
                     + behind.stream().map(NodeBehind::toString).collect(Collectors.joining(", ")));
         }
         if (takenIn.isEmpty() && !isStrangeForLong(partition.topicPartition())) {
             strangeSinceNs.putIfAbsent(partition.topicPartition(), setup.ticker().nanoTime());
-            throw new RetriableException(either + ". That is taken for granted after " + patience().toSeconds() + " s");
+            throw new RetriableException(either + ". This is assumed after " + patience().toSeconds() + " s");
         }
         log.record(partition.key() + ": another Kafka cluster has taken the ledger, for topic id " + ledger.topicId());
         partition.countIn(partition.key().in(cluster));

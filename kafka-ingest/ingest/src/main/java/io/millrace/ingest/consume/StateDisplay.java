@@ -42,7 +42,7 @@ final class StateDisplay {
         }
         if (nowNs - connectedNs > UNREACHABLE_AFTER_NS) {
             if (!isUnreachable) {
-                log.record("no broker can be reached; consumption goes on when one can");
+                log.record("no broker can be reached; consumption resumes when one is available");
             }
             isUnreachable = true;
             log.become(ConsumerState.BROKER_UNREACHABLE, refusal.isEmpty() ? "no connection to a broker" : refusal);

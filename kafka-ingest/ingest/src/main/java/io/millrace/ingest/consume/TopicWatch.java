@@ -94,7 +94,7 @@ final class TopicWatch {
         } catch (RuntimeException e) {
             Set<String> asked = new TreeSet<>(read);
             asked.addAll(absent);
-            log.failed("whether topics were created again is not known; asked again in " + intervalNs / 1_000_000
+            log.failed("cannot check for recreated topics; retrying in " + intervalNs / 1_000_000
                     + " ms: " + asked, e);
         } finally {
             isAsking = false;

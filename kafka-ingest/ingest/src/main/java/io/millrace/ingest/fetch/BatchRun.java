@@ -295,7 +295,7 @@ final class BatchRun implements MessageRun {
     }
 
     private KafkaException damaged(long offset, Exception cause) {
-        return new KafkaException("what the broker sent of " + topicPartition + " is damaged in the batch at offset "
-                + offset + ": " + cause.getMessage() + "; it is asked for again", cause);
+        return new KafkaException("the broker's data for " + topicPartition + " is damaged in the batch at offset "
+                + offset + ": " + cause.getMessage() + "; fetching it again", cause);
     }
 }

@@ -272,7 +272,7 @@ public final class BrokerFetcher implements AutoCloseable {
             take(node, session, questions, response);
         } catch (RuntimeException e) { // the network client would only log it
             failure = e instanceof KafkaException known ? known
-                    : new KafkaException("the answer of broker " + node + " cannot be taken", e);
+                    : new KafkaException("the answer of broker " + node + " cannot be processed", e);
         }
     }
 
@@ -283,7 +283,7 @@ public final class BrokerFetcher implements AutoCloseable {
             return;
         }
         // The session counts on the broker having heard the question; only a new one is sure to say the same to both.
-        session.handleError(new DisconnectException("no answer of broker " + node));
+        session.handleError(new DisconnectException("no answer from broker " + node));
         if (response.authenticationException() != null) {
             failure = response.authenticationException();
         } else if (response.versionMismatch() != null) {
@@ -366,7 +366,7 @@ public final class BrokerFetcher implements AutoCloseable {
     @Override
     public void close() {
         Utils.closeQuietly(network, "connections to brokers");
-        Utils.closeQuietly(metadata, "what is known of topics");
+        Utils.closeQuietly(metadata, "topic metadata");
         Utils.closeQuietly(metrics, "metrics of fetching");
     }
 }

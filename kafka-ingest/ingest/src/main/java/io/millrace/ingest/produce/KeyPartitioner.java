@@ -40,7 +40,8 @@ enum KeyPartitioner {
         }
         throw new UserException(ErrorCode.INVALID_CONFIG_PARAMETER,
                 "The setting partitioner of the <kafka> section cannot be '" + name
-                        + "': random, consistent, consistent_random, murmur2, murmur2_random, fnv1a or fnv1a_random");
+                        + "': expected random, consistent, consistent_random,"
+                        + " murmur2, murmur2_random, fnv1a or fnv1a_random");
     }
 
     /** The topic partition for a key, or null to leave it to the client, which spreads messages without a key. */

@@ -88,7 +88,7 @@ final class ProducerProperties {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
             throw new UserException(ErrorCode.INVALID_CONFIG_PARAMETER, "The setting " + name.replace('.', '_')
-                    + " of the <kafka> section cannot be '" + text + "': a whole number", e);
+                    + " of the <kafka> section cannot be '" + text + "': expected a whole number", e);
         }
     }
 }

@@ -86,7 +86,7 @@ final class TopicCheck {
             Thread.currentThread().interrupt();
             throw new org.apache.kafka.common.errors.InterruptException(e);
         } catch (TimeoutException e) {
-            throw new org.apache.kafka.common.errors.TimeoutException("no answer of the brokers", e);
+            throw new org.apache.kafka.common.errors.TimeoutException("no answer from the brokers", e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof KafkaException known ? known
                     : new KafkaException("the brokers did not answer", e.getCause());

@@ -123,7 +123,8 @@ public final class KafkaClientConfig {
             case "smallest", "earliest", "beginning" -> "earliest";
             case "largest", "latest", "end" -> "latest";
             case "error", "none" -> "none";
-            default -> throw invalid("auto.offset.reset", "cannot be '" + value + "': earliest, latest or error");
+            default ->
+                throw invalid("auto.offset.reset", "cannot be '" + value + "': expected earliest, latest or error");
         };
     }
 
@@ -131,7 +132,7 @@ public final class KafkaClientConfig {
     public String groupProtocol() {
         String value = consumer.getOrDefault("group.protocol", "classic").toLowerCase(Locale.ROOT);
         if (!value.equals("classic") && !value.equals("consumer")) {
-            throw invalid("group.protocol", "cannot be '" + value + "': classic or consumer");
+            throw invalid("group.protocol", "cannot be '" + value + "': expected classic or consumer");
         }
         return value;
     }
@@ -168,7 +169,7 @@ public final class KafkaClientConfig {
             Map<String, Object> _ = ProducerConfig.configDef().parse(withCodecs(producer()));
         } catch (ConfigException | UncheckedIOException e) {
             throw new UserException(ErrorCode.INVALID_CONFIG_PARAMETER,
-                    "Kafka's client does not take the <kafka> section: " + e.getMessage(), e);
+                    "The Kafka client rejects the <kafka> section: " + e.getMessage(), e);
         }
     }
 
@@ -256,7 +257,7 @@ public final class KafkaClientConfig {
             case "roundrobin" -> "org.apache.kafka.clients.consumer.RoundRobinAssignor";
             case "cooperative-sticky" -> "org.apache.kafka.clients.consumer.CooperativeStickyAssignor";
             default -> throw invalid("partition.assignment.strategy",
-                    "cannot be '" + name + "': range, roundrobin or cooperative-sticky");
+                    "cannot be '" + name + "': expected range, roundrobin or cooperative-sticky");
         }).toList();
     }
 }

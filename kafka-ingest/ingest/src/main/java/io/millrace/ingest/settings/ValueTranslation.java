@@ -38,7 +38,7 @@ final class ValueTranslation {
         return switch (value.strip().toLowerCase(Locale.ROOT)) {
             case "true", "t", "1" -> true;
             case "false", "f", "0" -> false;
-            default -> throw KafkaClientConfig.invalid(name, "cannot be '" + value + "': true or false");
+            default -> throw KafkaClientConfig.invalid(name, "cannot be '" + value + "': expected true or false");
         };
     }
 
@@ -46,7 +46,7 @@ final class ValueTranslation {
         try {
             return Long.parseLong(value.strip());
         } catch (NumberFormatException e) {
-            throw KafkaClientConfig.invalid(name, "cannot be '" + value + "': a whole number");
+            throw KafkaClientConfig.invalid(name, "cannot be '" + value + "': expected a whole number");
         }
     }
 
@@ -55,7 +55,7 @@ final class ValueTranslation {
         try {
             return new BigDecimal(value.strip()).setScale(0, RoundingMode.CEILING).toPlainString();
         } catch (NumberFormatException e) {
-            throw KafkaClientConfig.invalid(name, "cannot be '" + value + "': a number of milliseconds");
+            throw KafkaClientConfig.invalid(name, "cannot be '" + value + "': expected a number of milliseconds");
         }
     }
 
@@ -64,7 +64,7 @@ final class ValueTranslation {
             case "all", "-1" -> "all";
             case "0" -> "0";
             case "1" -> "1";
-            default -> throw KafkaClientConfig.invalid(name, "cannot be '" + value + "': 0, 1 or all");
+            default -> throw KafkaClientConfig.invalid(name, "cannot be '" + value + "': expected 0, 1 or all");
         };
     }
 }

@@ -194,8 +194,8 @@ public final class KafkaConnection implements RecordSources, TopicIds {
             protocol = CLASSIC;
         } else if (isStatic && CLASSIC.equals(openedWith.get(consumerIndex))) {
             LOG.warn(
-                    "group {}: the brokers may be too old for members with a name (group.instance.id); joining without, so a"
-                            + " restart of this node moves its topic partitions",
+                    "group {}: the brokers may be too old for static membership (group.instance.id);"
+                            + " joining without it, so restarting this node causes a rebalance",
                     group);
             isStatic = false;
         }
@@ -292,7 +292,8 @@ public final class KafkaConnection implements RecordSources, TopicIds {
             Thread.currentThread().interrupt();
             throw new org.apache.kafka.common.errors.InterruptException(e);
         } catch (TimeoutException e) {
-            throw new org.apache.kafka.common.errors.TimeoutException("no answer of the brokers within " + timeout, e);
+            throw new org.apache.kafka.common.errors.TimeoutException("no answer from the brokers within " + timeout,
+                    e);
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException cause ? cause
                     : new KafkaException("the brokers did not answer", e.getCause());

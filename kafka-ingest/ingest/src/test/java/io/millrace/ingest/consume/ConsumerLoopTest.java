@@ -444,7 +444,7 @@ final class ConsumerLoopTest {
         assertThat(f.ledger(P0).gaps()).singleElement()
                 .satisfies(gap -> assertThat(gap.reason()).isEqualTo(
                         "EPOCH_UNKNOWN: no broker knows leader epoch 0 of the message before offset 3;"
-                                + " that it is still there cannot be told, reading goes on by the offset alone"));
+                                + " cannot verify that message, so reading continues by offset only"));
         world.store().assertOnce(5);
     }
 

@@ -77,7 +77,7 @@ final class EqualNamesTest {
         LoopFixture second = consumer(there, "there", "id-2");
         second.produce(P0, 8);
         second.steps(3);
-        assertThat(second.exceptions()).contains("are of another topic");
+        assertThat(second.exceptions()).contains("belong to another topic");
         LoopFixture first = consumer(here, "here", "id-1");
         first.produce(P0, 2);
         first.flush();

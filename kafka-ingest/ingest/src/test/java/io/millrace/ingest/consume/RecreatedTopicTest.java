@@ -87,7 +87,7 @@ final class RecreatedTopicTest {
             f.flush();
         }
         assertThat(f.ledger(P0).topicId()).isEqualTo("id-2");
-        assertThat(f.exceptions()).contains("a broker that lags");
+        assertThat(f.exceptions()).contains("a lagging broker");
         world.kafka().topicId = "id-2";
         f.produce(P0, 1);
         for (int i = 0; i < 8; i++) {
@@ -131,7 +131,7 @@ final class RecreatedTopicTest {
         world.kafka().lookupFailures = 1;
         f.flush();
         f.flush();
-        assertThat(f.exceptions()).contains("whether topics were created again is not known");
+        assertThat(f.exceptions()).contains("cannot check for recreated topics");
         assertThat(f.phase(P0)).isEqualTo(PartitionPhase.RUNNING);
     }
 
@@ -144,7 +144,7 @@ final class RecreatedTopicTest {
         world.kafka().lookupFailures = 3;
         f.flush();
         f.flush();
-        assertThat(f.exceptions()).contains("asking whether the topics are still the same");
+        assertThat(f.exceptions()).contains("the check of topic ids");
         world.store().assertOnce(5);
         // The same, but it is another topic by then: its messages are not counted for the one before.
         world.kafka().recreate("id-2");

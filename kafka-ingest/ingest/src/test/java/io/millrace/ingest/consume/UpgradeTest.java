@@ -153,7 +153,7 @@ final class UpgradeTest {
         minutes(f, 1);
         here.kafka().topicId = "id-1";
         minutes(f, 10);
-        assertThat(f.exceptions()).contains("a broker that lags");
+        assertThat(f.exceptions()).contains("a lagging broker");
         here.kafka().topicId = "id-2";
         f.produce(P0, 1);
         minutes(f, 1);

@@ -71,7 +71,7 @@ final class KafkaClientConfigTest {
         assertThat(config(Map.of("auto_offset_reset", "error")).autoOffsetReset()).isEqualTo("none");
         assertThatThrownBy(() -> config(Map.of("auto_offset_reset", "newest")))
                 .hasMessage(
-                        "The setting auto_offset_reset of the <kafka> section cannot be 'newest': earliest, latest or error");
+                        "The setting auto_offset_reset of the <kafka> section cannot be 'newest': expected earliest, latest or error");
     }
 
     @Test
@@ -110,7 +110,7 @@ final class KafkaClientConfigTest {
                 .containsEntry("linger.ms", "1")
                 .containsEntry("acks", "all");
         assertThatThrownBy(() -> config(Map.of("check_crcs", "maybe")).consumer())
-                .hasMessage("The setting check_crcs of the <kafka> section cannot be 'maybe': true or false");
+                .hasMessage("The setting check_crcs of the <kafka> section cannot be 'maybe': expected true or false");
     }
 
     @Test

@@ -30,7 +30,7 @@ public final class Authentication {
         this.wrong = new WrongPasswords(ticker);
         this.log = new RefusalLog(ticker);
         this.wrongTotal = meters.counter("millrace_wrong_passwords_total",
-                "Refused for a wrong name, password or address, by HTTP or the admin RPC.");
+                "Failed logins (wrong name, password or address) over HTTP or the admin RPC.");
     }
 
     /** As a node without a section {@code users}: user default, without a password, on this machine alone. */
@@ -69,18 +69,18 @@ public final class Authentication {
             }
             if (user.networks().equals(Networks.THIS_MACHINE) && user.password().isEmpty()) {
                 return new Refused(new UserException(ErrorCode.AUTHENTICATION_FAILED, "User " + name
-                        + " has no password, and so may come from the node's own machine only, not from "
+                        + " has no password, so it can connect only from the node's own machine, not from "
                         + from.getHostAddress() + ". Set users." + name
                         + ".password in the node's configuration, or users."
-                        + name + ".no_password to let everybody in"), Duration.ZERO);
+                        + name + ".no_password to allow any address"), Duration.ZERO);
             }
         }
         wrongTotal.increment();
         log.add(name, from);
         return new Refused(new UserException(ErrorCode.AUTHENTICATION_FAILED, name
-                + ": Authentication failed: password is incorrect, or there is no user with such name, or not from the"
-                + " client's address " + from.getHostAddress()
-                + ". Users are in the section users of the node's configuration"), wrong.delay(name, from));
+                + ": Authentication failed: password is incorrect, or there is no"
+                + " user with such name, or the user may not connect from " + from.getHostAddress()
+                + ". Users are defined in the users section of the node's configuration"), wrong.delay(name, from));
     }
 
     private Password slowest() {

@@ -21,7 +21,7 @@ public record PasswordSource(Optional<String> text, Optional<String> file, boole
     public PasswordSource {
         if (file.isPresent() && (text.isPresent() || isAsked)) {
             throw new IllegalArgumentException(
-                    "--password-file stands beside --password; the password is taken from one place");
+                    "--password-file and --password cannot be used together");
         }
     }
 
@@ -34,8 +34,8 @@ public record PasswordSource(Optional<String> text, Optional<String> file, boole
     public String read(String user, Map<String, String> environment, @Nullable Console console) {
         if (isAsked) {
             if (console == null) {
-                throw new IllegalArgumentException("the password is to be asked for, which needs a terminal; use"
-                        + " --password-file or " + VARIABLES.getFirst() + " in the environment");
+                throw new IllegalArgumentException("the password prompt needs a terminal; use --password-file or "
+                        + VARIABLES.getFirst() + " in the environment");
             }
             char[] typed = console.readPassword("Password for user %s: ", user);
             return typed == null ? "" : new String(typed);

@@ -28,11 +28,11 @@ public record TlsOptions(boolean isSecure, Optional<String> authorities, boolean
     public TlsOptions {
         if (!isSecure && (authorities.isPresent() || acceptsAny)) {
             throw new IllegalArgumentException((acceptsAny ? "--accept-invalid-certificate" : "--ca-certificate")
-                    + " is of no use without --secure");
+                    + " needs --secure");
         }
         if (authorities.isPresent() && acceptsAny) {
-            throw new IllegalArgumentException("--accept-invalid-certificate takes any certificate, and"
-                    + " --ca-certificate says which to take. Leave one out");
+            throw new IllegalArgumentException(
+                    "--accept-invalid-certificate and --ca-certificate cannot be used together");
         }
     }
 
@@ -60,8 +60,8 @@ public record TlsOptions(boolean isSecure, Optional<String> authorities, boolean
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             switch (cause) {
                 case CertificateExpiredException expired -> {
-                    return Optional.of("its certificate has expired. Put a new one where openSSL.server.certificateFile"
-                            + " names it; the node takes it without a restart");
+                    return Optional.of("its certificate has expired. Replace the file in"
+                            + " openSSL.server.certificateFile; the node needs no restart");
                 }
                 case CertPathValidatorException unknown when unknown
                         .getReason() != CertPathValidatorException.BasicReason.EXPIRED -> {
@@ -83,12 +83,12 @@ public record TlsOptions(boolean isSecure, Optional<String> authorities, boolean
             return ofUnknownAuthority();
         }
         if (last instanceof CertificateException) {
-            return "its certificate is for other names than the one it was asked by (" + text + "). Say one of those by"
-                    + " --host";
+            return "its certificate is not valid for this host name (" + text
+                    + "). Pass a name from the certificate to --host";
         }
         if (text.contains("certificate_required") || text.contains("bad_certificate")) {
-            return "it wants a certificate from its clients (openSSL.server.verificationMode), and this command has"
-                    + " none to show. Set that to relaxed there";
+            return "it requires a client certificate (openSSL.server.verificationMode), which"
+                    + " this command cannot send. Set that key to relaxed on the node";
         }
         if (last instanceof EOFException || text.contains("SSL/TLS record") || text.contains("SSL message")) {
             return "that port does not speak TLS. Leave --secure out, or name the port that does";
@@ -97,7 +97,7 @@ public record TlsOptions(boolean isSecure, Optional<String> authorities, boolean
     }
 
     private static String ofUnknownAuthority() {
-        return "its certificate is signed by nobody who is believed here. Name the certificate of the authority that"
-                + " signed it: --secure --ca-certificate FILE";
+        return "its certificate is not signed by a trusted authority. Pass the"
+                + " authority's certificate: --secure --ca-certificate FILE";
     }
 }

@@ -18,11 +18,11 @@ public final class UsersWithoutPassword {
                 return;
             }
             if (user.networks().equals(Networks.THIS_MACHINE)) {
-                LOG.info("User {} has no password, so connections from this machine alone are served. For others set"
-                        + " users.{}.password in the configuration", name, name);
+                LOG.info("User {} has no password, so it can connect only from this machine. To allow"
+                        + " remote connections, set users.{}.password in the configuration", name, name);
             } else {
-                LOG.info("User {} has no password, and whoever comes from {} is served. To change that set"
-                        + " users.{}.password in the configuration", name,
+                LOG.info("User {} has no password, and anyone can connect from {}. To"
+                        + " change that, set users.{}.password in the configuration", name,
                         user.networks().equals(Networks.ALL) ? "anywhere" : "the user's networks", name);
             }
         });

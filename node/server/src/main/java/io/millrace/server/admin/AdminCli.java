@@ -76,7 +76,7 @@ public final class AdminCli {
             AdminOptions options = AdminOptions.parse(args);
             return new AdminCli(options, out, err).run(pause);
         } catch (UsageException e) {
-            err.println("millrace admin: " + e.getMessage() + ". 'millrace admin --help' explains.");
+            err.println("millrace admin: " + e.getMessage() + ". See 'millrace admin --help'.");
             return USAGE;
         } finally {
             out.flush();

@@ -163,7 +163,8 @@ record AdminOptions(Command command, List<String> arguments, String host, int po
                 throw new UsageException("a topic needs a partition: " + command.usage());
             }
             if (command.isChange() && watch.isPresent()) {
-                throw new UsageException("--watch is for looking, and " + command.word() + " changes something");
+                throw new UsageException(
+                        "--watch works only with read-only commands, and " + command.word() + " changes something");
             }
             if (limit > 0 && command != Command.PARTS) {
                 throw new UsageException("--limit is for parts only");

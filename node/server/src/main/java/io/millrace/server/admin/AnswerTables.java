@@ -118,11 +118,12 @@ final class AnswerTables {
         print(table, "no consumers; a Kafka table consumes while a materialized view reads from it");
         if (table.rowCount() > 0) {
             out.println();
-            out.println("lag in all: " + lag + " messages" + (isLagKnown ? "" : ", and what is not known yet"));
+            out.println("total lag: " + lag + " messages"
+                    + (isLagKnown ? "" : ", not counting partitions with unknown lag"));
         }
         if (counters.rowCount() > 0) {
             out.println();
-            out.println("messages since the ledgers exist, whoever consumed them:");
+            out.println("messages since the ledgers were created, on all nodes:");
             counters.print(out);
         }
         if (!remarks.isEmpty()) {
@@ -214,7 +215,7 @@ final class AnswerTables {
                         Figures.text(entry.getLastError()));
             }
         }
-        print(table, "the queue is empty: every part that is known is here");
+        print(table, "the queue is empty: no parts to fetch");
     }
 
     private TextTable table(String... headings) {

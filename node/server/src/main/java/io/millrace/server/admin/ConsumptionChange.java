@@ -71,8 +71,9 @@ final class ConsumptionChange {
             return new Round<>(List.of(), found.failures());
         }
         throw AdminCallException.refused("no member has " + partition + " of " + table
-                + " now; the table may not exist or not consume, or a rebalance is going on. 'millrace admin consumers "
-                + table + " --all' shows who has what");
+                + " now; the table may not exist or not consume, or a"
+                + " rebalance is in progress. 'millrace admin consumers "
+                + table + " --all' shows the assignments");
     }
 
     private static boolean has(ListConsumersResponse answer, TopicAndPartition partition) {
@@ -103,7 +104,7 @@ final class ConsumptionChange {
 
     void describeSeek(List<SeekConsumptionResponse> answers) {
         for (SeekConsumptionResponse answer : answers) {
-            out.println(answer.getNode() + ": " + table + " goes on with " + options.topicPartition().orElseThrow()
+            out.println(answer.getNode() + ": " + table + " continues with " + options.topicPartition().orElseThrow()
                     + " at offset " + options.offset() + (answer.hasCommittedBefore()
                             ? ", was at " + answer.getCommittedBefore()
                             : ""));
@@ -124,7 +125,7 @@ final class ConsumptionChange {
 
     private void hint(int assignedHere) {
         if (assignedHere == 0 && !options.isAll()) {
-            out.println("Other members go on as before; --all asks every one.");
+            out.println("Other members are not affected; use --all to include them.");
         }
     }
 

@@ -50,7 +50,7 @@ final class ReplicaTable {
         }
         if (byName.values().stream().anyMatch(each -> !each.hasDetail())) {
             out.println();
-            out.println("- is known only to the replica's own node; --all asks every one");
+            out.println("- is known only to the replica's own node; use --all to ask all nodes");
         }
     }
 

@@ -77,7 +77,7 @@ public final class CatalogCodec {
         } catch (CorruptionException e) {
             throw new CorruptionException("stored catalog cannot be read: " + e.getMessage(), e);
         } catch (UserException | IllegalArgumentException | IllegalStateException e) {
-            throw new CorruptionException("stored catalog does not make sense: " + e.getMessage(), e);
+            throw new CorruptionException("stored catalog is invalid: " + e.getMessage(), e);
         }
     }
 

@@ -59,7 +59,7 @@ final class ColumnCompletion {
                 return Optional.of(known(withType(column, TypeName.of("String"))));
             }
             throw new UserException(ErrorCode.SYNTAX_ERROR,
-                    "Syntax error: column " + column.name() + " has neither a type nor an expression that tells it");
+                    "Syntax error: column " + column.name() + " has neither a type nor a default expression");
         }
         try {
             return Optional.of(known(withType(column, types.ofExpression(expression, known))));

@@ -49,7 +49,7 @@ public final class LogReplay {
         for (TableEntry table : replayed.tables().toList()) {
             TableEntry before = known.remove(table.uuid());
             if (before == null) {
-                LOG.info("Table {} was created in a way that the release before did not understand; it is here now",
+                LOG.info("Table {} is added now: the previous release did not understand the statement that created it",
                         table.name());
             } else if (before.schemaVersion() > table.schemaVersion()) {
                 result = result.with(TableEntries.renamed(before, table.name()));
@@ -57,13 +57,14 @@ public final class LogReplay {
         }
         for (TableEntry table : known.values()) {
             if (dropped.contains(table.uuid())) {
-                LOG.info("Table {} was dropped in a way that the release before did not understand; it goes now",
+                LOG.info("Table {} is dropped now: the previous release did not"
+                        + " understand the statement that dropped it",
                         table.name());
                 continue;
             }
             Optional<DatabaseEntry> database = result.database(table.database());
             if (database.isEmpty() || result.entry(table.name()).isPresent()) {
-                LOG.error("The catalog stays as it is: the log has no place for table {}", table.name());
+                LOG.error("The catalog is unchanged: table {} does not match the DDL log", table.name());
                 return own.of(FormatLevel.SECOND);
             }
             result = result.with(table);

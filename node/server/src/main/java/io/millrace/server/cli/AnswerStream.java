@@ -114,7 +114,7 @@ final class AnswerStream extends InputStream implements BodySubscriber<InputStre
         } catch (InterruptedException e) {
             close();
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while the answer came");
+            throw new InterruptedIOException("interrupted while receiving the answer");
         }
     }
 

@@ -135,7 +135,7 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
         return "Unknown option " + typed + (near.isEmpty()
                 ? ""
                 : "; did you mean " + near.stream().map(n -> "--" + n).collect(Collectors.joining(" or ")) + "?")
-                + " --help lists what there is";
+                + " --help lists the options";
     }
 
     @Override

@@ -48,7 +48,7 @@ final class SqlShell {
     int run() throws InterruptedException {
         PrintWriter text = terminal.writer();
         text.println("Connected to " + options.host() + ":" + options.port() + " as user " + options.user()
-                + ". A statement ends with ; (or \\G for one value a line). Ctrl-C cancels, exit leaves.");
+                + ". End a statement with ; (or \\G for vertical output). Ctrl-C cancels, exit quits.");
         while (true) {
             String input;
             try {
@@ -97,7 +97,7 @@ final class SqlShell {
             terminal.handle(Signal.INT, before);
             if (connection.takeSessionLost()) {
                 text.println(
-                        "The server had forgotten this session: what USE and SET changed is back to the defaults.");
+                        "The session has expired on the server: changes made by USE and SET are reset.");
             }
             text.println();
             text.flush();

@@ -44,8 +44,8 @@ final class Attributes {
                 case "incl" -> {
                     Optional<ConfigNode> other = included.apply(value);
                     if (other.isEmpty() && own.isEmpty() && children.isEmpty() && isProtecting(element)) {
-                        throw problem(element, "wants the substitute " + value
-                                + ", which the file of include_from does not have");
+                        throw problem(element, "refers to the substitution " + value
+                                + ", which is not in the include_from file");
                     }
                     own = other.map(ConfigNode::text).orElse(own);
                     other.ifPresent(o -> children.addAll(o.children()));
@@ -76,7 +76,7 @@ final class Attributes {
     private String environment(String element, String name) {
         String value = System.getenv(name);
         if (value == null) {
-            throw problem(element, "wants the environment variable " + name + ", which is not set");
+            throw problem(element, "needs the environment variable " + name + ", which is not set");
         }
         return value;
     }
@@ -92,11 +92,11 @@ final class Attributes {
         try {
             text = textOf(other);
         } catch (IOException e) {
-            throw new ConfigException("Configuration file " + file + ": <" + element + "> wants the file " + other
+            throw new ConfigException("Configuration file " + file + ": <" + element + "> needs the file " + other
                     + ", which cannot be read: " + e, e);
         }
         if (text.isEmpty()) {
-            throw problem(element, "wants the file " + other + ", which is empty");
+            throw problem(element, "needs the file " + other + ", which is empty");
         }
         return text;
     }

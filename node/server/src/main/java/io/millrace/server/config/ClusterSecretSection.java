@@ -25,8 +25,8 @@ final class ClusterSecretSection {
             credentials.add(credentials(NAME + ".old", old));
         }
         if (credentials.size() > ClusterSecret.MAX_CREDENTIALS) {
-            throw new ConfigException(NAME + ".old is there " + (credentials.size() - 1) + " times, and at most "
-                    + (ClusterSecret.MAX_CREDENTIALS - 1) + " are believed. Remove those that no node has any more");
+            throw new ConfigException(NAME + ".old appears " + (credentials.size() - 1) + " times, but at most "
+                    + (ClusterSecret.MAX_CREDENTIALS - 1) + " are allowed. Remove those that no node uses any more");
         }
         return new ClusterSecret(credentials, NodeConfigParser.flag(NAME + ".allow_empty",
                 section.value("allow_empty").orElse("false")));
@@ -39,7 +39,7 @@ final class ClusterSecretSection {
     private static String required(String where, ConfigNode node, String key) {
         return node.value(key)
                 .filter(text -> !text.isEmpty())
-                .orElseThrow(() -> new ConfigException(where + "." + key + " is missing or empty: nodes know each other"
-                        + " by a user and a password, the same on all of them"));
+                .orElseThrow(() -> new ConfigException(
+                        where + "." + key + " is missing or empty: all nodes need the same user and password"));
     }
 }

@@ -97,14 +97,14 @@ public final class ConfigFiles {
     /** Names the part that is no entity, which may be of a password. */
     private static String withoutText(SAXParseException e) {
         String message = String.valueOf(e.getMessage());
-        return message.contains("entity") ? "an & of a text is written &amp;" : message;
+        return message.contains("entity") ? "write & as &amp;" : message;
     }
 
     /** Its message has the whole line, which may hold a password. */
     private static String withoutText(MarkedYAMLException e) {
         // Without a context it is an alias that no anchor defines, and the problem names it.
         return e instanceof ComposerException && e.getContext() == null
-                ? "a text that begins with * or & must stand in quotes"
+                ? "a value that begins with * or & must be in quotes"
                 : String.valueOf(e.getProblem());
     }
 
@@ -125,7 +125,7 @@ public final class ConfigFiles {
                     : YamlText.read(Files.readString(file), "clickhouse",
                             new Attributes(file, included));
         } catch (CharacterCodingException e) {
-            throw new ConfigException("Configuration file " + file + " cannot be parsed: it is no text in UTF-8", e);
+            throw new ConfigException("Configuration file " + file + " cannot be parsed: it is not valid UTF-8", e);
         } catch (SAXParseException e) {
             throw new ConfigException("Configuration file " + file + " cannot be parsed: line " + e.getLineNumber()
                     + ": " + withoutText(e));

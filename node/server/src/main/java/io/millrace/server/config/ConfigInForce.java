@@ -115,10 +115,10 @@ public final class ConfigInForce implements Supplier<NodeConfig> {
         read = root;
         config = next;
         steps.forEach(Runnable::run);
-        LOG.info("The configuration is read again. Changed: {}",
+        LOG.info("The configuration was reloaded. Changed: {}",
                 reloaded.now().isEmpty() ? "nothing" : String.join(", ", reloaded.now()));
         if (!reloaded.atNextStart().isEmpty()) {
-            LOG.warn("These keys have changed, too, and will hold when the node is started again: {}",
+            LOG.warn("These changed keys take effect after a restart: {}",
                     String.join(", ", reloaded.atNextStart()));
         }
         return reloaded;

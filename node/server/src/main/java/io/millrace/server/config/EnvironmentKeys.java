@@ -54,7 +54,7 @@ final class EnvironmentKeys {
             NodeConfigParser.parse(merged);
         } catch (ConfigException e) {
             NodeConfigParser.parse(files); // what is wrong without the environment is told without it
-            throw new ConfigException(e.getMessage() + " The environment says so: " + String.join(", ",
+            throw new ConfigException(e.getMessage() + " Set by the environment: " + String.join(", ",
                     keys.variables.keySet().stream().filter(keys::isObeyed).toList()), e);
         }
         return merged;

@@ -134,7 +134,8 @@ public final class NodeConfigParser {
         try {
             return ZoneId.of(id);
         } catch (DateTimeException e) {
-            throw new ConfigException("timezone is '" + id + "', which is no known zone; write one like Europe/Berlin",
+            throw new ConfigException(
+                    "timezone is '" + id + "', which is not a known time zone; use a name like Europe/Berlin",
                     e);
         }
     }

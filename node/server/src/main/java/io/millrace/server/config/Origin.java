@@ -42,7 +42,7 @@ public sealed interface Origin {
         BigInteger mask = new BigInteger(1, InetAddress.ofLiteral(text).getAddress());
         int zeros = mask.signum() == 0 ? addressBits : mask.getLowestSetBit();
         if (mask.bitCount() + zeros != addressBits) {
-            throw new IllegalArgumentException("'" + text + "' is no mask");
+            throw new IllegalArgumentException("'" + text + "' is not a network mask");
         }
         return addressBits - zeros;
     }
@@ -70,7 +70,7 @@ public sealed interface Origin {
             try {
                 return List.of(InetAddress.getAllByName(name)).contains(address);
             } catch (UnknownHostException e) {
-                LOG.warn("users: the host '{}' of networks is not known to the name service, so it lets nobody in",
+                LOG.warn("users: the host '{}' in networks does not resolve, so it matches no client",
                         name);
                 return false;
             }

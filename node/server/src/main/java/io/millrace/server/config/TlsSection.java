@@ -23,8 +23,8 @@ public record TlsSection(TlsSettings server, TlsSettings client) {
     private static final String REJECTING = "RejectCertificateHandler";
     /** Who has set one of these relies on it. */
     private static final Map<String, String> UNSUPPORTED = Map.of(
-            "fips", "the TLS of this Java has no such mode",
-            "extendedVerification", "nodes are known by the authority of their certificates, not by their names");
+            "fips", "TLS in this Java has no such mode",
+            "extendedVerification", "nodes are verified by their certificate authority, not by name");
 
     static TlsSection parse(ConfigNode root) {
         ConfigNode section = root.child("openSSL").orElse(ConfigNode.empty("openSSL"));
@@ -66,7 +66,7 @@ public record TlsSection(TlsSettings server, TlsSettings client) {
         if (name.isPresent() && !known.contains(name.get())) {
             throw new ConfigException(prefix + key + ".name is '" + name.get() + "', but may be "
                     + String.join(" or ", known.stream().sorted().toList())
-                    + "; a node has nobody at a terminal whom it could ask");
+                    + "; a node cannot prompt at a terminal");
         }
         return name;
     }

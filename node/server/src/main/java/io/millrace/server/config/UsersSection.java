@@ -51,7 +51,7 @@ final class UsersSection {
     private Map<String, String> profile(ConfigNode all, ConfigNode profile, int depth) {
         String path = "profiles." + profile.name() + ".";
         if (depth > all.children().size()) {
-            throw new ConfigException(path + "profile leads back to itself");
+            throw new ConfigException(path + "profile inherits from itself");
         }
         Map<String, String> settings = new LinkedHashMap<>();
         for (ConfigNode child : profile.children()) {
@@ -88,7 +88,7 @@ final class UsersSection {
         ConfigKeys.refuseUnknown(path, user, KEYS);
         List<ConfigNode> passwords = user.children().stream().filter(c -> PASSWORDS.containsKey(c.name())).toList();
         if (passwords.size() > 1) {
-            throw new ConfigException(path + passwords.get(1).name() + " stands beside " + passwords.getFirst().name()
+            throw new ConfigException(path + passwords.get(1).name() + " conflicts with " + passwords.getFirst().name()
                     + "; a user has one password");
         }
         Password password = passwords.isEmpty() ? Password.NONE : password(path, passwords.getFirst());
@@ -99,7 +99,7 @@ final class UsersSection {
         }
         boolean isOpen = user.child("no_password").isPresent();
         if (isOpen && !password.isEmpty()) {
-            throw new ConfigException(path + "no_password stands beside " + passwords.getFirst().name()
+            throw new ConfigException(path + "no_password conflicts with " + passwords.getFirst().name()
                     + "; remove one of them");
         }
         String profile = user.value("profile").orElse(DEFAULT);
@@ -119,8 +119,8 @@ final class UsersSection {
         if (kind == Password.Kind.BCRYPT) {
             Password password = new Password(kind, node.text().strip());
             if (!BCRYPT.matcher(password.text()).matches()) {
-                throw new ConfigException(path + "password_bcrypt is no hash of bcrypt, which begins with $2a$, $2b$ or"
-                        + " $2y$, a cost from 04 to 19 and $, and has 60 characters");
+                throw new ConfigException(path + "password_bcrypt is not a bcrypt hash: expected 60 characters that"
+                        + " begin with $2a$, $2b$ or $2y$, a cost from 04 to 19 and $");
             }
             if (password.matches("")) {
                 throw new ConfigException(path + "password_bcrypt is the hash of an empty password; write no_password"
@@ -134,8 +134,8 @@ final class UsersSection {
         String hash = node.text().strip().toLowerCase(Locale.ROOT);
         int digits = kind == Password.Kind.SHA256_HEX ? 64 : 40;
         if (!hash.matches("[0-9a-f]{" + digits + "}")) {
-            throw new ConfigException(path + node.name() + " is no such hash, which has " + digits
-                    + " hexadecimal digits and nothing else; docs/security.md shows how to make it");
+            throw new ConfigException(path + node.name() + " is not a valid hash: expected exactly " + digits
+                    + " hexadecimal digits; docs/security.md shows how to create it");
         }
         return new Password(kind, hash);
     }
@@ -147,8 +147,8 @@ final class UsersSection {
         }
         if (section.get().children().isEmpty()) {
             throw new ConfigException(
-                    path + "networks has neither ip nor host nor host_regexp, so nobody could come in;"
-                            + " the ip ::/0 is everywhere");
+                    path + "networks has no ip, host or host_regexp, so no client"
+                            + " could connect; the ip ::/0 allows all addresses");
         }
         return new Networks(section.get().children().stream().map(each -> origin(path, each)).toList());
     }

@@ -65,7 +65,7 @@ public record ZooKeeperSection(List<String> servers, String root, Duration sessi
             case "open" -> false;
             case "closed" -> {
                 if (identity.isEmpty()) {
-                    throw new ConfigException("zookeeper.acl is 'closed', which needs zookeeper.identity: for whom?");
+                    throw new ConfigException("zookeeper.acl is 'closed', which needs zookeeper.identity");
                 }
                 yield true;
             }
@@ -83,8 +83,8 @@ public record ZooKeeperSection(List<String> servers, String root, Duration sessi
                 .distinct()
                 .toList();
         if (each.size() > 1) {
-            throw new ConfigException("zookeeper.node.secure is 1 at some nodes and not at others; connections to"
-                    + " ZooKeeper are over TLS to all of them or to none");
+            throw new ConfigException("zookeeper.node.secure is 1 at some nodes and not at others;"
+                    + " set it for all ZooKeeper servers or for none");
         }
         return each.getFirst();
     }

@@ -123,7 +123,7 @@ public final class DdlApplier implements Runnable {
             LOG.debug("The DDL log cannot be followed now: {}", e.getMessage());
         } catch (RetriableException | ConflictException | UnknownOutcomeException e) {
             if (isNew(e)) {
-                LOG.warn("The DDL log cannot be followed now, trying on: {}", e.getMessage());
+                LOG.warn("The DDL log cannot be followed now, retrying: {}", e.getMessage());
             }
         } catch (CorruptionException e) {
             // What runs goes on running; DDL stands still, as the initiators of statements see.
@@ -193,10 +193,11 @@ public final class DdlApplier implements Runnable {
             return new DdlResult(e.code().number(), String.valueOf(e.getMessage()));
         } catch (RetriableException | ConflictException | UnknownOutcomeException | CorruptionException e) {
             // The catalog has the statement, so it cannot be applied again: the next start carries it out.
-            LOG.warn("DDL {} is stored but could not be carried out fully; the next start of the node does it",
+            LOG.warn("DDL {} is stored but could not be carried out fully; it is completed when the node restarts",
                     SecretText.hide(indexed.statement().statement()), e);
-            return new DdlResult(ErrorCode.ABORTED.number(), "The statement is stored, but could not be carried out"
-                    + " fully; the next start of the node does it. Cause: " + e.getMessage());
+            return new DdlResult(ErrorCode.ABORTED.number(),
+                    "The statement is stored, but could not be carried out fully;"
+                            + " it is completed when the node restarts. Cause: " + e.getMessage());
         }
     }
 

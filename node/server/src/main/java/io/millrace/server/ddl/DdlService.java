@@ -143,9 +143,9 @@ public final class DdlService {
                 judge(awaited, results, timeout);
                 if (first.isEmpty()) {
                     throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
-                            "The statement is logged and every node will run"
-                                    + " it, but ZooKeeper did not tell within " + timeout.toSeconds()
-                                    + " s which nodes there are");
+                            "The statement is logged and every node will run it, but"
+                                    + " ZooKeeper did not list the nodes within " + timeout.toSeconds()
+                                    + " s");
                 }
                 return;
             }

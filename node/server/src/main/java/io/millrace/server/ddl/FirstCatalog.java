@@ -49,9 +49,9 @@ public final class FirstCatalog {
      */
     private static Catalog ofReturned(Catalog stored, DdlProgress progress) {
         if (!progress.isPublished()) {
-            throw new CorruptionException("the catalog is of the first release, which may have missed statements, and"
-                    + " the DDL log does not begin with the first any more: start this node with an empty data directory,"
-                    + " so that it takes everything from the others");
+            throw new CorruptionException("the catalog was written by the first release, which may have missed"
+                    + " statements, and the DDL log has been truncated: start this node with an empty"
+                    + " data directory, so that it copies everything from the other nodes");
         }
         return new Catalog(stored.databases(), stored.ddlIndex(), FormatLevel.SECOND);
     }

@@ -149,8 +149,8 @@ final class AnswerBody extends OutputStream {
             return FileChannel.open(Files.createTempFile(spillDirectory, "http-answer-", ".tmp"),
                     StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
         } catch (IOException e) {
-            throw new UserException(ErrorCode.CANNOT_OPEN_FILE, "Cannot keep the answer in " + spillDirectory
-                    + " until it is whole, as wait_end_of_query=1 asks: " + e, e);
+            throw new UserException(ErrorCode.CANNOT_OPEN_FILE, "Cannot buffer the response in " + spillDirectory
+                    + " for wait_end_of_query=1: " + e, e);
         }
     }
 
@@ -236,7 +236,7 @@ final class AnswerBody extends OutputStream {
             }
         } catch (IOException e) {
             throw new UserException(ErrorCode.NOT_ENOUGH_SPACE,
-                    "Cannot keep the answer until it is whole, as wait_end_of_query=1 asks: " + e, e);
+                    "Cannot buffer the response for wait_end_of_query=1: " + e, e);
         }
     }
 }

@@ -68,11 +68,11 @@ final class ClientPace extends ChannelInboundHandlerAdapter {
             case REQUEST -> {
                 Duration limit = bytes == 0 ? limits.keepAlive() : limits.headTimeout();
                 yield nowNs - sinceNs < limit.toNanos() ? ""
-                        : bytes == 0 ? "no request came for " + text(limit)
-                                : "the request's head was not whole within " + text(limit);
+                        : bytes == 0 ? "no request arrived for " + text(limit)
+                                : "the request headers were not complete within " + text(limit);
             }
             case TAKING -> nowNs - sinceNs < limits.sendTimeout().toNanos() ? ""
-                    : "the end of an answer was not taken for " + text(limits.sendTimeout());
+                    : "the client did not read the end of the response for " + text(limits.sendTimeout());
             case BODY -> {
                 if (nowNs - lastByteNs >= limits.receiveTimeout().toNanos()) {
                     yield "nothing came for " + text(limits.receiveTimeout());

@@ -388,7 +388,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         if (exchange != null && !answered) {
             exchange.body()
                     .fail(new UserException(ErrorCode.NETWORK_ERROR,
-                            "The client closed the connection before the request's body was whole"));
+                            "The client closed the connection before the request's body was complete"));
             exchange.responses().lose();
             server.clientGone(exchange);
         }

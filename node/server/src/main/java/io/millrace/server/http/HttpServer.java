@@ -187,8 +187,8 @@ public final class HttpServer {
         try {
             if (!address.isAnyLocalAddress() && NetworkInterface.getByInetAddress(address) == null) {
                 return new ConfigException("listen_host is '" + options.listenHost()
-                        + "', but no network interface of this host has that address. Set it to one that is, 127.0.0.1"
-                        + " or 0.0.0.0", cause);
+                        + "', but no network interface of this host has that address. Set it"
+                        + " to an address of this host, 127.0.0.1 or 0.0.0.0", cause);
             }
         } catch (SocketException e) {
             cause.addSuppressed(e);
@@ -249,7 +249,7 @@ public final class HttpServer {
         workers.shutdownNow();
         try {
             if (!workers.awaitTermination(KILL_GRACE.toNanos(), TimeUnit.NANOSECONDS)) {
-                LOG.error("HTTP: {} statements do not end though interrupted", workers.getActiveCount());
+                LOG.error("HTTP: {} statements are still running after being interrupted", workers.getActiveCount());
             }
         } catch (InterruptedException e) {
             interrupted = true;

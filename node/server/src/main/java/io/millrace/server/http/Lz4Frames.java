@@ -74,7 +74,7 @@ final class Lz4Frames extends UnpackedBlocks {
             return true;
         }
         if (magic != MAGIC) {
-            throw new IOException("this is no LZ4 frame");
+            throw new IOException("this is not an LZ4 frame");
         }
         byte[] head = new byte[10];
         readFully(head, 0, 2);

@@ -30,8 +30,8 @@ final class RequestMeters {
 
     private static Counter requests(Meters meters, String outcome) {
         return meters.counter("millrace_http_requests_total",
-                "Requests by what became of them: good, refused because of what was asked (status 4xx), failed (5xx), or"
-                        + " broken_off in the middle of the answer, by a late failure or because the client went.",
+                "Requests by outcome: good, refused (status 4xx), failed (5xx), or"
+                        + " broken_off (a failure or a client disconnect during the response).",
                 "outcome", outcome);
     }
 

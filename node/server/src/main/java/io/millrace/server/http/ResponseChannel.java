@@ -74,7 +74,7 @@ final class ResponseChannel {
             while (!channel.isWritable() && !isLost()) {
                 if (leftNs <= 0) {
                     close();
-                    throw new ClientGoneException("the client took nothing for " + sendTimeout.toSeconds() + " s");
+                    throw new ClientGoneException("the client read nothing for " + sendTimeout.toSeconds() + " s");
                 }
                 leftNs = changed.awaitNanos(leftNs);
             }

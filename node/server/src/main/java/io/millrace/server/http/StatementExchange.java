@@ -173,7 +173,7 @@ final class StatementExchange {
                 .orElseGet(() -> UUID.randomUUID().toString());
         if (!id.chars().allMatch(c -> c >= ' ' && c != 0x7f)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    "query_id holds a control character; it is echoed in a header and cannot");
+                    "query_id must not contain a control character, because it is returned in a header");
         }
         return id;
     }
@@ -255,7 +255,7 @@ final class StatementExchange {
         if (ErrorReport.isExpected(failure)) {
             LOG.debug("query {} failed", headers.queryId(), failure);
         } else {
-            LOG.error("query {} failed by a fault of the server", headers.queryId(), failure);
+            LOG.error("query {} failed with an internal error", headers.queryId(), failure);
         }
         ErrorReport report = ErrorReport.of(failure, "1".equals(reserved.get("stacktrace")));
         boolean keep = false;

@@ -69,7 +69,7 @@ public final class FirstStart {
             return;
         }
         if (progress.isEmpty() && hasStatements) {
-            LOG.info("The statements of {} are not run: the cluster has been started before, without them",
+            LOG.info("The statements of {} are not run: this is not the cluster's first start",
                     statements.getFirst().file());
             return;
         }
@@ -87,7 +87,7 @@ public final class FirstStart {
     private void requireCaughtUp() {
         OptionalLong last = log.lastIndex();
         if (last.isPresent() && appliedIndex.getAsLong() < last.getAsLong()) {
-            throw new RetriableException("statements of the DDL log are still to be applied here");
+            throw new RetriableException("this node has not applied the whole DDL log yet");
         }
     }
 
@@ -124,7 +124,7 @@ public final class FirstStart {
         Versioned<InitialProgress> last = InitialProgress.read(znodes)
                 .orElseThrow(() -> new RetriableException(InitialProgress.PATH + " was deleted"));
         last.value().complete().replace(znodes, last.version()); // step 6
-        LOG.info("All {} statements of the first start are run", statements.size());
+        LOG.info("All {} initial statements have run", statements.size());
     }
 
     /** USE and SET count for what follows them in their file, also when that is run later. */
@@ -154,8 +154,8 @@ public final class FirstStart {
             if (isPassing(e.code())) {
                 throw new RetriableException(statement + ": " + e.getMessage(), e);
             }
-            throw new ConfigException("The first start ends at " + statement + ": " + e.describe()
-                    + " Correct it and start again; what precedes it is not run once more", e);
+            throw new ConfigException("Initialization failed at " + statement + ": " + e.describe()
+                    + " Correct it and start again; earlier statements are not repeated", e);
         }
     }
 

@@ -62,7 +62,7 @@ public final class InitialFiles {
                 }
             }
         } catch (IOException e) {
-            throw new ConfigException("The statements of the first start cannot be read: " + e, e);
+            throw new ConfigException("The initial statements cannot be read: " + e, e);
         }
         return List.copyOf(statements);
     }

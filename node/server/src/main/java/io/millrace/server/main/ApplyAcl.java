@@ -20,8 +20,8 @@ final class ApplyAcl {
         ZooKeeperSection section = config.zooKeeper();
         if (section == null) {
             throw new ConfigException(
-                    "The ZooKeeper inside a node is for that node alone; --apply-acl needs the section"
-                            + " zookeeper in the configuration");
+                    "--apply-acl needs the section zookeeper in the"
+                            + " configuration; it does not apply to the embedded ZooKeeper");
         }
         Logging.warningsOnly();
         try (CuratorZnodes znodes = CuratorZnodes.connect(
@@ -33,8 +33,8 @@ final class ApplyAcl {
                     out.println("millrace: " + count + " znodes …");
                 }
             });
-            out.println("millrace: all " + done + " znodes below " + section.root() + " are now for "
-                    + (section.closesZnodes() ? "this identity alone" : "everyone"));
+            out.println("millrace: all " + done + " znodes below " + section.root() + " are now accessible to "
+                    + (section.closesZnodes() ? "this identity only" : "everyone"));
             return 0;
         }
     }

@@ -51,7 +51,7 @@ final class AwaitedQueries implements QueryService {
             Thread.currentThread().interrupt();
         }
         throw new UserException(ErrorCode.KEEPER_EXCEPTION,
-                "The node is not ready yet: " + readiness.waitingFor() + ". It goes on by itself; try again later");
+                "The node is not ready yet: " + readiness.waitingFor() + ". Try again later");
     }
 
     @Override

@@ -34,11 +34,12 @@ final class Hangup {
                     .invoke(null, hangup, MethodHandleProxies.asInterfaceInstance(handler,
                             MethodHandles.dropArguments(run, 0, signal)));
             if (handler.getField("SIG_IGN").get(null).equals(before)) {
-                LOG.info("SIGHUP does not reach this node, because whoever started it ignores it, as nohup does;"
-                        + " SYSTEM RELOAD CONFIG reads the configuration again");
+                LOG.info("SIGHUP does not reach this node, because it was started with the signal ignored (for"
+                        + " example by nohup); use SYSTEM RELOAD CONFIG to reload the configuration");
             }
         } catch (ReflectiveOperationException e) {
-            LOG.info("SIGHUP is not to be had here; SYSTEM RELOAD CONFIG reads the configuration again", e);
+            LOG.info("SIGHUP is not available on this platform; use SYSTEM"
+                    + " RELOAD CONFIG to reload the configuration", e);
         }
     }
 
@@ -46,7 +47,7 @@ final class Hangup {
         try {
             config.reload();
         } catch (ConfigException e) {
-            LOG.error("The configuration stays as it was: {}", e.getMessage());
+            LOG.error("The configuration was not reloaded: {}", e.getMessage());
         }
     }
 }

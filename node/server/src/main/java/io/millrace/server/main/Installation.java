@@ -25,7 +25,7 @@ final class Installation {
             return Files.readString(file, StandardCharsets.UTF_8).strip();
         } catch (IOException e) {
             throw new ConfigException("The data directory " + directory + " cannot be used: " + PathProblem.of(e)
-                    + ". Put that right, or set another path in the configuration", e);
+                    + ". Fix this, or set another path in the configuration", e);
         }
     }
 }

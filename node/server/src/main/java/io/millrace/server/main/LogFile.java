@@ -84,7 +84,7 @@ final class LogFile extends UnsynchronizedAppenderBase<ILoggingEvent> {
             sizeBytes += line.length;
         } catch (IOException e) {
             if (lostLines == 0) {
-                System.err.println("millrace: the log " + file + " cannot be written, trying on: " + PathProblem.of(e));
+                System.err.println("millrace: the log " + file + " cannot be written, retrying: " + PathProblem.of(e));
             }
             lostLines++;
             retryAt = now.plusMillis(RETRY_MS);
@@ -117,7 +117,7 @@ final class LogFile extends UnsynchronizedAppenderBase<ILoggingEvent> {
             rotate();
         } catch (IOException e) {
             rotateAt = now.plus(ROTATE_AGAIN);
-            System.err.println("millrace: the log " + file + " is full and cannot be moved away, so it grows on: "
+            System.err.println("millrace: the log " + file + " is full and cannot be rotated, so it keeps growing: "
                     + PathProblem.of(e));
         }
     }

@@ -118,7 +118,7 @@ final class Logging {
             Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
         } catch (IOException e) {
             throw new ConfigException("The log " + file + " cannot be written: " + PathProblem.of(e)
-                    + ". Put that right, or set another logger.log in the configuration", e);
+                    + ". Fix this, or set another logger.log in the configuration", e);
         }
     }
 }

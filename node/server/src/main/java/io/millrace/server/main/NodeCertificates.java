@@ -49,18 +49,18 @@ final class NodeCertificates implements AutoCloseable {
         boolean isBetweenNodes = config.securePorts().transfer().isPresent();
         if (config.securePorts().isAny()) {
             require(server.certificate(), server.names().certificate(),
-                    "https_port, interserver_https_port or rpc_secure is set, and who connects there is shown one");
+                    "https_port, interserver_https_port or rpc_secure is set, and TLS needs a server certificate");
         }
         if (isBetweenNodes) {
-            String why = "interserver_https_port is set, and nodes show each other certificates there";
+            String why = "interserver_https_port is set, and nodes authenticate each other with certificates";
             require(client.certificate(), client.names().certificate(),
-                    why + ", this one too when it connects to others");
+                    why + ", including on outgoing connections");
             require(server.authorities(), server.names().authorities(), why + ", signed by an authority in that file");
             require(client.authorities(), client.names().authorities(), why + ", signed by an authority in that file");
             if (client.check() == Check.NONE) {
-                throw new ConfigException("openSSL.client has others' certificates not checked (verificationMode or"
-                        + " invalidCertificateHandler), but interserver_https_port is set, and nodes always check each"
-                        + " other. Set verificationMode to relaxed");
+                throw new ConfigException("openSSL.client turns certificate verification off (verificationMode or"
+                        + " invalidCertificateHandler), but interserver_https_port is set, and nodes"
+                        + " always check each other. Set verificationMode to relaxed");
             }
         }
         boolean isShownToOthers = isBetweenNodes
@@ -71,8 +71,7 @@ final class NodeCertificates implements AutoCloseable {
                 isShownToOthers ? Optional.of(read(client)) : Optional.empty(), threads);
         inForce.follow(next -> certificates.readAgain());
         meters.gauges("millrace_certificate_end_seconds",
-                "When the node's certificate ends, as a Unix time: the one it shows as a server, and as a client of nodes and"
-                        + " ZooKeeper.",
+                "Unix time when the node's server or client certificate expires.",
                 to -> {
                     certificates.server.flatMap(TlsFiles::certificateEnd).ifPresent(end -> tell(to, end, "server"));
                     certificates.client.flatMap(TlsFiles::certificateEnd).ifPresent(end -> tell(to, end, "client"));

@@ -59,7 +59,8 @@ final class NodeCommands implements SystemCommands {
                     reloaded.now().stream().map(key -> List.of(key, "now")),
                     reloaded.atNextStart().stream().map(key -> List.of(key, "after a restart"))).toList());
         } catch (ConfigException e) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "The configuration stays as it was: " + e.getMessage(), e);
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "The configuration was not reloaded: " + e.getMessage(),
+                    e);
         }
     }
 

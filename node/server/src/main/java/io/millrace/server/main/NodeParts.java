@@ -226,7 +226,7 @@ final class NodeParts {
                 new NodeCommands(inForce, catalog, replicas, ticker), meters);
         FirstStart first = new FirstStart(config.nodeName(), znodes, new Leases(znodes, ephemerals), log,
                 () -> catalog.catalog().ddlIndex(), statements);
-        patient.untilDone("the statements of the first start are being run", () -> {
+        patient.untilDone("the initial statements are running", () -> {
             first.run(initial);
             return first;
         });

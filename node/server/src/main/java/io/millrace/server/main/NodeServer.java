@@ -93,7 +93,7 @@ final class NodeServer implements AutoCloseable {
             HttpServer http = HttpServer.start(HttpServerOptions.of(inForce, authentication), queries,
                     new FormatEncodings(config.zone()), queries.readiness(), meters, certificates.https(config));
             meters.gauge("millrace_ready",
-                    "1 while queries here see all that they should; /ready tells what is missing.",
+                    "1 while queries on this node see all committed rows; otherwise /ready lists what is missing.",
                     () -> queries.readiness().missing().isEmpty() ? 1 : 0);
             ZooKeeperSection configured = config.zooKeeper();
             String servers;
@@ -141,7 +141,7 @@ final class NodeServer implements AutoCloseable {
         try {
             return EmbeddedZooKeeper.start(path.resolve("zookeeper"), "127.0.0.1", 0);
         } catch (IOException e) {
-            throw new ConfigException("The ZooKeeper inside the node cannot start: " + e.getMessage(), e);
+            throw new ConfigException("The embedded ZooKeeper cannot start: " + e.getMessage(), e);
         }
     }
 
@@ -220,7 +220,7 @@ final class NodeServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
-            LOG.warn("Closing {} failed; going on with the rest", resource.getClass().getSimpleName(), e);
+            LOG.warn("Closing {} failed; shutdown continues", resource.getClass().getSimpleName(), e);
         }
     }
 }

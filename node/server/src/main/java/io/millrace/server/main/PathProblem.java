@@ -14,11 +14,11 @@ final class PathProblem {
     /** Part of a sentence. */
     static String of(IOException failure) {
         return switch (failure) {
-            case AccessDeniedException e -> "user " + System.getProperty("user.name") + " has no rights to "
+            case AccessDeniedException e -> "user " + System.getProperty("user.name") + " has no permission to access "
                     + e.getFile();
             case FileAlreadyExistsException e -> e.getFile() + " is a file, not a directory";
             case NotDirectoryException e -> e.getFile() + " is no directory";
-            case NoSuchFileException e -> e.getFile() + " does not exist and cannot be made";
+            case NoSuchFileException e -> e.getFile() + " does not exist and cannot be created";
             case FileSystemException e when e.getReason() != null -> e.getFile() + ": " + e.getReason();
             default -> String.valueOf(failure.getMessage());
         };

@@ -42,7 +42,7 @@ final class PatientStart {
             } catch (RetriableException | UnknownOutcomeException | ConflictException e) {
                 String why = String.valueOf(e.getMessage());
                 if (!why.equals(told)) {
-                    LOG.warn("{}, trying on: {}", trouble, why);
+                    LOG.warn("{}, retrying: {}", trouble, why);
                     waitingFor.accept(trouble + ": " + why);
                     told = why;
                 }

@@ -46,7 +46,7 @@ final class ProcessEnd implements FaultHandler {
         if (failure instanceof OutOfMemoryError) {
             fault("running thread " + thread.getName(), failure);
         } else {
-            LOG.error("Thread {} ended by a failure that it did not expect", thread.getName(), failure);
+            LOG.error("Thread {} failed unexpectedly", thread.getName(), failure);
         }
     }
 
@@ -54,13 +54,13 @@ final class ProcessEnd implements FaultHandler {
     public void fault(String where, Throwable failure) {
         if (failure instanceof SupersededException) {
             if (status.complete(SUPERSEDED)) {
-                LOG.error("This node stops, found while {}: {}. If both are to run, give each a name of its own: "
-                        + "display_name in the configuration, or the name of its host or container", where,
+                LOG.error("This node stops because of a conflict found while {}: {}. To run both, give each its own"
+                        + " name: display_name in the configuration, or the name of its host or container", where,
                         failure.getMessage());
             }
             return;
         }
-        LOG.error("This node stops, because it failed unexpectedly while {}; what was acknowledged is safe", where,
+        LOG.error("This node stops, because it failed unexpectedly while {}; acknowledged data is safe", where,
                 failure);
         status.complete(FAULT);
     }

@@ -97,7 +97,8 @@ final class Readiness implements NodeHealth {
             long done = catalog.catalog().ddlIndex();
             if (done < last) {
                 unopenedFor = Deadline.after(ticker, TABLE_PATIENCE);
-                waitingFor = "of the statements that made the tables, " + (done + 1) + " of " + (last + 1) + " are run";
+                waitingFor = "the node is catching up with the cluster's table definitions: " + (done + 1) + " of "
+                        + (last + 1) + " DDL statements applied";
                 return false;
             }
             // The catalog has a table before the table is opened. One that cannot be opened is not waited for long.
@@ -152,7 +153,7 @@ final class Readiness implements NodeHealth {
                     .stream()
                     .filter(replica -> replica.view().queueSize() > queued.getOrDefault(replica, 0L))
                     .forEach(replica -> reasons.add("Not ready: " + name(now.catalog.catalog(), replica.tableId())
-                            + ": parts that have come are being put in their place"));
+                            + ": fetched parts are being made visible"));
             wasReady = reasons.isEmpty();
         }
         return reasons;
@@ -169,7 +170,7 @@ final class Readiness implements NodeHealth {
         for (TableReplica replica : now.replicas.all()) {
             Missing parts = missing.get(replica.tableId());
             String reason = replica.view().reason();
-            String problem = !reason.isEmpty() ? "Not known whether it is behind: " + reason
+            String problem = !reason.isEmpty() ? "Replication delay is unknown: " + reason
                     : parts == null ? "" : parts + " missing";
             long delaySeconds = parts == null ? 0 : TimeUnit.NANOSECONDS.toSeconds(ticker.nanoTime() - parts.sinceNs);
             table(now.catalog.catalog(), replica.tableId()).ifPresent(table -> delays

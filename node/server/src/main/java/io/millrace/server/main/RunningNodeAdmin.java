@@ -209,7 +209,7 @@ final class RunningNodeAdmin implements AdminSource {
                 .find(entry.uuid())
                 .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS, "Table " + table + " with engine "
                         + entry.engineName() + " has no parts on node " + nodeName()
-                        + ": only tables of the MergeTree family have, once they are opened"));
+                        + ": only open MergeTree tables have parts"));
     }
 
     private TableEntry entry(TableRef table) {

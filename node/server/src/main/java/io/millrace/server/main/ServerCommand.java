@@ -78,8 +78,8 @@ final class ServerCommand {
             }
             for (String port : SecurePorts.unopened(config.atStart())) {
                 System.err
-                        .println("millrace: " + port + " stays closed, because openSSL.server.certificateFile names no"
-                                + " certificate to show there");
+                        .println("millrace: " + port
+                                + " stays closed, because openSSL.server.certificateFile names no certificate");
             }
         } catch (ConfigException e) {
             // there is no log yet, and the sentence says all

@@ -40,7 +40,7 @@ final class TransferPorts implements AutoCloseable {
             TransferSource source) {
         NodeConfig config = inForce.get();
         if (config.secret().allowsNone() && !config.secret().credentials().isEmpty()) {
-            LOG.warn("Parts are given to nodes without the secret, too, until allow_empty is removed from"
+            LOG.warn("Nodes without the secret can still fetch parts, because allow_empty is set in"
                     + " interserver_http_credentials. Remove it when all nodes have the secret");
         }
         TransferPorts ports = new TransferPorts();

@@ -70,7 +70,7 @@ public final class AdminServer implements AutoCloseable {
         InetSocketAddress address = new InetSocketAddress(host, port);
         if (address.isUnresolved()) {
             throw new ConfigException("The admin RPC cannot listen on '" + host
-                    + "': that is no address of this machine. Correct listen_host in the configuration.");
+                    + "': that is not an address of this machine. Correct listen_host in the configuration.");
         }
         HealthStatusManager health = new HealthStatusManager();
         ExecutorService calls = Executors
@@ -129,7 +129,7 @@ public final class AdminServer implements AutoCloseable {
         try {
             return asked.getAsBoolean();
         } catch (RuntimeException e) {
-            LOG.error("It cannot be told whether the node is ready, so it counts as not ready; asked again", e);
+            LOG.error("The readiness check failed, so the node counts as not ready; retrying", e);
             return false;
         }
     }

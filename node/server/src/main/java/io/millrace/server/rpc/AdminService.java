@@ -105,7 +105,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         answer("SeekConsumption", observer, () -> {
             TableRef table = table(request.getDatabase(), request.getTable());
             if (!request.hasTopicPartition()) {
-                throw new UserException(ErrorCode.BAD_ARGUMENTS, "topic_partition is missing: a seek is of one");
+                throw new UserException(ErrorCode.BAD_ARGUMENTS, "topic_partition is missing: a seek needs one");
             }
             TopicPartitionRef partition = topicPartition(request.getTopicPartition());
             if (!request.hasOffset() || request.getOffset() < 0) {
@@ -119,7 +119,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                 requireConsumers(table);
                 throw new UserException(ErrorCode.QUERY_NOT_ALLOWED, "no consumer of " + table + " on node "
                         + source.nodeName() + " has " + partition
-                        + " now; ask the node that has it (ListConsumers tells, or 'millrace admin consumers --all')");
+                        + " now; ask the node that has it (see ListConsumers or 'millrace admin consumers --all')");
             }
             SeekConsumptionResponse.Builder out = SeekConsumptionResponse.newBuilder().setNode(source.nodeName());
             here.getFirst().committed().ifPresent(out::setCommittedBefore);

@@ -54,7 +54,7 @@ final class CallErrors {
             case ConflictException e ->
                 Status.ABORTED.withDescription(e.getMessage()).withCause(e).asRuntimeException();
             case UnknownOutcomeException e -> Status.UNKNOWN
-                    .withDescription(e.getMessage() + "; it may be done or not: look before you repeat it")
+                    .withDescription(e.getMessage() + "; the outcome is unknown: check before you retry")
                     .withCause(e)
                     .asRuntimeException();
             case CorruptionException e -> {
@@ -63,7 +63,7 @@ final class CallErrors {
             }
             default -> {
                 LOG.error("{} failed", call, failure);
-                yield Status.INTERNAL.withDescription(call + " failed: " + failure + "; the node's log has the rest")
+                yield Status.INTERNAL.withDescription(call + " failed: " + failure + "; see the node's log for details")
                         .withCause(failure)
                         .asRuntimeException();
             }

@@ -24,8 +24,8 @@ import java.util.Optional;
 final class CallerCheck implements ServerInterceptor {
     static final Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization",
             Metadata.ASCII_STRING_MARSHALLER);
-    private static final String HOW = "Send it by Basic in the metadata authorization; 'millrace admin' has --user and"
-            + " --password for it";
+    private static final String HOW = "Send it in the authorization metadata with the Basic scheme;"
+            + " 'millrace admin' has --user and --password for it";
     /** How the names of calls begin that change nothing. */
     private static final String LIST = "List";
     private static final String REFLECTION = "grpc.reflection.";
@@ -52,7 +52,7 @@ final class CallerCheck implements ServerInterceptor {
         return switch (verdict) {
             case Verdict.Known known when known.user().isReadOnly() && !isForLooking(method) -> refuse(call,
                     new UserException(ErrorCode.READONLY, "User " + known.name() + " has a readonly profile, and "
-                            + method.getBareMethodName() + " changes something. Ask as another user"));
+                            + method.getBareMethodName() + " needs write access. Connect as another user"));
             case Verdict.Known known -> next.startCall(call, headers);
             case Verdict.Refused refused -> {
                 await(refused.delay());

@@ -21,10 +21,10 @@ final class QueryMeters {
     /** Statements of one kind. */
     private record Kind(Counter begun, Counter failed, Counter us) {
         static Kind of(Meters meters, String event, String what) {
-            return new Kind(meters.counter(EVENTS + event, what + " that were understood and begun."),
-                    meters.counter(EVENTS + "Failed" + event, what + " that failed, for whatever reason."),
+            return new Kind(meters.counter(EVENTS + event, what + " that were parsed and started."),
+                    meters.counter(EVENTS + "Failed" + event, what + " that failed."),
                     meters.counter(EVENTS + event + "TimeMicroseconds",
-                            "Time that " + what + " took, their answers included."));
+                            "Time that " + what + " took, including sending the results."));
         }
     }
 
@@ -34,10 +34,10 @@ final class QueryMeters {
         inserts = Kind.of(meters, "InsertQuery", "INSERT statements");
         readRows = meters.counter(EVENTS + "SelectedRows", "Rows that statements have read from tables.");
         readBytes = meters.counter(EVENTS + "SelectedBytes",
-                "Bytes that statements have read from tables, as in memory.");
+                "Uncompressed bytes that statements have read from tables.");
         insertedRows = meters.counter(EVENTS + "InsertedRows", "Rows that INSERT statements have written.");
         insertedBytes = meters.counter(EVENTS + "InsertedBytes",
-                "Bytes that INSERT statements have written, as in memory.");
+                "Uncompressed bytes that INSERT statements have written.");
     }
 
     Measured newStatement() {

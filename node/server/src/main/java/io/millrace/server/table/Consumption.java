@@ -70,12 +70,13 @@ public final class Consumption implements AutoCloseable {
                         services.maxPartitions(), services.ticker(), BlockStage.VIEWS.in(services.meters())));
         if (!table.access().config().withoutEffect().isEmpty()) {
             LOG.warn(
-                    "Configuration of Kafka has settings that the Java client does not have; they change nothing for {}: {}",
+                    "The Java client does not have these settings of the"
+                            + " kafka section; they have no effect on {}: {}",
                     table.entry().name(), table.access().config().withoutEffect());
         }
         Set<String> withoutEffect = KafkaSettingNames.withoutEffect(KafkaSettingNames.of(table.entry()));
         if (!withoutEffect.isEmpty()) {
-            LOG.warn("Settings of {} that change nothing here: {}", table.entry().name(), withoutEffect);
+            LOG.warn("Settings of {} that have no effect: {}", table.entry().name(), withoutEffect);
         }
         running.put(table.entry().uuid(), new Running(table.entry(), table.settings().group(), consumer));
         consumer.start();

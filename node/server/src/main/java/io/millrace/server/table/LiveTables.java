@@ -173,10 +173,10 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
                         consumption.stop(kafka.entry().uuid(), Departure.RETURN);
                         tables.put(kafka.entry().uuid(), next);
                         kafka.close();
-                        LOG.info("{} connects to Kafka as the configuration says now", kafka.entry().name());
+                        LOG.info("{} reconnects to Kafka with the new configuration", kafka.entry().name());
                     }
                 } catch (UserException e) {
-                    LOG.error("{} stays connected to Kafka as it was, because the new configuration cannot be used: {}",
+                    LOG.error("{} keeps its Kafka connection, because the new configuration cannot be used: {}",
                             kafka.entry().name(), e.describe());
                 }
             }
@@ -249,7 +249,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     private TableEngine writable(TableEntry entry) {
         catalog.unreadableViewOf(entry.name()).ifPresent(view -> {
             throw new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + entry.name()
-                    + " takes no rows on this node, since " + view.name() + " may have to see them. "
+                    + " rejects inserts on this node, because " + view.name() + " may depend on them. "
                     + reason(view).orElse(""));
         });
         return liveOf(entry);

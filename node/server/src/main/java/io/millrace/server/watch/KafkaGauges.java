@@ -33,21 +33,22 @@ public final class KafkaGauges {
                 "Messages in the topic partition that are not committed yet, as far as its consumer on this node knows.",
                 gauges.ofPartitions(gauges::lagMessages));
         meters.gauges("millrace_kafka_lag_seconds",
-                "How old the oldest message is that is not committed yet; near 0 when there is none.",
+                "Age of the oldest uncommitted message; near 0 when there is none.",
                 gauges.ofPartitions((committed, standing) -> gauges.lagMs(standing) / 1000.0));
         meters.gauges("millrace_kafka_retention_left_seconds",
                 "Time until the topic deletes messages that are not committed yet, by its retention.ms.",
                 gauges.ofPartitions((committed, standing) -> standing.retentionMs().isEmpty() ? Double.NaN
                         : (standing.retentionMs().getAsLong() - gauges.lagMs(standing)) / 1000.0));
         meters.gauges("millrace_kafka_retention_left_messages",
-                "Messages that the topic still has before the next one to be committed; at 0 it deletes what nobody has read.",
+                "Messages that the topic retains before the next offset to"
+                        + " commit; at 0, further deletion loses unread messages.",
                 gauges.ofPartitions((committed, standing) -> standing.log().isEmpty() ? Double.NaN
                         : (double) Math.max(0, committed - standing.log().get().startOffset())));
         meters.gauges("millrace_kafka_messages_total",
-                "What became of a topic partition's messages since the group first read it, on whichever node: inserted,"
-                        + " filtered by the views, skipped as broken, dead_lettered, or missed because the topic had deleted them.",
+                "Messages of a topic partition since the group first read it, on all nodes, by outcome:"
+                        + " inserted, filtered (no row), skipped (broken), dead_lettered, or missed (in a gap).",
                 gauges::messages);
-        meters.gauges("millrace_kafka_consumers", "Consumers of this node by what they do.", gauges::consumers);
+        meters.gauges("millrace_kafka_consumers", "Consumers of this node by state.", gauges::consumers);
         meters.gauge("ClickHouseMetrics_KafkaConsumers", "Consumers of this node.", () -> node.consumers().size());
         meters.gauge("ClickHouseMetrics_KafkaConsumersWithAssignment", "Consumers that have a topic partition.",
                 () -> node.consumers().stream().filter(c -> !c.assignments().isEmpty()).count());

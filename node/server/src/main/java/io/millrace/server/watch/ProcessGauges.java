@@ -38,7 +38,7 @@ public final class ProcessGauges {
         List<BufferPoolMXBean> buffers = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class);
         meters.gauge("millrace_heap_used_bytes", "Java's heap in use, garbage included.",
                 () -> memory.getHeapMemoryUsage().getUsed());
-        meters.gauge("millrace_heap_limit_bytes", "As large as Java's heap may become.",
+        meters.gauge("millrace_heap_limit_bytes", "Maximum size of the Java heap.",
                 () -> memory.getHeapMemoryUsage().getMax());
         meters.gauge("millrace_buffers_bytes", "Buffers of connections and files, outside of the heap.",
                 () -> buffers.stream()
@@ -60,7 +60,7 @@ public final class ProcessGauges {
         meters.gauge("ClickHouseAsyncMetrics_Uptime", "Seconds since the node was started.",
                 () -> runtime.getUptime() / 1000.0);
         meters.gauge("ClickHouseAsyncMetrics_LoadAverage1",
-                "Threads of the machine that run or want to, over one minute.",
+                "System load average over one minute.",
                 () -> system.getSystemLoadAverage() < 0 ? Double.NaN : system.getSystemLoadAverage());
         meters.gauge("ClickHouseAsyncMetrics_MemoryResident", "Memory of the process, in bytes.",
                 ProcessGauges::resident);
@@ -95,7 +95,8 @@ public final class ProcessGauges {
                 FileStore::getTotalSpace);
         disk(meters, data, "ClickHouseAsyncMetrics_DiskAvailable_default",
                 "Bytes that the node can still write to the data directory's disk.", FileStore::getUsableSpace);
-        disk(meters, data, "ClickHouseAsyncMetrics_DiskUsed_default", "Bytes on the data directory's disk, of anybody.",
+        disk(meters, data, "ClickHouseAsyncMetrics_DiskUsed_default",
+                "Bytes used on the data directory's disk, by all programs.",
                 disk -> disk.getTotalSpace() - disk.getUnallocatedSpace());
     }
 

@@ -41,19 +41,20 @@ public final class TableGauges {
     private void sizes(Meters meters) {
         ToLongFunction<VisiblePart> rows = part -> part.fact().rowCount();
         ToLongFunction<VisiblePart> bytes = part -> part.fact().sizeBytes();
-        meters.gauges("millrace_table_parts", "Parts that queries see here.", ofTables(t -> sum(t, _ -> 1)));
-        meters.gauges("millrace_table_rows", "Rows that queries see here.", ofTables(t -> sum(t, rows)));
-        meters.gauges("millrace_table_bytes", "Bytes of the parts that queries see here.",
+        meters.gauges("millrace_table_parts", "Active parts on this node.", ofTables(t -> sum(t, _ -> 1)));
+        meters.gauges("millrace_table_rows", "Rows in active parts on this node.", ofTables(t -> sum(t, rows)));
+        meters.gauges("millrace_table_bytes", "Bytes of active parts on this node.",
                 ofTables(t -> sum(t, bytes)));
-        meters.gauge("ClickHouseMetrics_PartsActive", "Parts that queries see here, of all tables.",
+        meters.gauge("ClickHouseMetrics_PartsActive", "Active parts on this node, in all tables.",
                 () -> tables().mapToDouble(t -> sum(t, _ -> 1)).sum());
         meters.gauge("ClickHouseAsyncMetrics_TotalPartsOfMergeTreeTables",
-                "Parts that queries see here, of all tables.",
+                "Active parts on this node, in all tables.",
                 () -> tables().mapToDouble(t -> sum(t, _ -> 1)).sum());
-        meters.gauge("ClickHouseAsyncMetrics_TotalRowsOfMergeTreeTables", "Rows that queries see here, of all tables.",
+        meters.gauge("ClickHouseAsyncMetrics_TotalRowsOfMergeTreeTables",
+                "Rows in active parts on this node, in all tables.",
                 () -> tables().mapToDouble(t -> sum(t, rows)).sum());
         meters.gauge("ClickHouseAsyncMetrics_TotalBytesOfMergeTreeTables",
-                "Bytes of the parts that queries see here, of all tables.",
+                "Bytes of active parts on this node, in all tables.",
                 () -> tables().mapToDouble(t -> sum(t, bytes)).sum());
         meters.gauge("ClickHouseAsyncMetrics_NumberOfDatabases", "Databases.", () -> node.catalog().databases().size());
         meters.gauge("ClickHouseAsyncMetrics_NumberOfTables", "Tables and views.",
@@ -61,25 +62,25 @@ public final class TableGauges {
     }
 
     private void missing(Meters meters) {
-        meters.gauges("millrace_replication_queue_parts", "Parts that are known and not here yet.",
+        meters.gauges("millrace_replication_queue_parts", "Parts waiting to be fetched.",
                 ofTables(t -> t.replica().view().queueSize()));
         meters.gauges("millrace_replication_delay_seconds",
-                "How long the part that is waited for longest is on its way; 0 when there is none.",
+                "Age of the oldest part waiting to be fetched; 0 when there is none.",
                 ofFetches(fetches -> fetches.stream().mapToDouble(this::ageSeconds).max().orElse(0)));
         meters.gauges("millrace_lost_parts",
-                "Parts of which no node has a good copy. Queries go on without their rows.",
+                "Parts with no valid copy on any node. Query results do not include their rows.",
                 ofFetches(fetches -> fetches.stream().filter(Fetch::isLost).count()));
         meters.gauge("ClickHouseMetrics_ReplicatedFetch", "Parts that are being fetched now.",
                 () -> node.fetches().stream().filter(fetch -> fetch.state() == FetchState.FETCHING).count());
-        meters.gauge("ClickHouseMetrics_ReadonlyReplica", "Tables that take no rows now.",
+        meters.gauge("ClickHouseMetrics_ReadonlyReplica", "Tables that currently reject inserts.",
                 () -> tables().filter(t -> !t.replica().view().reason().isEmpty()).count());
-        meters.gauge("ClickHouseAsyncMetrics_ReplicasMaxQueueSize", "Parts that the table misses that misses most.",
+        meters.gauge("ClickHouseAsyncMetrics_ReplicasMaxQueueSize", "Size of the largest fetch queue of any table.",
                 () -> tables().mapToInt(t -> t.replica().view().queueSize()).max().orElse(0));
         meters.gauge("ClickHouseAsyncMetrics_ReplicasSumQueueSize",
-                "Parts that are known and not here yet, of all tables.",
+                "Parts waiting to be fetched, in all tables.",
                 () -> tables().mapToInt(t -> t.replica().view().queueSize()).sum());
         meters.gauge("ClickHouseAsyncMetrics_ReplicasMaxAbsoluteDelay",
-                "How long, in seconds, the part that is waited for longest is on its way.",
+                "Age in seconds of the oldest part waiting to be fetched.",
                 () -> node.fetches().stream().mapToDouble(this::ageSeconds).max().orElse(0));
     }
 

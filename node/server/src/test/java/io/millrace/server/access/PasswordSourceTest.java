@@ -30,8 +30,9 @@ final class PasswordSourceTest {
 
     @Test
     void saysWhyThereIsNoPassword() {
-        assertThatThrownBy(() -> source("a", "b", false)).hasMessageContainingAll("--password-file", "--password;");
-        assertThatThrownBy(() -> source(null, "b", true)).hasMessageContaining("--password;");
+        assertThatThrownBy(() -> source("a", "b", false)).hasMessageContainingAll("--password-file",
+                "--password cannot");
+        assertThatThrownBy(() -> source(null, "b", true)).hasMessageContaining("--password cannot");
         assertThatThrownBy(() -> source(null, null, true).read("u", ENVIRONMENT, null))
                 .hasMessageContainingAll("needs a terminal", "MILLRACE_PASSWORD");
         assertThatThrownBy(() -> source(null, "/no/such/file", false).read("u", ENVIRONMENT, null))

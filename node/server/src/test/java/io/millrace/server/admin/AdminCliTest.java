@@ -135,9 +135,9 @@ final class AdminCliTest {
                 default.queue  0  CONSUMING  github-2         RUNNING       1000      1500  1750  750  yes         7  \
                 millrace-node1-default-queue
 
-                lag in all: 1500 messages
+                total lag: 1500 messages
 
-                messages since the ledgers exist, whoever consumed them:
+                messages since the ledgers were created, on all nodes:
                 topic partition  consumed  inserted  filtered  skipped  dead letters  gap  table
                 github-0             1000       900        50       30            15    5  default.queue
                 github-2             1000       900        50       30            15    5  default.queue
@@ -152,8 +152,8 @@ final class AdminCliTest {
                 AdminServer idle = AdminServer.start("127.0.0.1", 0, new FakeAdminSource("node4"))) {
             assertThat(run("consumers", "--port", Integer.toString(acquiring.port()))).isZero();
             assertThat(out()).contains("github-3         RUNNING          -      1500    -    -  no")
-                    .contains("lag in all: 0 messages, and what is not known yet")
-                    .doesNotContain("messages since the ledgers exist");
+                    .contains("total lag: 0 messages, not counting partitions with unknown lag")
+                    .doesNotContain("messages since the ledgers were created");
             assertThat(run("consumers", "--port", Integer.toString(idle.port()))).isZero();
             assertThat(out()).contains("UNASSIGNED  -").contains("UNASSIGNED: more consumers than topic partitions");
         }
@@ -164,7 +164,7 @@ final class AdminCliTest {
         assertThat(run("consumers", "--all")).isZero();
         assertThat(out()).contains("node1  default.queue  0  CONSUMING  github-0")
                 .contains("node2  default.queue  0  CONSUMING  github-1")
-                .contains("lag in all: 2250 messages")
+                .contains("total lag: 2250 messages")
                 .contains("node2: default.queue #0: 2026-03-01");
     }
 
@@ -209,7 +209,7 @@ final class AdminCliTest {
                 .contains("node1    node1  yes         41       42  abcdef012345…      2  FOLLOWING  no         "
                         + "lost a peer")
                 .contains("node2    node2  yes         41       42  abcdef012345…      -  -")
-                .contains("--all asks every one");
+                .contains("use --all to ask all nodes");
         assertThat(run("replicas", "default.github", "--all")).isZero();
         assertThat(out()).contains("node2    node2  yes         41       42  abcdef012345…      2  FOLLOWING")
                 .doesNotContain("--all")
@@ -249,7 +249,7 @@ final class AdminCliTest {
                 default.github  202603_2_2_0  3.00 KiB  FETCHING  3 min 04 s      3  node1   node1 refused: part is gone
                 """);
         assertThat(run("queue", "`default`.`queue`")).isZero();
-        assertThat(out()).isEqualTo("the queue is empty: every part that is known is here\n");
+        assertThat(out()).isEqualTo("the queue is empty: no parts to fetch\n");
     }
 
     @Test
@@ -259,7 +259,7 @@ final class AdminCliTest {
         assertThat(run("resume", "default.queue", "github", "1")).isZero();
         assertThat(out()).isEqualTo("""
                 node1: resumed default.queue, github-1; none is assigned here now
-                Other members go on as before; --all asks every one.
+                Other members are not affected; use --all to include them.
                 """);
         assertThat(run("pause", "--all", "queue", "github", "1")).isZero();
         assertThat(out()).isEqualTo("""
@@ -276,7 +276,7 @@ final class AdminCliTest {
         assertThat(run("seek", "queue", "github", "1", "500")).isEqualTo(1);
         assertThat(err()).contains("github-1").contains("QUERY_NOT_ALLOWED");
         assertThat(run("seek", "queue", "github", "1", "500", "--all")).isZero();
-        assertThat(out()).isEqualTo("node2: default.queue goes on with github-1 at offset 500, was at 1000\n");
+        assertThat(out()).isEqualTo("node2: default.queue continues with github-1 at offset 500, was at 1000\n");
         assertThat(one.changes).isEmpty();
         assertThat(two.changes).containsExactly("seek default.queue github-1 500");
 
@@ -393,7 +393,7 @@ final class AdminCliTest {
         "seek queue github 0 -5 | there is no option '-5'",
         "seek queue github 0 99999999999999999999 | the offset must be a whole number",
         "seek queue github 4294967296 1 | the partition must be from 0 to",
-        "pause queue --watch 1 | --watch is for looking",
+        "pause queue --watch 1 | --watch works only with read-only commands",
         "members --limit 5 | --limit is for parts only",
         "parts queue --limit 0 | --limit must be from 1 to 10000",
         "members --port | --port needs a value",

@@ -289,7 +289,7 @@ final class NodeConfigTest {
         for (String text : List.of("s&3cret", "s&3cret;")) {
             assertThatThrownBy(() -> parse("<users><u><password>" + text + "</password></u></users>"))
                     .isInstanceOf(ConfigException.class)
-                    .hasMessageContainingAll("config.xml cannot be parsed", "line 1", "written &amp;")
+                    .hasMessageContainingAll("config.xml cannot be parsed", "line 1", "write & as &amp;")
                     .hasMessageNotContaining("3cret");
         }
         assertThat(ConfigFiles.load(write("secret2.yaml", "password: s3cret")).toString()).doesNotContain("3cret");
@@ -306,7 +306,7 @@ final class NodeConfigTest {
             assertThatThrownBy(() -> NodeConfigParser.parse(ConfigFiles.load(main)))
                     .as(protection)
                     .isInstanceOf(ConfigException.class)
-                    .hasMessageContaining("wants the substitute");
+                    .hasMessageContaining("refers to the substitution");
         }
     }
 
@@ -462,7 +462,7 @@ final class NodeConfigTest {
         assertThat(parse(profiles + "<users><u><profile>a</profile></u></users>").users().get("u").settings())
                 .isEqualTo(Map.of("max_block_size", "1", "readonly", "2"));
         refused("<users><u><profile>c</profile></u></users>", "users.u.profile names 'c'");
-        refused("<profiles><a><profile>a</profile></a></profiles>", "leads back to itself");
+        refused("<profiles><a><profile>a</profile></a></profiles>", "inherits from itself");
     }
 
     @Test
@@ -499,7 +499,7 @@ final class NodeConfigTest {
         "<rpc_port>-1</rpc_port>|rpc_port is -1, but must be from 0 to 65535",
         "<block_cache_size>1</block_cache_size>|block_cache_size is 1, but must be from 1048576",
         "<logger><level>loud</level></logger>|logger.level is 'loud', but must be one of none, fatal",
-        "<timezone>Mars/Base</timezone>|timezone is 'Mars/Base', which is no known zone",
+        "<timezone>Mars/Base</timezone>|timezone is 'Mars/Base', which is not a known time zone",
         "<display_name>a b</display_name>|display_name is 'a b', but a node's name may only have",
         "<zookeeper></zookeeper>|The zookeeper section names no node",
         "<zookeeper><node><port>1</port></node></zookeeper>|zookeeper.node has no host",

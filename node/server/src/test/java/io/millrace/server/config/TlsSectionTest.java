@@ -70,7 +70,7 @@ final class TlsSectionTest {
         "{server: {verificationMode: maybe}}  | openSSL.server.verificationMode is 'maybe'",
         "{client: {disableProtocols: tls9}}   | openSSL.client.disableProtocols has 'tls9'",
         "{server: {certificatFile: a}}        | certificateFile",
-        "{server: {fips: true}}               | openSSL.server.fips is true, which is not supported: the TLS of this Java",
+        "{server: {fips: true}}               | openSSL.server.fips is true, which is not supported: TLS in this Java",
         "{client: {extendedVerification: 1}}  | openSSL.client.extendedVerification is 1, which is not supported",
         "{server: {privateKeyPassphraseHandler: {name: KeyConsoleHandler}}} | may be KeyFileHandler",
         "{client: {invalidCertificateHandler: {name: ConsoleCertificateHandler}}} | may be AcceptCertificateHandler or Reject",

@@ -35,9 +35,9 @@ final class ZooKeeperSectionTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {
         "{node: {host: a}, identity: secret}             | user:password",
-        "{node: {host: a}, acl: closed}                  | for whom",
+        "{node: {host: a}, acl: closed}                  | needs zookeeper.identity",
         "{node: {host: a}, acl: shut}                    | open or closed",
-        "{node: [{host: a, secure: 1}, {host: b}]}       | all of them or to none",
+        "{node: [{host: a, secure: 1}, {host: b}]}       | all ZooKeeper servers or for none",
         "{node: {host: a}, secure: maybe}                | 1 or 0",
         "{identity: 'a:b'}                               | names no node",
     })

@@ -116,7 +116,7 @@ final class DdlApplierTest {
         long index = log(a, TABLE);
         a.tables.nextFailure = new RetriableException("the store is busy");
         a.applier.step();
-        assertThat(result(index, a).message()).contains("next start of the node").contains("the store is busy");
+        assertThat(result(index, a).message()).contains("when the node restarts").contains("the store is busy");
         assertThat(a.catalog().ddlIndex()).isEqualTo(index);
     }
 

@@ -29,14 +29,14 @@ final class ClientPaceTest {
     @Test
     void aSilentConnectionEnds() {
         pace.await(Awaited.REQUEST);
-        assertThat(after(60, 0)).isEqualTo("30 s: no request came for 30000 ms");
+        assertThat(after(60, 0)).isEqualTo("30 s: no request arrived for 30000 ms");
     }
 
     @Test
     void aHeadThatComesByteByByteEnds() {
         pace.await(Awaited.REQUEST);
         assertThat(after(20, 0)).isEmpty();
-        assertThat(after(60, 1)).isEqualTo("31 s: the request's head was not whole within 30000 ms");
+        assertThat(after(60, 1)).isEqualTo("31 s: the request headers were not complete within 30000 ms");
     }
 
     @Test
@@ -56,7 +56,7 @@ final class ClientPaceTest {
     @Test
     void whoDoesNotTakeAnAnswerHasLongerThanWhoAsksNothing() {
         pace.await(Awaited.TAKING);
-        assertThat(after(600, 0)).isEqualTo("300 s: the end of an answer was not taken for 300000 ms");
+        assertThat(after(600, 0)).isEqualTo("300 s: the client did not read the end of the response for 300000 ms");
     }
 
     @Test

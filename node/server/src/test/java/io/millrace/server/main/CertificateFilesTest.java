@@ -47,7 +47,7 @@ final class CertificateFilesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             old.crt   | old.key   | authority.crt | (certificateFile), of CN=old, has expired
-            node.crt  | other.key | authority.crt | is not the one of the certificate in
+            node.crt  | other.key | authority.crt | does not match the certificate in
             gone.crt  | node.key  | authority.crt | which does not exist
             empty     | node.key  | authority.crt | where there is no certificate
             node.crt  | empty     | authority.crt | which has no private key

@@ -55,35 +55,35 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(Lifecycle.PER_CLASS)
 final class DoorsIT {
     private static final String TABLE = """
-            | port | the node has | who comes | what happens |
+            | Port | Node configuration | Client | Result |
             |---|---|---|---|
-            | `http_port` | no password | somebody on its machine | served |
+            | `http_port` | no password | on the same machine | served |
             | `http_port` | a password | with the password | served |
             | `http_port` | a password | without the password | refused: Authentication failed |
             | `https_port` | a password | with the password | served |
             | `https_port` | a password | without the password | refused: Authentication failed |
             | `https_port` | a password | without TLS | refused: add --secure |
-            | `https_port` | a password | believing another authority | refused: signed by nobody who is believed here |
-            | `https_port` | `verificationMode: strict` | with the password | refused: wants a certificate from its clients |
+            | `https_port` | a password | trusting another authority | refused: not signed by a trusted authority |
+            | `https_port` | `verificationMode: strict` | with the password | refused: requires a client certificate |
             | `https_port` | `verificationMode: strict` | with the password and a certificate | served |
             | `https_port` | `verificationMode: strict` | with a certificate | refused: Password required |
-            | `rpc_port` | no password | somebody on its machine | served |
+            | `rpc_port` | no password | on the same machine | served |
             | `rpc_port` | a password | with the password | served |
             | `rpc_port` | a password | without the password | refused: Password required |
             | `rpc_port` | `rpc_secure` | with the password, over TLS | served |
-            | `rpc_port` | `rpc_secure` | without TLS | refused: wants --secure |
+            | `rpc_port` | `rpc_secure` | without TLS | refused: needs --secure |
             | `interserver_http_port` | no secret | a node without a secret | served |
-            | `interserver_http_port` | no secret | a node with a secret | refused: knows no secret of the cluster |
+            | `interserver_http_port` | no secret | a node with a secret | refused: has no cluster secret |
             | `interserver_http_port` | a secret | a node with the secret | served |
             | `interserver_http_port` | a secret | a node with another secret | refused: has another secret |
-            | `interserver_http_port` | a secret | a node without a secret | refused: shows no secret |
+            | `interserver_http_port` | a secret | a node without a secret | refused: sends no secret |
             | `interserver_http_port` | a secret, `allow_empty` | a node without a secret | served |
             | `interserver_http_port` | another secret, this in `old` | a node with the secret | served |
             | `interserver_https_port` | a secret | a node with the secret and a certificate | served |
-            | `interserver_https_port` | a secret | a node with a certificate | refused: shows no secret |
-            | `interserver_https_port` | a secret | a node with the secret, believing another authority | refused: do not accept each other's certificates |
+            | `interserver_https_port` | a secret | a node with a certificate | refused: sends no secret |
+            | `interserver_https_port` | a secret | a node with the secret, trusting another authority | refused: do not accept each other's certificates |
             | `interserver_https_port` | a secret | a node with the secret and another authority's certificate | refused: do not accept each other's certificates |
-            | `interserver_https_port` | a secret | a node without TLS | refused: gives parts over TLS alone |
+            | `interserver_https_port` | a secret | a node without TLS | refused: serves parts only over TLS |
             """;
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final String OURS = "interserver_http_credentials: {user: a, password: ours}";
@@ -230,7 +230,7 @@ final class DoorsIT {
         }
         if (scheme.equals("https") && !who.equals("without TLS")) {
             arguments.addAll(List.of("--secure", "--ca-certificate",
-                    (who.equals("believing another authority") ? others : ours).file("authority.crt")));
+                    (who.equals("trusting another authority") ? others : ours).file("authority.crt")));
         }
         return printed(out -> SqlClient.run(arguments.toArray(String[]::new), InputStream.nullInputStream(), out, out));
     }
@@ -297,7 +297,7 @@ final class DoorsIT {
                         : ClusterSecret.NONE;
         Optional<TlsFiles> tls = who.endsWith("without TLS") || !isSecure ? Optional.empty()
                 : Optional.of(tls(who.contains("another authority's certificate") ? others : ours,
-                        who.contains("believing another authority") ? others : ours));
+                        who.contains("trusting another authority") ? others : ours));
         ClientGuard guard = new ClientGuard(() -> secret, tls, true);
         try {
             TransferClient client = new TransferClient(clusterId, TIMEOUT, TIMEOUT, guard);

@@ -75,18 +75,18 @@ final class SecureAdminIT {
     @Test
     void othersHearWhatToDo() throws Exception {
         try (AdminServer server = start(Optional.of(load(ours)), Check.NONE)) {
-            assertThat(members(server)).contains("a node with rpc_secure wants --secure");
-            assertThat(members(server, "--secure")).contains("signed by nobody who is believed here");
+            assertThat(members(server)).contains("a node with rpc_secure needs --secure");
+            assertThat(members(server, "--secure")).contains("not signed by a trusted authority");
             assertThat(members(server, "--secure", "--ca-certificate", others.file("authority.crt")))
-                    .contains("signed by nobody who is believed here");
+                    .contains("not signed by a trusted authority");
         }
         try (AdminServer server = start(Optional.of(load(elsewhere)), Check.NONE)) {
             assertThat(members(server, "--secure", "--ca-certificate", elsewhere.file("authority.crt")))
-                    .contains("its certificate is for other names");
+                    .contains("its certificate is not valid for this host name");
         }
         try (AdminServer server = start(Optional.of(load(ours)), Check.STRICT)) {
             assertThat(members(server, "--secure", "--ca-certificate", ours.file("authority.crt")))
-                    .contains("wants a certificate from its clients");
+                    .contains("requires a client certificate");
         }
         try (AdminServer server = start(Optional.empty(), Check.NONE)) {
             assertThat(members(server, "--secure", "--ca-certificate", ours.file("authority.crt")))

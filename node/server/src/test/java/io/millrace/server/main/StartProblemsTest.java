@@ -63,7 +63,7 @@ final class StartProblemsTest {
 
     @Test
     void problemsAreToldInWords() {
-        assertThat(PathProblem.of(new AccessDeniedException("/srv"))).endsWith("has no rights to /srv");
+        assertThat(PathProblem.of(new AccessDeniedException("/srv"))).endsWith("has no permission to access /srv");
         assertThat(PathProblem.of(new FileSystemException("/srv", null, "Read-only file system")))
                 .isEqualTo("/srv: Read-only file system");
     }

@@ -101,8 +101,8 @@ final class TransferDoorIT {
             a/1             | a/1             | parts
             a/1             | a/2             | has another secret
             b/1             | a/1             | has another secret
-            -               | a/1             | shows no secret
-            a/1             | -               | knows no secret
+            -               | a/1             | sends no secret
+            a/1             | -               | has no cluster secret
             -               | a/1?            | parts
             a/1?            | -               | parts
             a/1?            | a/2             | has another secret

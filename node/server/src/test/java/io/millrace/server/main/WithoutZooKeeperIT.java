@@ -37,7 +37,7 @@ final class WithoutZooKeeperIT {
             assertRefusedInTime(node); // the outcome of its commit may be unknown
             assertRefusedInTime(node); // nothing of this one was sent
             assertThat(node.ask("SELECT a FROM t")).isEqualTo("1");
-            node.awaitLogged("The session with ZooKeeper .* is over");
+            node.awaitLogged("The session with ZooKeeper .* has expired");
 
             long startNs = System.nanoTime();
             node.process().destroy();

@@ -282,7 +282,7 @@ final class AdminServerTest {
         source.failure.set(new ConflictException("another was first"));
         fails(Status.Code.ABORTED, null, "another was first", this::members);
         source.failure.set(new UnknownOutcomeException("connection lost", new RetriableException("x")));
-        fails(Status.Code.UNKNOWN, null, "look before you repeat it", this::members);
+        fails(Status.Code.UNKNOWN, null, "check before you retry", this::members);
         source.failure.set(new CorruptionException("bad checksum"));
         fails(Status.Code.DATA_LOSS, null, "bad checksum", this::members);
         source.failure.set(new IllegalStateException("a bug"));

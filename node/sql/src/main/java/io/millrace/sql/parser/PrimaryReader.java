@@ -144,7 +144,7 @@ final class PrimaryReader {
         List<Expression> arguments = new ArrayList<>(expressions.list(lists.getLast().expressionList()));
         if (lists.size() == 2 && lists.getFirst().DISTINCT() != null) {
             throw new UserException(ErrorCode.SYNTAX_ERROR,
-                    "Syntax error: DISTINCT stands in the second parentheses of " + name + ", before its arguments");
+                    "Syntax error: DISTINCT must be in the second parentheses of " + name + ", before its arguments");
         }
         if (lists.getLast().DISTINCT() != null) {
             name += "Distinct";

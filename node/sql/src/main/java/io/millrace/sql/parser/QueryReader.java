@@ -223,7 +223,7 @@ final class QueryReader {
         JoinConstraintContext constraint = context.joinConstraint();
         if ((constraint == null) != (kind == JoinKind.CROSS)) {
             throw new UserException(ErrorCode.SYNTAX_ERROR, kind == JoinKind.CROSS
-                    ? "Syntax error: CROSS JOIN has neither ON nor USING"
+                    ? "Syntax error: CROSS JOIN cannot have ON or USING"
                     : "Syntax error: " + kind + " JOIN needs ON or USING");
         }
         boolean on = constraint != null && constraint.ON() != null;

@@ -70,7 +70,7 @@ final class TreeReader {
         QualifiedName name = name(context);
         if (name.database() != null) {
             throw new UserException(ErrorCode.SYNTAX_ERROR,
-                    "Syntax error: the name of a database has no dot: " + context.getText());
+                    "Syntax error: a database name cannot contain a dot: " + context.getText());
         }
         return name.name();
     }

@@ -87,11 +87,11 @@ public final class Chores implements AutoCloseable {
         try {
             chore.run();
         } catch (NotConnectedException e) {
-            LOG.debug("Chores of {} are put off: {}", of, e.getMessage());
+            LOG.debug("Maintenance of {} is postponed: {}", of, e.getMessage());
         } catch (RetriableException | ConflictException e) {
-            LOG.info("Chores of {} are put off: {}", of, e.getMessage());
+            LOG.info("Maintenance of {} is postponed: {}", of, e.getMessage());
         } catch (CorruptionException e) {
-            LOG.error("Chores of {} cannot be done: {}", of, e.getMessage(), e);
+            LOG.error("Maintenance of {} failed: {}", of, e.getMessage(), e);
         }
     }
 

@@ -82,7 +82,7 @@ final class FetchQueue implements AutoCloseable {
         try {
             context.store().discardReceived(part);
         } catch (RetriableException e) {
-            LOG.warn("What was received of part {} stays until the next start: {}", part, e.getMessage());
+            LOG.warn("The partial download of part {} stays on disk until the next start: {}", part, e.getMessage());
         }
     }
 
@@ -157,7 +157,7 @@ final class FetchQueue implements AutoCloseable {
         context.meters().failedFetches.increment();
         long backoffNs = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE).pauseAfter(fetch.tries()).toNanos();
         if (fetch.tries() == 3) {
-            LOG.warn("Part {} of {} could not be fetched in {} tries, going on trying: {}", fetch.part().partId(),
+            LOG.warn("Part {} of {} could not be fetched in {} tries, retrying: {}", fetch.part().partId(),
                     fetch.table().path(), fetch.tries(), error);
         }
         fetch.table().failed("part " + fetch.part().partId() + ": " + error);
@@ -176,7 +176,7 @@ final class FetchQueue implements AutoCloseable {
         context.failpoints().reach(ReplicaFailpoints.BEFORE_FETCH);
         PartFact part = fetch.part();
         if (context.store().isHeld(part.partId())) {
-            retryLater(fetch, "the copy that was here still has readers");
+            retryLater(fetch, "the previous local copy still has readers");
             return;
         }
         if (fetch.takeFirstLook()) {
@@ -224,9 +224,9 @@ final class FetchQueue implements AutoCloseable {
         if (isNews) {
             context.meters().lost.increment();
             LOG.error(
-                    "Part {} ({}) of {} is {}. Queries go on without these rows. It is asked for as long as the table is"
-                            + " there; a good copy of its file, put into store/quarantine/{}.sst of a node, is taken in when that"
-                            + " node starts",
+                    "Part {} ({}) of {} is {}. Query results do not include these rows. Fetching"
+                            + " is retried while the table exists. To restore the part, put a valid copy"
+                            + " into store/quarantine/{}.sst of a node and restart that node",
                     fetch.part().name(), fetch.part().partId(), fetch.table().path(), lost,
                     fetch.part().partId());
         }
@@ -277,7 +277,7 @@ final class FetchQueue implements AutoCloseable {
         try {
             stored = context.store().importPart(fetch.table().tableId(), part);
         } catch (CorruptionException e) {
-            LOG.warn("Part {} from {} is no good copy, asking others: {}", part.partId(), peer.replica(),
+            LOG.warn("Part {} from {} failed verification, trying other replicas: {}", part.partId(), peer.replica(),
                     e.getMessage());
             answers.add("bad copy from " + peer.replica(), e);
             return false;

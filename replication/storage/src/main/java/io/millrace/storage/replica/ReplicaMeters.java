@@ -33,12 +33,12 @@ public final class ReplicaMeters {
                 "Bytes of the parts that this node has written.");
         fetched = meters.counter("ClickHouseProfileEvents_ReplicatedPartFetches",
                 "Parts fetched from other nodes.");
-        fetchedBytes = meters.counter("millrace_fetched_bytes_total", "Bytes of parts that other nodes have given.");
+        fetchedBytes = meters.counter("millrace_fetched_bytes_total", "Bytes of parts fetched from other nodes.");
         failedFetches = meters.counter("ClickHouseProfileEvents_ReplicatedPartFailedFetches",
-                "Tries to fetch a part that failed; each is followed by another.");
+                "Failed attempts to fetch a part. Each is retried.");
         lost = meters.counter("ClickHouseProfileEvents_ReplicatedDataLoss",
                 "Parts found to have no good copy on any node.");
         damaged = meters.counter("millrace_damaged_parts_total",
-                "Parts here that were found damaged, healed since or not.");
+                "Parts found damaged on this node, including those repaired since.");
     }
 }

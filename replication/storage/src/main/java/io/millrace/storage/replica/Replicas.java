@@ -77,7 +77,7 @@ public final class Replicas implements AutoCloseable {
             try {
                 replica.close(dropping);
             } catch (RetriableException e) {
-                LOG.warn("Replica of {} is closed, but not tidied up: {}", replica.path(), e.getMessage());
+                LOG.warn("Replica of {} is closed, but cleanup failed: {}", replica.path(), e.getMessage());
             } catch (RuntimeException | Error e) {
                 faults.fault("closing the replica of " + replica.path(), e);
             }
@@ -91,7 +91,8 @@ public final class Replicas implements AutoCloseable {
             try {
                 if (running != null && !running.join(STOP_TIMEOUT)) {
                     // It waits for ZooKeeper at most its operation time-out, then sees the flag.
-                    LOG.warn("Replica of {} is still busy after {}; it ends by itself", replica.path(), STOP_TIMEOUT);
+                    LOG.warn("Replica of {} is still busy after {}; it will stop in the background", replica.path(),
+                            STOP_TIMEOUT);
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -143,7 +144,8 @@ public final class Replicas implements AutoCloseable {
             try {
                 TablePath dropped = new TablePath(new String(path, StandardCharsets.UTF_8));
                 if (!new Tables(context.znodes()).drop(dropped, tableId)) {
-                    LOG.info("Table {} was dropped; another one has its path {} since, which stays", tableId, dropped);
+                    LOG.info("Table {} was dropped; its path {} is kept, because another table uses it now", tableId,
+                            dropped);
                 }
                 drops.delete(tableId);
             } catch (RetriableException e) {

@@ -68,7 +68,8 @@ final class UndecidedParts {
         List<PartId> unnamed = judged.stream().filter(id -> !named.contains(id)).toList();
         if (!unnamed.isEmpty()) {
             LOG.info(
-                    "Table {}: {} parts prepared before the last stop were not committed; removing them unless they are still",
+                    "Table {}: {} parts prepared before the last stop were not committed;"
+                            + " removing them unless their commit is still in progress",
                     path, unnamed.size());
             unknown(unnamed);
         }

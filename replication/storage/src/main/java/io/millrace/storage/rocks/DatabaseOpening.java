@@ -31,7 +31,7 @@ public final class DatabaseOpening {
             try {
                 WalCheck.verify(path);
                 Database opened = new Database(path, options, false);
-                LOG.error("The database {} has damaged or lost part files; they are put aside when they are met: {}",
+                LOG.error("The database {} has damaged or lost part files; they are quarantined when found: {}",
                         path, strict.getMessage());
                 return opened;
             } catch (RocksDBException | CorruptionException relaxed) {

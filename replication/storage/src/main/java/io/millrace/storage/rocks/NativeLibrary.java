@@ -40,7 +40,8 @@ public final class NativeLibrary {
                 Files.deleteIfExists(file);
             } catch (IOException | UnsatisfiedLinkError e) {
                 // a full disk, one that allows no programs, or a system that keeps loaded files
-                LOG.info("RocksDB's library is not loaded from {}, but by the usual way: {}", file, e.toString());
+                LOG.info("RocksDB's library cannot be loaded from {}; using the default loader: {}", file,
+                        e.toString());
             }
         }
         RocksDB.loadLibrary(); // nothing, if it is there

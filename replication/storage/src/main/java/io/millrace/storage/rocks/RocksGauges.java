@@ -31,10 +31,10 @@ final class RocksGauges {
         register(meters, gate, "millrace_rocksdb_flushes", "Write buffers that are being flushed now.",
                 () -> gauges.one("rocksdb.num-running-flushes"));
         register(meters, gate, "millrace_rocksdb_write_stopped",
-                "1 while RocksDB takes no writes because compactions are behind.",
+                "1 while RocksDB has stopped writes because compactions are behind.",
                 () -> gauges.one("rocksdb.is-write-stopped"));
         register(meters, gate, "millrace_rocksdb_delayed_write_bytes_per_second",
-                "To what RocksDB slows writes down because compactions are behind; 0 if it does not.",
+                "RocksDB's write rate limit while compactions are behind; 0 if there is none.",
                 () -> gauges.one("rocksdb.actual-delayed-write-rate"));
         register(meters, gate, "millrace_rocksdb_background_errors", "Flushes and compactions that have failed.",
                 () -> gauges.one("rocksdb.background-errors"));

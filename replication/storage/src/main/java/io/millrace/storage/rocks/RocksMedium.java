@@ -280,7 +280,7 @@ public final class RocksMedium implements Medium {
             quota.take(0);
             ingestFiles(parts);
         } catch (IOException e) {
-            throw failures.of(e, "taking in part files");
+            throw failures.of(e, "ingesting part files");
         }
     }
 
@@ -290,7 +290,7 @@ public final class RocksMedium implements Medium {
         try {
             database.db().ingestExternalFile(database.parts(), tmpFiles, database.moving());
         } catch (RocksDBException first) {
-            RuntimeException failure = failures.of(first, "taking in part files");
+            RuntimeException failure = failures.of(first, "ingesting part files");
             if (failure instanceof IllegalStateException) {
                 throw failure;
             }
@@ -302,7 +302,7 @@ public final class RocksMedium implements Medium {
             try {
                 database.db().ingestExternalFile(database.parts(), tmpFiles, database.moving());
             } catch (RocksDBException second) {
-                throw failures.of(second, "taking in part files");
+                throw failures.of(second, "ingesting part files");
             }
         }
     }
@@ -344,7 +344,7 @@ public final class RocksMedium implements Medium {
             if (e instanceof RetriableException && Files.exists(file)) {
                 return false; // not for good
             }
-            LOG.error("part {}: the database cannot read its file, it is taken out: {}", part, e.getMessage());
+            LOG.error("part {}: the database cannot read its file, removing it: {}", part, e.getMessage());
             deleteIngested(part);
             lossListener.accept(part);
             return true;

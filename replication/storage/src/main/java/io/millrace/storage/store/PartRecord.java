@@ -85,7 +85,7 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
                             .i64()),
                     in.text(), in.i32(), in.i64(), in.i64(), in.i32(), ManifestCodec.sourceRanges(in));
         } catch (IllegalArgumentException e) {
-            throw new CorruptionException("part record does not make sense: " + e.getMessage(), e);
+            throw new CorruptionException("part record is invalid: " + e.getMessage(), e);
         }
         in.expectEnd();
         return new PartRecord(tableId, fact, state, token, origin, changedAtMs);

@@ -66,7 +66,7 @@ final class Quarantine {
             }
             return manifest;
         } catch (CorruptionException e) {
-            LOG.error("Part {} is damaged here; it is put aside and fetched again: {}", part, e.getMessage());
+            LOG.error("Part {} is damaged here; it is quarantined and fetched again: {}", part, e.getMessage());
             putAside(part);
             return null;
         }
@@ -84,7 +84,7 @@ final class Quarantine {
             medium.addName(part, PartDirectory.QUARANTINE, PartDirectory.TMP);
             store.ingest(List.of(part));
             discardQuietly(part);
-            LOG.info("Part {} was put aside and is good: taken in again", part);
+            LOG.info("Part {} passed verification and is restored from quarantine", part);
             return Optional.of(manifest);
         } catch (CorruptionException | RetriableException e) {
             if (medium.exists(PartDirectory.TMP, part)) {
@@ -95,7 +95,7 @@ final class Quarantine {
                 return Optional.empty();
             }
             if (e instanceof CorruptionException) {
-                LOG.info("Part {} stays put aside: {}", part, e.getMessage());
+                LOG.info("Part {} stays in quarantine: {}", part, e.getMessage());
                 return Optional.empty();
             }
             throw e;

@@ -33,10 +33,10 @@ final class StoreCleanup {
         for (PartId part : ingested) {
             PartState state = recorded.get(part);
             if (state == null) {
-                LOG.info("removing part {}: no record names it", part);
+                LOG.info("removing part {}: it has no record", part);
                 store.deleteBytes(part); // step 2
             } else if (!state.hasBytes()) {
-                LOG.info("part {}: put aside, its record does not say that it is here", part);
+                LOG.info("part {}: quarantined, because it is not recorded as local", part);
                 quarantine.putAside(part); // step 2
             }
         }
@@ -57,7 +57,7 @@ final class StoreCleanup {
         Set<PartId> names = medium.list(PartDirectory.PARTS);
         recorded.forEach((part, state) -> {
             if (state.hasBytes() && !ingested.contains(part)) {
-                LOG.warn("part {}: its record says that it is here, but the database has lost it", part);
+                LOG.warn("part {}: recorded as local, but missing from the database", part);
                 if (names.contains(part)) {
                     medium.move(part, PartDirectory.PARTS, PartDirectory.QUARANTINE); // step 2
                 }

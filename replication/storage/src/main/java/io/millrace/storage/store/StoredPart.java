@@ -114,8 +114,9 @@ public final class StoredPart {
     private CorruptionException damaged(CorruptionException cause) {
         report(cause);
         return new CorruptionException("part " + fact.name() + " (" + partId() + ") of table " + manifest.tableId()
-                + " is damaged on this replica: " + cause.getMessage() + "; it is put aside and fetched from another "
-                + "replica, repeat the query when system.replication_queue no longer has it", cause);
+                + " is damaged on this replica: " + cause.getMessage()
+                + "; it is quarantined and fetched from another replica, repeat the"
+                + " query when system.replication_queue no longer has it", cause);
     }
 
     /** Takes a reference, unless the last one is gone. Pair with {@link #release}. */

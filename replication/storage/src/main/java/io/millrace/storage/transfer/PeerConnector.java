@@ -38,8 +38,9 @@ final class PeerConnector {
     Socket connect(PeerAddress peer) throws IOException, RefusedException {
         if (!peer.isSecure() && !guard.allowsPlain()) {
             throw new DistrustException(
-                    "the node at " + peer + " has no port with TLS, and this one takes parts over TLS"
-                            + " alone. Set interserver_https_port there; or interserver_http_port here until then",
+                    "the node at " + peer + " has no port with TLS, and this node requires TLS. Set"
+                            + " interserver_https_port there; or interserver_http_port here until"
+                            + " then",
                     null);
         }
         ClusterSecret secret = guard.secretNow().get();
@@ -55,9 +56,9 @@ final class PeerConnector {
         socket.close();
         if (!secret.allowsNone()) {
             throw new DistrustException("the node at " + peer
-                    + " knows no secret of the cluster, so no part is taken from"
-                    + " it. Give it the same interserver_http_credentials as this node, after its upgrade; until then"
-                    + " allow_empty here takes parts from it", null);
+                    + " has no cluster secret, so no part is fetched from it. Give it the same"
+                    + " interserver_http_credentials as this node, after its upgrade; until then, set allow_empty on"
+                    + " this node", null);
         }
         return open(peer);
     }
@@ -79,8 +80,9 @@ final class PeerConnector {
 
     private Socket secured(Socket plain, PeerAddress peer) throws IOException, RefusedException {
         TlsFiles tls = guard.tls()
-                .orElseThrow(() -> new DistrustException("the node at " + peer + " gives parts over TLS alone, and this"
-                        + " one speaks none: set interserver_https_port here", null));
+                .orElseThrow(() -> new DistrustException("the node at " + peer
+                        + " serves parts only over TLS, and this node has no TLS: set interserver_https_port here",
+                        null));
         SSLSocket socket = (SSLSocket) tls.context()
                 .getSocketFactory()
                 .createSocket(plain, peer.host(), peer.port(), true);
@@ -135,8 +137,8 @@ final class PeerConnector {
         Credentials known = shared < 0 || shared >= mine.size() ? null : mine.get(shared);
         if (known == null || !ClusterSecret.isCode(code, known, Side.SERVER, challenge)) {
             throw new DistrustException(
-                    "the node at " + peer + " does not know the secret of this cluster, though it says"
-                            + " so. Check who listens there",
+                    "the node at " + peer
+                            + " failed to prove that it has the cluster secret. Check which process listens there",
                     null);
         }
         return true;

@@ -52,7 +52,7 @@ public final class TransferClient implements PartTransfers {
             complaints.settled(peer.toString());
             return answer;
         } catch (DistrustException e) {
-            complaints.tell(peer.toString(), "No parts from " + peer + ": " + e.getMessage());
+            complaints.tell(peer.toString(), "Cannot fetch parts from " + peer + ": " + e.getMessage());
             throw e;
         }
     }

@@ -67,7 +67,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     protected void channelRead0(ChannelHandlerContext ctx, ByteBuf frame) {
         if (frame.readInt() != Frames.MAGIC || frame.readByte() != Frames.VERSION) {
-            LOG.info("Cut off {}: it does not speak the transfer protocol", ctx.channel().remoteAddress());
+            LOG.info("Disconnected {}: it does not speak the transfer protocol", ctx.channel().remoteAddress());
             ctx.close();
             return;
         }
@@ -81,7 +81,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
         String asked = frame.readCharSequence(idLength, StandardCharsets.UTF_8).toString();
         if (!asked.equals(clusterId)) {
-            refuse(ctx, Frames.WRONG_CLUSTER, "this node is of cluster " + clusterId + ", not of " + asked);
+            refuse(ctx, Frames.WRONG_CLUSTER, "this node belongs to cluster " + clusterId + ", not to " + asked);
             return;
         }
         switch (type) {
@@ -120,9 +120,10 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void distrust(ChannelHandlerContext ctx, String how) {
         String host = host(ctx);
-        complaints.tell(host, "No parts to " + host + ": the node there " + how + " this one");
+        complaints.tell(host, "Not sending parts to " + host + ": the node there " + how + " this one");
         refuse(ctx, Frames.NOT_PROVEN, "this node " + how + " the node at " + ctx.channel().localAddress()
-                + ", which gives it no parts. Both need a user and a password in common, as the current ones or in 'old'");
+                + ", which refuses to send parts. Both need the same user and"
+                + " password, as the current ones or in 'old'");
     }
 
     private static String host(ChannelHandlerContext ctx) {
@@ -131,7 +132,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void serve(ChannelHandlerContext ctx, byte type, ByteBuf frame) {
         if (!introduction.isTrusted()) {
-            distrust(ctx, "shows no secret (interserver_http_credentials) to");
+            distrust(ctx, "sends no secret (interserver_http_credentials) to");
             return;
         }
         hasAsked = true;
@@ -167,7 +168,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
             checks.execute(() -> verifyAndSend(ctx, part, served, file.get(), offset));
         } catch (RejectedExecutionException e) {
             served.close();
-            refuse(ctx, Frames.FAILED, "too many parts are asked for at the moment");
+            refuse(ctx, Frames.FAILED, "too many concurrent part requests");
         }
     }
 
@@ -230,7 +231,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private void sendState(ChannelHandlerContext ctx, UUID table) {
         Optional<TableState> found = source.state(table);
         if (found.isEmpty()) {
-            refuse(ctx, Frames.NOT_HERE, "table " + table + " is not here, or not whole yet");
+            refuse(ctx, Frames.NOT_HERE, "table " + table + " is not here, or not complete yet");
             return;
         }
         TableState state = found.get();
@@ -283,12 +284,12 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         if (cause instanceof DecoderException && cause.getCause() instanceof SSLException refused) {
-            complaints.tell(host(ctx), "No parts to " + host(ctx) + ", TLS failed: " + refused.getMessage()
+            complaints.tell(host(ctx), "Not sending parts to " + host(ctx) + ", TLS failed: " + refused.getMessage()
                     + ". Its certificate must be valid and signed by an authority in caConfig (openSSL.server)");
             ctx.close();
             return;
         }
-        LOG.info("Cut off {}: {}", ctx.channel().remoteAddress(), String.valueOf(cause));
+        LOG.info("Disconnected {}: {}", ctx.channel().remoteAddress(), String.valueOf(cause));
         ctx.close();
     }
 }

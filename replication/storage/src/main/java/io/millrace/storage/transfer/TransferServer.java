@@ -97,7 +97,7 @@ public final class TransferServer implements AutoCloseable {
     private void awaitChecks() {
         try {
             if (!checks.awaitTermination(5, TimeUnit.SECONDS)) {
-                LOG.warn("Parts are still being checked for a transfer; the checks end by themselves");
+                LOG.warn("Parts are still being checked for a transfer; the checks finish in the background");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

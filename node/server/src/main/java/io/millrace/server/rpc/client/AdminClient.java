@@ -204,10 +204,10 @@ public final class AdminClient implements AutoCloseable {
                     + " ms. The node may hang, wait for ZooKeeper, or be behind a"
                     + " firewall; --timeout SECONDS waits longer";
         }
-        return "what answers there is not the admin RPC, or it has just stopped (" + status.getCode()
+        return "the service on that port is not the admin RPC, or it has just stopped (" + status.getCode()
                 + (status.getDescription() == null ? "" : ", " + status.getDescription())
                 + "). Check that the port is the node's rpc_port, and not its http_port"
-                + (isSecure ? "" : "; a node with rpc_secure wants --secure");
+                + (isSecure ? "" : "; a node with rpc_secure needs --secure");
     }
 
     private static boolean isConnectionRefused(Status status) {

@@ -50,7 +50,7 @@ public final class AliasColumns {
         private Expression expand(Expression e, Set<String> hidden, List<String> path) {
             if (++elementCount > MAX_ELEMENTS) {
                 throw new UserException(ErrorCode.TOO_BIG_AST, "Column " + of.name() + " of table " + table.name()
-                        + " has more than " + MAX_ELEMENTS + " elements, with what its ALIAS columns stand for");
+                        + " has more than " + MAX_ELEMENTS + " elements after expanding ALIAS columns");
             }
             return switch (e) {
                 case Expression.Identifier i when i.parts().size() == 1 && !hidden.contains(i.parts().getFirst()) ->

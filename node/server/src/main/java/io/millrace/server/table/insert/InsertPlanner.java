@@ -46,7 +46,7 @@ public final class InsertPlanner {
     private InsertPlan plan(TableEntry table, int depth) {
         if (depth > MAX_DEPTH) {
             throw new UserException(ErrorCode.TOO_DEEP_RECURSION,
-                    "Materialized views form a circle, or a chain of more than " + MAX_DEPTH + ", at " + table.name());
+                    "Materialized views form a cycle, or a chain of more than " + MAX_DEPTH + ", at " + table.name());
         }
         if (table.kind() == TableKind.MATERIALIZED_VIEW) {
             // An INSERT into a view goes into its target.

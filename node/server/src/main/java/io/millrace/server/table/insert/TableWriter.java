@@ -105,9 +105,9 @@ public final class TableWriter {
                 failure = e;
             } catch (SupersededException e) {
                 throw new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
-                        "It is not known whether the rows were inserted,"
-                                + " and this node is stopping. Insert them again elsewhere with the same insert_deduplication_token,"
-                                + " or look. Cause: " + e.getMessage(),
+                        "It is not known whether the rows were inserted, and this node is"
+                                + " stopping. Insert them again on another node with the same"
+                                + " insert_deduplication_token, or check the table first. Cause: " + e.getMessage(),
                         e);
             }
             if (!retry.pause(deadline)) {
@@ -119,9 +119,9 @@ public final class TableWriter {
     private UserException gaveUp(RuntimeException failure) {
         if (failure instanceof UnknownOutcomeException) {
             return new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
-                    "It is not known whether the rows were inserted: the"
-                            + " connection to ZooKeeper broke during the commit. Insert them again with the same"
-                            + " insert_deduplication_token, or look. Cause: " + failure.getMessage(),
+                    "It is not known whether the rows were inserted: the connection to"
+                            + " ZooKeeper broke during the commit. Insert them again with the same"
+                            + " insert_deduplication_token, or check the table first. Cause: " + failure.getMessage(),
                     failure);
         }
         return new UserException(ErrorCode.TABLE_IS_READ_ONLY, "The rows were not inserted, they may be sent again: "

@@ -68,8 +68,8 @@ final class MergeTreeDefinitionTest {
         "MergeTree(d) ORDER BY a | NUMBER_OF_ARGUMENTS_DOESNT_MATCH | requires no arguments",
         "ReplicatedMergeTree('/x/y') ORDER BY a | NUMBER_OF_ARGUMENTS_DOESNT_MATCH | zookeeper_path and replica_name",
         "ReplicatedMergeTree('/x/{rack}', 'r') ORDER BY a | SYNTAX_ERROR | No macro 'rack' in config",
-        "ReplicatedMergeTree('x/y', 'r') ORDER BY a | BAD_ARGUMENTS | starts with '/'",
-        "ReplicatedMergeTree('/nodes/y', 'r') ORDER BY a | BAD_ARGUMENTS | does not start with one of"})
+        "ReplicatedMergeTree('x/y', 'r') ORDER BY a | BAD_ARGUMENTS | must start with '/'",
+        "ReplicatedMergeTree('/nodes/y', 'r') ORDER BY a | BAD_ARGUMENTS | must not start with one of"})
     void refusesByCode(String engineAndKeys, ErrorCode code, String message) {
         assertThatThrownBy(() -> of(engineAndKeys)).isInstanceOfSatisfying(UserException.class, e -> {
             assertThat(e.code()).isEqualTo(code);
