@@ -40,11 +40,22 @@
 
   <build>
     <plugins>
+      <!-- The test jar is made early: the modules above must resolve it even in a build that stops at "compile". -->
+      <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <phase>compile</phase>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The simulated ZooKeeper, for the modules above. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
+            <phase>compile</phase>
             <goals>
               <goal>test-jar</goal>
             </goals>

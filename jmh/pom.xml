@@ -52,13 +52,6 @@
             </path>
           </annotationProcessorPaths>
         </configuration>
-        <executions>
-          <!-- Later than usual: a build that stops at "compile" has no test jar of coordination. -->
-          <execution>
-            <id>default-compile</id>
-            <phase>process-test-sources</phase>
-          </execution>
-        </executions>
       </plugin>
       <!-- For java -cp "jmh/target/classes:$(cat jmh/target/classpath)" org.openjdk.jmh.Main -->
       <plugin>
