@@ -3,12 +3,17 @@ package io.millrace.sql.json;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.NullableColumnBuilder;
+import io.millrace.values.column.TupleColumnBuilder;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.JsonKind;
+import io.millrace.values.text.JsonScan;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.ValueText;
+import io.millrace.values.type.map.MapType;
+import io.millrace.values.type.tuple.TupleType;
+import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.List;
 
@@ -19,6 +24,9 @@ import java.util.List;
 public final class JsonReader {
     private final boolean isNullable;
     private final List<JsonReader> inner;
+    private final boolean isMap;
+    /** Of the elements of a named tuple, in UTF-8. */
+    private final List<byte[]> names;
     private final ValueText values;
     private final ByteSink text = new ByteSink(64);
 
@@ -26,6 +34,10 @@ public final class JsonReader {
         DataType plain = TypeTraits.plain(type);
         this.isNullable = type.isNullable();
         this.inner = plain.innerTypes().stream().map(t -> new JsonReader(t, serverZone)).toList();
+        this.isMap = plain instanceof MapType;
+        this.names = plain instanceof TupleType tuple
+                ? tuple.names().stream().map(n -> n.getBytes(StandardCharsets.UTF_8)).toList()
+                : List.of();
         this.values = new ValueText(plain, FormatSettings.defaults(serverZone), true);
     }
 
@@ -48,10 +60,19 @@ public final class JsonReader {
             return fits;
         }
         if (out instanceof ArrayColumnBuilder array) {
-            return kind == JsonKind.ARRAY && array(cursor, array);
+            return isMap ? kind == JsonKind.OBJECT && map(cursor, array)
+                    : kind == JsonKind.ARRAY && array(cursor, array);
+        }
+        if (out instanceof TupleColumnBuilder tuple) {
+            return tuple(kind == JsonKind.OBJECT && !names.isEmpty(), cursor, tuple);
         }
         if (kind == JsonKind.NUMBER || kind == JsonKind.BOOLEAN) {
             return values.tryExtract(kind, cursor.bytes(), cursor.valueFrom(), cursor.valueEnd(), out);
+        }
+        int last = cursor.valueEnd() - 1;
+        if (kind == JsonKind.STRING
+                && JsonScan.quoteOrBackslash(cursor.bytes(), cursor.valueFrom() + 1, last + 1) == last) {
+            return values.tryExtract(kind, cursor.bytes(), cursor.valueFrom() + 1, last, out);
         }
         text.clear();
         if (kind == JsonKind.STRING) {
@@ -60,6 +81,41 @@ public final class JsonReader {
             cursor.minified(text);
         }
         return values.tryExtract(kind, text.array(), 0, text.length(), out);
+    }
+
+    private boolean map(JsonCursor cursor, ArrayColumnBuilder out) {
+        TupleColumnBuilder entries = (TupleColumnBuilder) out.elements();
+        List<JsonReader> keyAndValue = inner.getFirst().inner;
+        cursor.forEach((nameFrom, nameEnd, start, stop) -> {
+            cursor.enter(nameFrom - 1, nameEnd + 1);
+            keyAndValue.get(0).read(cursor, entries.elements().get(0));
+            cursor.enter(start, stop);
+            keyAndValue.get(1).read(cursor, entries.elements().get(1));
+            entries.endRow();
+        });
+        out.endRow();
+        return true;
+    }
+
+    /** A tuple fits if one of its elements does. */
+    private boolean tuple(boolean isByName, JsonCursor cursor, TupleColumnBuilder out) {
+        int from = cursor.valueFrom();
+        int end = cursor.valueEnd();
+        boolean anyFits = false;
+        for (int i = 0; i < inner.size(); i++) {
+            cursor.enter(from, end);
+            if (isByName ? cursor.member(names.get(i), 0, names.get(i).length) : cursor.element(i + 1L)) {
+                anyFits |= inner.get(i).read(cursor, out.elements().get(i));
+            } else {
+                out.elements().get(i).appendDefault();
+            }
+        }
+        if (anyFits) {
+            out.endRow();
+        } else {
+            out.truncate(out.rowCount());
+        }
+        return anyFits;
     }
 
     private boolean array(JsonCursor cursor, ArrayColumnBuilder out) {

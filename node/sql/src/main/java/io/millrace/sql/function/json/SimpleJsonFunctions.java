@@ -12,6 +12,7 @@ import io.millrace.sql.json.JsonCursor;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FloatText;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.ValueText;
@@ -105,8 +106,10 @@ public final class SimpleJsonFunctions implements FunctionFamily {
                 ColumnBuilder out = type.newBuilder(n);
                 for (int row = 0; row < n; row++) {
                     int at = after(in, row, key);
-                    if (at < 0 || !text.tryParseStart(in.bytes(), unquoted(in.bytes(), at, in.end(row)), in.end(row),
-                            out)) {
+                    int end = in.end(row);
+                    int start = at < 0 ? end : unquoted(in.bytes(), at, end);
+                    if (!FloatText.mayStart(in.bytes(), start, end)
+                            || !text.tryParseStart(in.bytes(), start, end, out)) {
                         out.appendDefault();
                     }
                 }

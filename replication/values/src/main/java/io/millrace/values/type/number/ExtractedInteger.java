@@ -3,6 +3,7 @@ package io.millrace.values.type.number;
 import io.millrace.values.column.DoubleColumnBuilder;
 import io.millrace.values.text.Integers;
 import io.millrace.values.text.JsonKind;
+import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ReadContext;
 
 /** An integer as JSONExtract takes it: also from a boolean, and with its fraction cut off. Owned by one thread. */
@@ -19,6 +20,15 @@ final class ExtractedInteger {
 
     /** Whether the type holds the number, which is then the {@link #value}. */
     boolean read(JsonKind kind, byte[] b, int from, int endExclusive) {
+        long digits = 0;
+        int p = from;
+        while (p < endExclusive && JsonScan.isDigit(b[p])) {
+            digits = digits * 10 + b[p++] - '0';
+        }
+        if (p > from && p == endExclusive) { // the usual case, in one pass
+            value = digits;
+            return range.holds(b, from, endExclusive, digits, false);
+        }
         if (Integers.isInteger(b, from, endExclusive)) {
             value = Integers.sum(b, from, endExclusive);
             boolean isNegative = b[from] == '-';

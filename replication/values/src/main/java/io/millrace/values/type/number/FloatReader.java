@@ -3,6 +3,7 @@ package io.millrace.values.type.number;
 import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.FloatText;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
@@ -201,10 +202,7 @@ final class FloatReader extends ValueReader {
             append(b[from] == 't' ? 1 : 0);
             return true;
         }
-        // Most other texts are turned away here, without the cost of a failure.
-        boolean mayBeNumber = from < endExclusive
-                && (b[from] <= '9' || matches(b, from, endExclusive, "inf") || matches(b, from, endExclusive, "nan"));
-        if (!mayBeNumber) {
+        if (!FloatText.mayStart(b, from, endExclusive)) {
             return false;
         }
         boolean isWhole = bare(b, from, endExclusive) == endExclusive;

@@ -7,6 +7,7 @@ import io.millrace.values.text.BinaryScan;
 import io.millrace.values.text.FieldText;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.JsonText;
 import io.millrace.values.text.ParseFailure;
@@ -140,6 +141,15 @@ final class StringReader extends ValueReader {
     @Override
     public int csv(byte[] b, int p, int end) {
         return field(context.field.csv(b, p, end));
+    }
+
+    @Override
+    public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
+        boolean fits = width == 0 || endExclusive - from <= width;
+        if (fits) {
+            append(b, from, endExclusive - from, endExclusive);
+        }
+        return fits;
     }
 
     @Override
