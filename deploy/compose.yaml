@@ -4,7 +4,7 @@
 #   curl 'http://localhost:8123/?user=default&password=default' --data-binary 'SELECT count() FROM user_events'
 #   docker compose -f deploy/compose.yaml down --volumes
 #
-# The first time, Millrace's image is built from these sources, which takes some minutes. docs/deploy.md tells more.
+# The first time, Millrace's image is built from these sources, which takes some minutes. See docs/deploy.md.
 name: millrace
 
 x-image: &image
@@ -22,7 +22,7 @@ x-node: &node
     MILLRACE_CONFIG_ZOOKEEPER__NODE__HOST: zookeeper
     CLICKHOUSE_USER: default
     CLICKHOUSE_PASSWORD: default
-  # said here too, since an OCI archive does not hold the image's own
+  # repeated here, because an OCI archive cannot store a health check
   healthcheck:
     test: [CMD, healthy]
     interval: 10s
@@ -33,7 +33,7 @@ services:
   # A node's name is its host's, and must stay the same.
   millrace1:
     <<: *node
-    # here alone: two services that build one image at once get in each other's way
+    # only here: two services that build the same image would conflict
     build:
       context: ..
       dockerfile: deploy/image/Containerfile

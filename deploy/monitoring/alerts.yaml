@@ -1,4 +1,4 @@
-# What somebody has to do something about; each summary says what. docs/monitoring.md tells more.
+# Alerts that need action. Each summary says what to do. See docs/monitoring.md.
 groups:
   - name: millrace
     rules:
@@ -7,7 +7,7 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} does not answer. Start it, or look into the end of its log; the other nodes go on with its topic partitions."
+          summary: "{{ $labels.instance }} does not answer. Start it, or check the end of its log; the other nodes take over its topic partitions."
 
       - alert: MillraceNodeNotReady
         expr: millrace_ready == 0
@@ -38,31 +38,31 @@ groups:
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has no connection to ZooKeeper, so it takes no rows; queries go on. Bring ZooKeeper or the network back; the node needs nothing else."
+          summary: "{{ $labels.instance }} has no connection to ZooKeeper, so it cannot insert; queries still work. Restore ZooKeeper or the network; the node reconnects automatically."
 
       - alert: MillraceDiskFilling
         expr: ClickHouseAsyncMetrics_DiskAvailable_default / ClickHouseAsyncMetrics_DiskTotal_default < 0.15
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "The data directory's disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} left. Drop old tables or give it a larger disk; when it is full the node takes no rows."
+          summary: "The data directory's disk of {{ $labels.instance }} has {{ $value | humanizePercentage }} left. Drop old tables or give it a larger disk; when it is full the node cannot insert."
 
       - alert: MillraceReplicationBehind
         expr: millrace_replication_delay_seconds > 600
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has waited {{ $value | humanizeDuration }} for a part of {{ $labels.database }}.{{ $labels.table }}. system.replication_queue there tells the last error and which node has the part: start that node."
+          summary: "{{ $labels.instance }} has waited {{ $value | humanizeDuration }} for a part of {{ $labels.database }}.{{ $labels.table }}. system.replication_queue there shows the last error and which node has the part: start that node."
 
       - alert: MillracePartsLost
         expr: millrace_lost_parts > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No node has a good copy of {{ $value }} parts of {{ $labels.database }}.{{ $labels.table }}, and queries go on without their rows. Put a copy from a backup into store/quarantine of a node, or read the messages again that system.replication_queue names."
+          summary: "No node has a good copy of {{ $value }} parts of {{ $labels.database }}.{{ $labels.table }}, and query results omit their rows. Put a copy from a backup into store/quarantine of a node, or read the messages again that system.replication_queue names."
 
       - alert: MillraceCertificateEnds
         expr: (millrace_certificate_end_seconds - time()) / 86400 < 14
         labels: {severity: warning}
         annotations:
-          summary: "The certificate that {{ $labels.instance }} shows as a {{ $labels.side }} ends in {{ $value | humanize }} days. Put a new one in its place; the node takes it without a restart."
+          summary: "The certificate that {{ $labels.instance }} shows as a {{ $labels.side }} expires in {{ $value | humanize }} days. Replace it; no restart is needed."

@@ -1,4 +1,4 @@
-# Prometheus for a cluster of Millrace: who is asked, and the alerts. Start it with --config.file=prometheus.yaml; alerts.yaml lies beside it.
+# Prometheus for a cluster of Millrace: scrape targets and alerts. Start it with --config.file=prometheus.yaml; alerts.yaml must be in the same directory.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

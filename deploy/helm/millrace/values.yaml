@@ -2,20 +2,20 @@
 replicas: 3
 
 image:
-  # Of your registry; docs/deploy.md tells how the image is built.
+  # The image in your registry. See docs/deploy.md for how to build it.
   repository: millrace
   # The chart's appVersion if empty.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# The ensemble that the nodes share. It may come up later than they do. A single node can do without, with a ZooKeeper of its own inside.
+# The ensemble that the nodes share. It may come up later than they do. A single node can use its embedded ZooKeeper instead.
 zookeeper:
   root: /millrace
   # - {host: zookeeper-0.zookeeper, port: 2181}
   nodes: []
 
-# What config.yaml says beyond the chart's part, with the keys of docs/operations.md; it wins over the chart's part. A value that is a secret is
+# Extra configuration (see docs/configuration.md). It overrides the chart's own. A value that is a secret is
 # read from the Secret below:
 #   kafka:
 #     security_protocol: sasl_ssl
@@ -24,30 +24,30 @@ zookeeper:
 #     sasl_password: {"@from_file": /run/secrets/millrace/kafka-password}
 config: {}
 
-# One Secret, whose keys are files in /run/secrets/millrace: "password" is that of the user default, "interserver-password" that by which nodes give parts to
-# each other.
+# One Secret, whose keys are files in /run/secrets/millrace: "password" for the user default, and "interserver-password" for
+# part transfer between nodes.
 secret:
-  # One that you have made yourself. The chart makes one if this is empty.
+  # An existing Secret. The chart creates one if this is empty.
   existing: ""
-  # Of the chart's: what stands here, and random passwords if there are none, which stay the same through upgrades. Whoever renders the chart without
-  # the cluster, as "helm template" and Argo CD do, gets new ones each time, by which nodes refuse each other: give them here, or a Secret above.
+  # Contents of the chart's Secret. Missing passwords are generated and kept across upgrades. Tools that render the chart without
+  # cluster access ("helm template", Argo CD) generate new ones each time, so nodes reject each other. Then set them here, or use an existing Secret.
   data: {}
 
-# TLS at all ports: a Secret as cert-manager makes it, with tls.crt, tls.key and ca.crt, for the names *.RELEASE-nodes.NAMESPACE.svc and RELEASE. New
-# certificates are taken without a restart.
+# TLS at all ports: a Secret in cert-manager's format, with tls.crt, tls.key and ca.crt, for the names *.RELEASE-nodes.NAMESPACE.svc and RELEASE. New
+# certificates are loaded without a restart.
 certificates:
   secret: ""
-  # false keeps the ports without TLS beside the others, which a cluster that runs needs until all its nodes have certificates.
+  # false also keeps the plain ports open. A running cluster needs this until all its nodes have certificates.
   required: true
 
 storage:
   size: 100Gi
-  # The cluster's default if empty. Rows are on every node, so disks of the machine do, and are faster than those of a network.
+  # The cluster's default if empty. Rows are on every node, so local disks are enough, and faster than network disks.
   className: ""
-  # ReadWriteOncePod lets no second pod near the volume, where the driver knows it.
+  # ReadWriteOncePod keeps other pods from mounting the volume, if the driver supports it.
   accessMode: ReadWriteOnce
 
-# The heap follows from the memory: two thirds of what remains after 256Mi. No limit of processors: pauses would cost more than they save.
+# The heap follows from the memory: two thirds of what remains after 256Mi. There is no CPU limit, to avoid throttling.
 resources:
   requests:
     cpu: "1"
@@ -61,7 +61,7 @@ javaOptions: ""
 # Further environment of the container, as in a pod.
 env: []
 
-# A load balancer that asks the nodes' /ready itself needs time to turn away: set config.shutdown_handover.
+# A load balancer that polls /ready needs time to notice a shutdown: set config.shutdown_handover.
 service:
   type: ClusterIP
   annotations: {}
@@ -72,7 +72,7 @@ networkPolicy:
   # Who may send SQL and read /metrics: peers as in a NetworkPolicy, such as Prometheus in its own namespace. Empty: all pods of this namespace.
   clients: []
 
-# The nodes spread over zones and machines as far as there are any.
+# The nodes spread over zones and machines where possible.
 topologySpreadConstraints:
   - {maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway}
   - {maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway}

@@ -14,7 +14,7 @@ interserver_http_port: 9009
 #interserver_http_host: this-host.example
 rpc_port: 9100
 
-# The ensemble that the nodes of a cluster share. Without it the node starts a ZooKeeper inside itself and is a cluster of one.
+# The ensemble that the nodes of a cluster share. Without it the node starts an embedded ZooKeeper and runs alone.
 #zookeeper:
 #  root: /millrace
 #  session_timeout_ms: 10000
@@ -34,7 +34,7 @@ rpc_port: 9100
 #  sasl_username: username
 #  sasl_password: password
 
-# To standard error if no file is named.
+# Logs go to standard error unless a file is set.
 logger:
   level: information
   #log: /var/log/millrace/millrace.log
@@ -42,7 +42,7 @@ logger:
 # Memory for uncompressed blocks of parts, in bytes.
 block_cache_size: 67108864
 
-# Of DateTime columns that name none.
+# Default time zone of DateTime columns.
 timezone: UTC
 
 # Users and passwords. Without the section: user 'default' without a password, for this machine only.

@@ -29,13 +29,13 @@ final class AdminHelp {
     private static final String GENERAL = """
             Usage: millrace admin COMMAND [ARGUMENTS] [OPTIONS]
 
-            Looks into running nodes and steers their Kafka consumers, over the admin RPC.
+            Inspects running nodes and controls their Kafka consumers, over the admin RPC.
 
-              members                                  who is in the cluster, and under which addresses
+              members                                  cluster nodes and their addresses
               consumers [TABLE]                        Kafka consumers: topic partitions, offsets, lag, errors
               pause TABLE [TOPIC PARTITION]            stop fetching
-              resume TABLE [TOPIC PARTITION]           go on
-              seek TABLE TOPIC PARTITION OFFSET        go on at another offset
+              resume TABLE [TOPIC PARTITION]           resume fetching
+              seek TABLE TOPIC PARTITION OFFSET        continue at another offset
               tables [TABLE]                           tables and views, rows, parts and bytes
               replicas TABLE                           how far each replica is, and whether they agree
               parts TABLE                              the parts of a table on this node
@@ -43,35 +43,35 @@ final class AdminHelp {
               failpoint list|arm|disarm                for tests: halt, hold or fail a node at an exact place
 
             A node answers for itself; --all asks every member and puts the node before each line.
-            TABLE is NAME in database 'default', or DATABASE.NAME, or `DATABASE`.`NAME` where names are odd.
+            TABLE is NAME in database 'default', or DATABASE.NAME, or `DATABASE`.`NAME` for special characters.
 
               millrace admin members
               millrace admin consumers --all --watch 2
               millrace admin pause default.github_queue --all
 
-            Users and passwords are those of the node's configuration; a user with a readonly profile may look.
+            Users and passwords are those of the node's configuration; a user with a readonly profile can only read.
 
               MILLRACE_PASSWORD=... millrace admin members --user operator
 
-            'millrace admin COMMAND --help' tells more of one command.
+            'millrace admin COMMAND --help' shows details.
             """;
 
     private static final String OPTIONS = """
             Options:
               --host HOST[:PORT]   the node to ask (127.0.0.1)
               --port PORT          its rpc_port (9100)
-              --user NAME          who asks (default)
-              --password [TEXT]    asks for it if TEXT is left out; others may see TEXT in the list of processes
-              --password-file FILE the password stands in this file; without both, MILLRACE_PASSWORD or
+              --user NAME          the user name (default)
+              --password [TEXT]    prompts if TEXT is omitted; others may see TEXT in the list of processes
+              --password-file FILE read the password from FILE; the default is MILLRACE_PASSWORD or
                                    CLICKHOUSE_PASSWORD in the environment
               --secure             over TLS, for nodes with rpc_secure
-              --ca-certificate FILE whose signature the node's certificate must have, if not one that Java believes
-              --accept-invalid-certificate  believe whoever answers
+              --ca-certificate FILE the CA to trust instead of Java's defaults
+              --accept-invalid-certificate  do not verify the certificate
               --all                ask every member of the cluster
               --json               print one JSON document instead of tables
-              --watch SECONDS      ask again and again, until Ctrl-C; with --json one document a line
+              --watch SECONDS      repeat until Ctrl-C; with --json one document per line
               --database NAME      the database of a TABLE without one, or of a whole list
-              --timeout SECONDS    wait so long for each answer (10)
+              --timeout SECONDS    timeout for each request (10)
 
             JSON is the proto3 mapping of millrace/admin/v1/admin.proto, so 64-bit numbers are strings. With --all it is
             {"answers": [...], "failures": [{"node", "address", "error"}]}.
@@ -95,8 +95,8 @@ final class AdminHelp {
                       position    the next offset to read, ahead of committed by what is in flight
                       end, lag    the topic partition's end, and what is between it and committed
                       epoch       how often the topic partition changed its owner
-                    Below: what became of the messages (consumed = inserted + filtered + skipped + dead letters + gap), and
-                    what the consumers complained of last.
+                    Below: message counters (consumed = inserted + filtered + skipped + dead letters + gap), and
+                    the consumers' latest errors.
 
                       millrace admin consumers --all
                       millrace admin consumers default.github_queue --all --watch 2
@@ -104,22 +104,22 @@ final class AdminHelp {
                     """;
             case PAUSE -> """
                     Stops fetching from Kafka, of a whole table or of one topic partition. What was read is still committed, and
-                    the consumers stay in the group, so that no partition moves. It holds on the asked node until 'resume' or
-                    until the node restarts; with --all on every member, which is what you want for a table that several consume.
+                    the consumers stay in the group, so that no partition moves. It applies to the asked node until 'resume' or
+                    until the node restarts; with --all on every member, which is what you want for a cluster.
 
                       millrace admin pause default.github_queue --all
                       millrace admin pause default.github_queue github 3 --all
                     """;
             case RESUME -> """
-                    Undoes 'pause' of the same scope: a topic partition that was paused by itself stays so until it is resumed
-                    by itself.
+                    Undoes 'pause' of the same scope: a topic partition that was paused individually stays paused until it is resumed
+                    individually.
 
                       millrace admin resume default.github_queue --all
                       millrace admin resume default.github_queue github 3 --all
                     """;
             case SEEK -> """
-                    Goes on with one topic partition at another offset, the next to be consumed. Forward, the messages passed
-                    over are recorded as a gap and are missing in the tables. Back, messages are inserted ONCE MORE. Only the
+                    Sets the next offset to consume for one topic partition. If you seek forward, the skipped messages
+                    are recorded as a gap and are missing in the tables. If you seek back, messages are inserted ONCE MORE. Only the
                     node that has the topic partition can do it; --all finds it.
 
                       millrace admin seek default.github_queue github 3 120000 --all
@@ -133,7 +133,7 @@ final class AdminHelp {
                     """;
             case REPLICAS -> """
                     The replicas of a table: the log index of the last entry each has applied, the end of the log, and a hash of
-                    the part set. Two replicas with different hashes at the same index are an ALARM, and told below. Queue, phase
+                    the part set. Two replicas with different hashes at the same index are an ALARM, shown below. Queue, phase
                     and errors are known only to each replica's own node, so ask --all.
 
                       millrace admin replicas default.github --all

@@ -36,12 +36,12 @@ public final class SqlClient {
               -h, --host HOST          the node; 127.0.0.1 if not given
                   --port PORT          its http_port; 8123 if not given, or with --secure 8443
               -u, --user NAME          default if not given
-                  --password [TEXT]    asks for it if TEXT is left out; others may see TEXT in the list of processes
-                  --password-file FILE the password stands in this file; without both, MILLRACE_PASSWORD or
+                  --password [TEXT]    prompts if TEXT is omitted; others may see TEXT in the list of processes
+                  --password-file FILE read the password from FILE; the default is MILLRACE_PASSWORD or
                                        CLICKHOUSE_PASSWORD in the environment
                   --secure             over TLS, to the node's https_port
-                  --ca-certificate FILE whose signature its certificate must have, if not one that Java believes
-                  --accept-invalid-certificate  believe whoever answers
+                  --ca-certificate FILE the CA to trust instead of Java's defaults
+                  --accept-invalid-certificate  do not verify the certificate
               -d, --database NAME      as if the first statement were USE NAME
               -f, --format NAME        for results without a FORMAT clause, such as JSONEachRow, CSVWithNames, Vertical
               -q, --query TEXT         the statement, as clickhouse-client names it
@@ -52,7 +52,7 @@ public final class SqlClient {
                   --help
 
             A session keeps what USE and SET change. Errors go to standard error in full, and the exit status is 1.
-            Interactively: a statement ends with ; and may have many lines, \\G at its end shows one value a line, Ctrl-C
+            Interactively: a statement ends with ; and may have many lines, \\G at its end shows one value per line, Ctrl-C
             cancels it, exit or Ctrl-D leaves. History is kept in ~/.millrace_history.
             """;
 

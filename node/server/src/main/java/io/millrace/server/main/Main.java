@@ -10,10 +10,10 @@ public final class Main {
             Usage: millrace <command> [options]
 
               server --config FILE   run a node
-              sql [STATEMENT]        talk SQL to a node
-              admin COMMAND          look into a node and steer it
+              sql [STATEMENT]        run SQL on a node
+              admin COMMAND          inspect and control a node
 
-            millrace <command> --help tells more.
+            millrace <command> --help shows details.
             """;
 
     private Main() {}

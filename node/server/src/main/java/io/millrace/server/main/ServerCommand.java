@@ -27,12 +27,12 @@ final class ServerCommand {
     private static final String USAGE = """
             Usage: millrace server [--config FILE] [--init DIRECTORY]
 
-            Runs one node. FILE is XML or YAML of ClickHouse's shape; files in conf.d/ and config.d/ beside it are laid over it.
-            ClickHouse's own config.xml and users.xml will do; keys without a meaning here are named at the start.
-            Without --config the node keeps its data in ./data and runs a ZooKeeper inside itself.
+            Runs one node. FILE is XML or YAML in ClickHouse's format; files in conf.d/ and config.d/ beside it override it.
+            ClickHouse's own config.xml and users.xml work; keys that have no effect are listed at startup.
+            Without --config the node keeps its data in ./data and runs an embedded ZooKeeper.
 
-            With --apply-acl no node runs: the znodes of the cluster that exist are given to those who may use new ones (keys
-            zookeeper.identity and zookeeper.acl), and the command ends.
+            --apply-acl starts no node: it applies the configured access rights to the existing znodes (keys
+            zookeeper.identity and zookeeper.acl) and exits.
 
             The statements of the .sql and .sql.gz files in DIRECTORY are run when the cluster starts for the first time: once, however
             many of its nodes are started with them, and before any other statement.
@@ -41,7 +41,7 @@ final class ServerCommand {
             interserver_https_port, interserver_https_host, interserver_http_credentials { user, password, old { user, password }, allow_empty },
             openSSL { server, client }, rpc_port (9100), rpc_secure, zookeeper { node { host, port }, root, session_timeout_ms, identity, acl, secure }, macros, kafka { … }, profiles { default },
             users { NAME { password, networks, profile } }, timezone, logger { level, log }, block_cache_size, distributed_ddl { task_timeout }; and
-            for tests of the distribution alone: test { failpoints, arm, chore_interval_ms, kept_entries, max_hashes, store_quota_bytes }.
+            for tests of the distribution only: test { failpoints, arm, chore_interval_ms, kept_entries, max_hashes, store_quota_bytes }.
             """;
 
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(30);

@@ -94,7 +94,7 @@ public final class PreparedParts implements AutoCloseable {
         }
         String notRegistered = whyNotRegistered(wanted);
         if (!notRegistered.isEmpty() && fate != Fate.ABSENT) {
-            throw new UnknownOutcomeException("it is not known of an earlier try whether it was applied, and "
+            throw new UnknownOutcomeException("the outcome of an earlier attempt is unknown, and "
                     + notRegistered);
         }
         requireRegistered(wanted);

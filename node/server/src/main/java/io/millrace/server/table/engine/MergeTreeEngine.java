@@ -154,7 +154,7 @@ final class MergeTreeEngine implements TableEngine {
     @Override
     public void drop() {
         TablePath path = MergeTreeDefinition.path(entry, services.macros()).orElseGet(() -> {
-            LOG.warn("It cannot be told where {} is in ZooKeeper, so what it has there stays", entry.name());
+            LOG.warn("The ZooKeeper path of {} is unknown, so its znodes are not removed", entry.name());
             return TablePath.of(entry.uuid(), services.macros().shard());
         });
         services.replicas().drop(entry.uuid(), path);
