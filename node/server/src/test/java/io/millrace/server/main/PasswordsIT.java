@@ -60,7 +60,7 @@ final class PasswordsIT {
                 interserver_http_credentials: {user: parts, password: hush-parts, allow_empty: true}
                 kafka: {security_protocol: SASL_PLAINTEXT, sasl_mechanism: PLAIN, sasl_username: u, sasl_password: hush-kafka}
                 """.formatted(zooKeeper.port()));
-        node.awaitLogged("(?s)nodes without the secret.*allow_empty.*Ready");
+        node.awaitLogged("(?s)Nodes without the secret.*allow_empty.*Ready");
         Matcher port = Pattern.compile("admin RPC at 127.0.0.1:(\\d+)").matcher(Files.readString(node.log()));
         assertThat(port.find()).isTrue();
         rpcPort = port.group(1);
