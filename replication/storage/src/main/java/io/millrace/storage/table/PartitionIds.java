@@ -30,7 +30,6 @@ import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateType;
-import io.millrace.values.type.uuid.UuidType;
 import java.time.LocalDate;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -223,20 +222,20 @@ public final class PartitionIds {
                 out.raw(c.bytes(), c.startAt(row), c.lengthAt(row));
             }
             case FixedBytesColumn c -> {
-                if (type instanceof FixedStringType) {
+                if (type.partitionTag() == 0) {
                     out.u8(16);
                     out.i64(c.width());
                 } else {
-                    out.u8(type == UuidType.UUID ? 4 : c.width() == 16 ? 21 : 23);
+                    out.u8(type.partitionTag());
                 }
                 out.raw(c.bytes(), c.startAt(row), c.width());
             }
-            case IntColumn c when type instanceof DecimalType -> {
-                out.u8(19);
+            case IntColumn c when type.partitionTag() != 0 -> {
+                out.u8(type.partitionTag());
                 out.i32(c.valueAt(row));
             }
-            case LongColumn c when type instanceof DecimalType || type instanceof DateTime64Type -> {
-                out.u8(20);
+            case LongColumn c when type.partitionTag() != 0 -> {
+                out.u8(type.partitionTag());
                 out.i64(c.valueAt(row));
             }
             case ByteColumn c -> wholeField(type, column, row, out);
