@@ -23,13 +23,14 @@ import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import java.time.ZoneId;
+import java.util.Map;
 
 /** Finds the conversion between two types: what is around the values (constants, dictionaries, NULLs) is taken off here. */
 public final class Casts {
-    private record Context(ZoneId serverZone) implements CastContext {
+    private record Context(ZoneId serverZone, Map<String, String> formatSettings) implements CastContext {
         @Override
         public Conversion between(DataType from, DataType to) {
-            return of(from, to, serverZone);
+            return of(from, to, this);
         }
     }
 
@@ -42,10 +43,19 @@ public final class Casts {
      *         values
      */
     public static Conversion of(DataType from, DataType to, ZoneId serverZone) {
+        return of(from, to, new Context(serverZone, Map.of()));
+    }
+
+    /** Casts that read text with some format settings changed. */
+    public static CastContext context(ZoneId serverZone, Map<String, String> formatSettings) {
+        return new Context(serverZone, Map.copyOf(formatSettings));
+    }
+
+    private static Conversion of(DataType from, DataType to, Context context) {
         if (from.equals(to)) {
             return column -> column;
         }
-        Conversion conversion = wrapped(from, to, serverZone);
+        Conversion conversion = wrapped(from, to, context);
         return column -> column instanceof ConstColumn c
                 ? new ConstColumn(Columns.full(conversion.apply(c.single())), c.rowCount())
                 : conversion.apply(column);
@@ -64,25 +74,25 @@ public final class Casts {
         return of(from, to, serverZone);
     }
 
-    private static Conversion wrapped(DataType from, DataType to, ZoneId zone) {
+    private static Conversion wrapped(DataType from, DataType to, Context context) {
         if (to instanceof LowCardinalityType lc) {
             if (from instanceof LowCardinalityType fromLc) {
                 // The dictionary is converted, not the rows.
-                Conversion inner = of(fromLc.inner(), lc.inner(), zone);
+                Conversion inner = of(fromLc.inner(), lc.inner(), context);
                 return column -> dictionary((DictionaryColumn) column, lc, inner);
             }
-            Conversion inner = of(from, lc.inner(), zone);
+            Conversion inner = of(from, lc.inner(), context);
             return column -> new DictionaryEncoder(lc).encode(Columns.full(inner.apply(column)));
         }
         if (from instanceof LowCardinalityType fromLc) {
-            Conversion inner = of(fromLc.inner(), to, zone);
+            Conversion inner = of(fromLc.inner(), to, context);
             return column -> undictionary((DictionaryColumn) column, inner);
         }
         if (to instanceof NullableType n) {
-            return toNullable(from, n, zone);
+            return toNullable(from, n, context);
         }
         if (from instanceof NullableType n) {
-            Conversion inner = of(n.inner(), to, zone);
+            Conversion inner = of(n.inner(), to, context);
             return column -> {
                 if (ColumnShapes.nullMask(column) != null) {
                     throw new UserException(ErrorCode.CANNOT_INSERT_NULL_IN_ORDINARY_COLUMN,
@@ -91,21 +101,20 @@ public final class Casts {
                 return inner.apply(ColumnShapes.withoutNulls(column));
             };
         }
-        return plain(from, to, zone);
+        return plain(from, to, context);
     }
 
-    private static Conversion plain(DataType from, DataType to, ZoneId zone) {
-        Context context = new Context(zone);
+    private static Conversion plain(DataType from, DataType to, Context context) {
         Conversion own = to.castFrom(from, context);
         own = own == null ? from.castTo(to, context) : own;
         if (own != null) {
             return own;
         }
         if (to == StringType.STRING) {
-            return TextCasts.toText(from, zone);
+            return TextCasts.toText(from, context.serverZone());
         }
         if (StringType.isStringLike(from)) {
-            return TextCasts.fromText(to, zone);
+            return TextCasts.fromText(to, context.serverZone(), context.formatSettings());
         }
         if (!from.innerTypes().isEmpty() && !(from instanceof ArrayType)) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
@@ -115,7 +124,7 @@ public final class Casts {
                 + " is not supported");
     }
 
-    private static Conversion toNullable(DataType from, NullableType to, ZoneId zone) {
+    private static Conversion toNullable(DataType from, NullableType to, Context context) {
         if (NothingType.isNothing(from)) {
             return column -> {
                 ColumnBuilder out = to.newBuilder(column.rowCount());
@@ -130,26 +139,34 @@ public final class Casts {
             Conversion inner = StringType.isStringLike(fromNullable.inner()) && to.inner() instanceof EnumType
                     ? null
                     : StringType.isStringLike(fromNullable.inner())
-                            ? TextCasts.fromTextOrNull(to, zone, false, true)
-                            : of(fromNullable.inner(), to, zone);
+                            ? TextCasts.fromTextOrNull(to, context.serverZone(), false, true)
+                            : of(fromNullable.inner(), to, context);
             if (inner == null) {
-                return column -> enumsOrNull(column, of(fromNullable.inner(), to.inner(), zone), to);
+                return column -> skippingNulls(column, of(fromNullable.inner(), to.inner(), context), to);
             }
             return column -> {
                 byte[] mask = ColumnShapes.nullMask(column);
-                Column values = Columns.full(inner.apply(ColumnShapes.withoutNulls(column)));
-                return mask == null ? values : merge((NullableColumn) values, mask);
+                try {
+                    Column values = Columns.full(inner.apply(ColumnShapes.withoutNulls(column)));
+                    return mask == null ? values : merge((NullableColumn) values, mask);
+                } catch (UserException e) {
+                    if (mask == null || e.code() != ErrorCode.CANNOT_CONVERT_TYPE) {
+                        throw e;
+                    }
+                    // The rejected value may be at a NULL. If it is not, this fails again.
+                    return skippingNulls(column, of(fromNullable.inner(), to.inner(), context), to);
+                }
             };
         }
         if (StringType.isStringLike(from) && to.inner() != StringType.STRING && !(to.inner() instanceof EnumType)) {
-            return TextCasts.fromTextOrNull(to, zone, false, true);
+            return TextCasts.fromTextOrNull(to, context.serverZone(), false, true);
         }
-        Conversion inner = of(from, to.inner(), zone);
+        Conversion inner = of(from, to.inner(), context);
         return column -> ColumnShapes.withMask(inner.apply(column), null);
     }
 
-    /** An unknown element of an enum is no NULL but an error, so the texts at NULLs are not converted at all. */
-    private static Column enumsOrNull(Column column, Conversion conversion, NullableType to) {
+    /** For conversions that may reject the meaningless values at NULLs: those rows are not converted. */
+    private static Column skippingNulls(Column column, Conversion conversion, NullableType to) {
         int[] rows = new int[column.rowCount()];
         int n = 0;
         for (int i = 0; i < rows.length; i++) {

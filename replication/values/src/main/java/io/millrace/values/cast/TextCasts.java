@@ -5,11 +5,13 @@ import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.IntColumnBuilder;
 import io.millrace.values.column.NullableColumnBuilder;
+import io.millrace.values.column.Shape;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.NullableType;
@@ -18,6 +20,7 @@ import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateType;
 import java.time.ZoneId;
+import java.util.Map;
 
 /** To String and from it. */
 public final class TextCasts {
@@ -69,17 +72,33 @@ public final class TextCasts {
     }
 
     /** Text that is no value throws. */
-    static Conversion fromText(DataType to, ZoneId zone) {
+    static Conversion fromText(DataType to, ZoneId zone, Map<String, String> formatSettings) {
         return column -> {
-            ValueText values = new ValueText(to, FormatSettings.defaults(zone));
+            ValueText values = new ValueText(to, FormatSettings.defaults(zone).with(formatSettings));
             StringInput in = StringInput.of(column);
             int n = column.rowCount();
             ColumnBuilder out = to.newBuilder(n);
             for (int i = 0; i < n; i++) {
-                values.parse(in.bytes(), in.start(i), in.end(i), out);
+                values.parse(in.bytes(), in.start(i), textEnd(column, in, i, values.type()), out);
             }
             return out.build();
         };
+    }
+
+    /** Whether a FixedString holds the type's own bytes, and not its text. */
+    private static boolean isStoredForm(Column column, DataType type) {
+        return column instanceof FixedBytesColumn fixed && type.shape().equals(new Shape.OfFixedBytes(fixed.width()));
+    }
+
+    /** The padding of a FixedString is no part of a number's or an address's text. */
+    private static int textEnd(Column column, StringInput in, int row, DataType to) {
+        int end = in.end(row);
+        if (column instanceof FixedBytesColumn && !StringType.isStringLike(to)) {
+            while (end > in.start(row) && in.bytes()[end - 1] == 0) {
+                end--;
+            }
+        }
+        return end;
     }
 
     private static ValueText values(DataType type, ZoneId zone, boolean isExact, boolean bestEffort) {
@@ -91,12 +110,15 @@ public final class TextCasts {
     /** Text that is no value becomes NULL. */
     public static Conversion fromTextOrNull(NullableType to, ZoneId zone, boolean checkOverflow, boolean bestEffort) {
         return column -> {
+            if (isStoredForm(column, to.inner())) {
+                return ColumnShapes.withMask(column, null);
+            }
             ValueText values = values(to.inner(), zone, checkOverflow, bestEffort);
             StringInput in = StringInput.of(column);
             int n = column.rowCount();
             NullableColumnBuilder out = (NullableColumnBuilder) to.newBuilder(n);
             for (int i = 0; i < n; i++) {
-                if (values.tryParse(in.bytes(), in.start(i), in.end(i), out.values())) {
+                if (values.tryParse(in.bytes(), in.start(i), textEnd(column, in, i, values.type()), out.values())) {
                     out.endValue();
                 } else {
                     out.appendNull();
@@ -109,12 +131,15 @@ public final class TextCasts {
     /** Text that is no value becomes the type's default. */
     public static Conversion fromTextOrDefault(DataType to, ZoneId zone, boolean checkOverflow, boolean bestEffort) {
         return column -> {
+            if (isStoredForm(column, to)) {
+                return column;
+            }
             ValueText values = values(to, zone, checkOverflow, bestEffort);
             StringInput in = StringInput.of(column);
             int n = column.rowCount();
             ColumnBuilder out = to.newBuilder(n);
             for (int i = 0; i < n; i++) {
-                if (!values.tryParse(in.bytes(), in.start(i), in.end(i), out)) {
+                if (!values.tryParse(in.bytes(), in.start(i), textEnd(column, in, i, values.type()), out)) {
                     appendZero(to, out);
                 }
             }

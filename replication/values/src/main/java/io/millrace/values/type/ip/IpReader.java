@@ -49,11 +49,7 @@ final class IpReader extends ValueReader {
     }
 
     @Override
-    public void whole(byte[] b, int from, int endExclusive) {
-        int end = endExclusive;
-        while (end > from && b[end - 1] == 0) {
-            end--; // the padding of a FixedString
-        }
+    public void whole(byte[] b, int from, int end) {
         if (!isLenient) {
             super.whole(b, from, end);
         } else if (address.parse(type, b, from, end) == end) {
