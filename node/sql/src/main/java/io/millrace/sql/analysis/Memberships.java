@@ -23,6 +23,7 @@ import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
@@ -211,7 +212,8 @@ final class Memberships {
         DataType from = TypeTraits.plain(c.type());
         DataType plain = TypeTraits.withoutNullable(type);
         Column value = ColumnShapes.withoutNulls(ColumnShapes.flat(c.value()));
-        if (NumberRules.isNumber(from) && plain instanceof NumberType) {
+        if (NumberRules.isAnyNumber(from)
+                && (plain instanceof NumberType || plain.isWholeNumber() || plain == IpType.IPV4)) {
             // 300 is no UInt8, and 1.5 no integer: compared by value, they equal none.
             Column there = Columns.full(Casts.of(from, plain, analyzer.context().serverZone()).apply(value));
             Bound equal = binder.calls()

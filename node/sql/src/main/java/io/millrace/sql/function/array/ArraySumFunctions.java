@@ -14,10 +14,12 @@ import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.wide.WideIntegerType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 
@@ -43,8 +45,10 @@ public final class ArraySumFunctions implements FunctionFamily {
         return new DecimalType(Math.max(38, type.precision()), type.scale());
     }
 
-    private static void append(ColumnBuilder out, BigInteger value) {
-        if (!WideIntegers.append(out, value)) {
+    private static void append(DataType type, ColumnBuilder out, BigInteger value) {
+        if (type.isWholeNumber()) {
+            WideIntegers.appendWrapped(out, value);
+        } else if (!WideIntegers.append(out, value)) {
             throw new UserException(ErrorCode.DECIMAL_OVERFLOW, "Decimal math overflow");
         }
     }
@@ -60,6 +64,9 @@ public final class ArraySumFunctions implements FunctionFamily {
 
         @Override
         public DataType resultType(String name, DataType lambdaType, DataType elementType) {
+            if (lambdaType instanceof WideIntegerType) {
+                return this == SUM ? lambdaType : NumberType.FLOAT64;
+            }
             NumberType number = NumberRules.number(lambdaType);
             if (number == null && !(lambdaType instanceof DecimalType)) {
                 throw illegal(lambdaType);
@@ -74,7 +81,10 @@ public final class ArraySumFunctions implements FunctionFamily {
         @Override
         public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
             if (lambdaType instanceof DecimalType d && this != PRODUCT) {
-                return ofDecimals(results, d, array);
+                return exactly(results, widest(d), array);
+            }
+            if (lambdaType instanceof WideIntegerType && this == SUM) {
+                return exactly(results, lambdaType, array);
             }
             int n = array.rowCount();
             if (this == SUM && !NumberRules.isFloating(lambdaType)) {
@@ -101,17 +111,17 @@ public final class ArraySumFunctions implements FunctionFamily {
         }
 
         /** An average keeps the scale: what is beyond it is cut. */
-        private Column ofDecimals(Column results, DecimalType type, ArrayColumn array) {
+        private Column exactly(Column results, DataType type, ArrayColumn array) {
             int n = array.rowCount();
-            ColumnBuilder sums = widest(type).newBuilder(n);
+            ColumnBuilder sums = type.newBuilder(n);
             double[] averages = new double[n];
             for (int row = 0; row < n; row++) {
                 BigInteger sum = BigInteger.ZERO;
                 for (int e = array.startAt(row); e < array.endAt(row); e++) {
-                    sum = sum.add(WideIntegers.at(results, e));
+                    sum = sum.add(WideIntegers.at(results, e, TypeTraits.isSigned(type)));
                 }
                 if (this == SUM) {
-                    append(sums, sum);
+                    append(type, sums, sum);
                 } else if (array.lengthAt(row) > 0) {
                     averages[row] = new BigDecimal(sum.divide(BigInteger.valueOf(array.lengthAt(row))), type.scale())
                             .doubleValue();
@@ -132,6 +142,9 @@ public final class ArraySumFunctions implements FunctionFamily {
 
         @Override
         public DataType resultType(String name, DataType lambdaType, DataType elementType) {
+            if (lambdaType instanceof WideIntegerType wide) {
+                return new ArrayType(this == DIFFERENCE ? WideIntegerType.integer(true, wide.widthBytes()) : wide);
+            }
             if (lambdaType instanceof DecimalType d) {
                 return new ArrayType(this == DIFFERENCE ? d : widest(d));
             }
@@ -154,8 +167,8 @@ public final class ArraySumFunctions implements FunctionFamily {
         public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
             int total = results.rowCount();
             DataType type = ((ArrayType) resultType(function, lambdaType, elementType)).element();
-            if (type instanceof DecimalType d) {
-                return ColumnShapes.withElements(array, ofDecimals(results, d, array));
+            if (type instanceof DecimalType || type instanceof WideIntegerType) {
+                return ColumnShapes.withElements(array, exactly(results, type, array));
             }
             if (NumberRules.isFloating(type)) {
                 DoubleInput in = DoubleInput.of(results, lambdaType);
@@ -187,19 +200,19 @@ public final class ArraySumFunctions implements FunctionFamily {
             return ColumnShapes.withElements(array, ColumnShapes.ofLongs(type, out, total));
         }
 
-        private Column ofDecimals(Column results, DecimalType type, ArrayColumn array) {
+        private Column exactly(Column results, DataType type, ArrayColumn array) {
             ColumnBuilder out = type.newBuilder(results.rowCount());
             for (int row = 0; row < array.rowCount(); row++) {
                 BigInteger before = BigInteger.ZERO;
                 for (int e = array.startAt(row); e < array.endAt(row); e++) {
-                    BigInteger value = WideIntegers.at(results, e);
+                    BigInteger value = WideIntegers.at(results, e, TypeTraits.isSigned(type));
                     if (this == DIFFERENCE) {
-                        append(out, e == array.startAt(row) ? BigInteger.ZERO : value.subtract(before));
+                        append(type, out, e == array.startAt(row) ? BigInteger.ZERO : value.subtract(before));
                         before = value;
                     } else {
                         before = before.add(value);
                         before = this == SUM_NON_NEGATIVE ? before.max(BigInteger.ZERO) : before;
-                        append(out, before);
+                        append(type, out, before);
                     }
                 }
             }

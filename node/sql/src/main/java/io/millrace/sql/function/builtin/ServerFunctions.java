@@ -214,7 +214,9 @@ final class ServerFunctions implements FunctionFamily {
 
     private static Resolved readable(String name, List<Argument> a, int step, List<String> units) {
         Signatures.count(name, a, 1);
-        Signatures.number(name, a, 0);
+        if (!NumberRules.isAnyNumber(a.getFirst().type())) {
+            throw Signatures.illegal(name, a, 0);
+        }
         DataType type = a.getFirst().type();
         return new Resolved(StringType.STRING, (columns, n) -> {
             DoubleInput in = DoubleInput.of(columns[0], type);

@@ -1,6 +1,7 @@
 package io.millrace.sql.function.hash;
 
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.ArgumentCasts;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
@@ -27,6 +28,7 @@ import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.FixedStringType;
@@ -40,6 +42,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.LongBinaryOperator;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -69,25 +72,29 @@ public final class HashFunctions implements FunctionFamily {
         digest(r, "SHA256", "SHA-256", 32);
         digest(r, "SHA384", "SHA-384", 48);
         digest(r, "SHA512", "SHA-512", 64);
-        r.add("halfMD5", (a, c) -> Kernels.measureString("halfMD5", a, NumberType.UINT64, (b, from, end) -> {
-            MessageDigest md5 = algorithm("MD5");
-            md5.update(b, from, end - from);
-            return Long.reverseBytes((long) LONGS.get(md5.digest(), 0));
-        }));
+        r.add("halfMD5", ArgumentCasts.asBytes(type -> true,
+                (a, c) -> Kernels.measureString("halfMD5", a, NumberType.UINT64, (b, from, end) -> {
+                    MessageDigest md5 = algorithm("MD5");
+                    md5.update(b, from, end - from);
+                    return Long.reverseBytes((long) LONGS.get(md5.digest(), 0));
+                })));
         r.add("CRC32", (a, c) -> Kernels.measureString("CRC32", a, NumberType.UINT32, (b, from, end) -> {
             CRC32 crc = new CRC32();
             crc.update(b, from, end - from);
             return crc.getValue();
         }), Trait.ANY_CASE);
-        r.add("intHash64", (a, c) -> {
-            Signatures.count("intHash64", a, 1);
-            Signatures.integer("intHash64", a, 0);
-            return ArithmeticFunctions.longs(NumberType.UINT64, a, (x, y) -> IntHash.hash64(x));
-        });
-        r.add("intHash32", (a, c) -> {
-            Signatures.count("intHash32", a, 1);
-            Signatures.integer("intHash32", a, 0);
-            return ArithmeticFunctions.longs(NumberType.UINT32, a, (x, y) -> IntHash.hash32(x));
+        integer(r, "intHash64", NumberType.UINT64, (x, y) -> IntHash.hash64(x));
+        integer(r, "intHash32", NumberType.UINT32, (x, y) -> IntHash.hash32(x));
+    }
+
+    private static void integer(FunctionRegistry.Registration r, String name, NumberType type,
+            LongBinaryOperator hash) {
+        r.add(name, (a, c) -> {
+            Signatures.count(name, a, 1);
+            if (a.getFirst().type() != IpType.IPV4) {
+                Signatures.integer(name, a, 0);
+            }
+            return ArithmeticFunctions.longs(type, a, hash);
         });
     }
 
@@ -201,7 +208,7 @@ public final class HashFunctions implements FunctionFamily {
     }
 
     private static void halves(FunctionRegistry.Registration r, String name, Halves hash) {
-        r.add(name, (a, c) -> {
+        r.add(name, ArgumentCasts.asBytes(type -> true, (a, c) -> {
             Signatures.count(name, a, 1);
             Signatures.string(name, a, 0);
             return new Resolved(new FixedStringType(16), (columns, n) -> {
@@ -214,7 +221,7 @@ public final class HashFunctions implements FunctionFamily {
                 }
                 return new FixedBytesColumn(out, 16, 0, n);
             });
-        });
+        }));
     }
 
     private static MessageDigest algorithm(String name) {
@@ -226,7 +233,7 @@ public final class HashFunctions implements FunctionFamily {
     }
 
     private static void digest(FunctionRegistry.Registration r, String name, String algorithm, int width) {
-        r.add(name, (a, c) -> {
+        r.add(name, ArgumentCasts.asBytes(IpType.IPV6::equals, (a, c) -> {
             Signatures.count(name, a, 1);
             Signatures.string(name, a, 0);
             return new Resolved(new FixedStringType(width), (columns, n) -> {
@@ -239,6 +246,6 @@ public final class HashFunctions implements FunctionFamily {
                 }
                 return new FixedBytesColumn(out, width, 0, n);
             });
-        }, Trait.ANY_CASE);
+        }), Trait.ANY_CASE);
     }
 }

@@ -1,6 +1,8 @@
 package io.millrace.sql.function.logic;
 
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.ArgumentCasts;
+import io.millrace.sql.function.ExactOrder;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
@@ -26,6 +28,7 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.enumeration.EnumType;
+import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
@@ -36,9 +39,11 @@ import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.type.uuid.UuidType;
+import io.millrace.values.type.wide.WideIntegerType;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntToDoubleFunction;
 
 /** The six comparisons. Numbers compare by value whatever their types; a constant string is read as the other side's type. */
 public final class ComparisonFunctions implements FunctionFamily {
@@ -102,8 +107,25 @@ public final class ComparisonFunctions implements FunctionFamily {
                     (columns, n) -> compare(op, left, left, new Column[] {columns[0],
                         new ConstColumn(converted, n)}, n, context));
         }
+        if ((left instanceof IpType || right instanceof IpType) && !left.equals(right) && left != NothingType.NOTHING
+                && right != NothingType.NOTHING) {
+            DataType common = addressType(name, a);
+            return ArgumentCasts.casting(t -> common, (cast, c) -> resolve(name, op, cast, c)).resolve(a, context);
+        }
         check(name, a);
         return new Resolved(NumberType.UINT8, (columns, n) -> compare(op, left, right, columns, n, context));
+    }
+
+    /** The type in which an IP address is compared with a value of another type. */
+    private static DataType addressType(String name, List<Argument> a) {
+        List<DataType> types = a.stream().map(Argument::type).toList();
+        if (types.stream().allMatch(t -> t instanceof IpType || t.equals(IpType.IPV6.storedAs()))) {
+            return IpType.IPV6;
+        }
+        if (types.contains(IpType.IPV6) && !types.contains(StringType.STRING)) {
+            throw Signatures.illegalPair(name, a);
+        }
+        return Supertype.of(types);
     }
 
     private static boolean isText(Argument argument) {
@@ -123,7 +145,7 @@ public final class ComparisonFunctions implements FunctionFamily {
         try {
             return Columns.full(Casts.of(StringType.STRING, type, context.serverZone()).apply(constant(text)));
         } catch (UserException e) {
-            if (type instanceof EnumType || TimeType.isTime(type) || type == UuidType.UUID
+            if (type instanceof EnumType || TimeType.isTime(type) || type == UuidType.UUID || type instanceof IpType
                     || type instanceof TupleType) {
                 throw e;
             }
@@ -148,11 +170,11 @@ public final class ComparisonFunctions implements FunctionFamily {
         boolean numbers = isNumeric(left) && isNumeric(right);
         boolean texts = StringType.isStringLike(left) && StringType.isStringLike(right);
         boolean times = TimeType.isTime(left) && TimeType.isTime(right);
-        boolean enums = left instanceof EnumType && (left.equals(right) || NumberRules.isInteger(right))
-                || right instanceof EnumType && NumberRules.isInteger(left);
+        boolean enums = left instanceof EnumType && (left.equals(right) || WideIntegerType.isAnyInteger(right))
+                || right instanceof EnumType && WideIntegerType.isAnyInteger(left);
         // A date is no number of days here: 20240303 or a year would be meant.
-        boolean timeNumbers = isMoment(left) && NumberRules.isNumber(right)
-                || isMoment(right) && NumberRules.isNumber(left);
+        boolean timeNumbers = isMoment(left) && NumberRules.isAnyNumber(right)
+                || isMoment(right) && NumberRules.isAnyNumber(left);
         boolean nothing = left == NothingType.NOTHING || right == NothingType.NOTHING;
         boolean arrays = left instanceof ArrayType && right instanceof ArrayType;
         boolean tuples = left instanceof TupleType l && right instanceof TupleType r
@@ -169,13 +191,19 @@ public final class ComparisonFunctions implements FunctionFamily {
     }
 
     private static boolean isNumeric(DataType type) {
-        return NumberRules.isNumber(type) || type instanceof DecimalType;
+        return NumberRules.isAnyNumber(type) || type instanceof DecimalType;
     }
 
     private static Column compare(Op op, DataType left, DataType right, Column[] columns, int n,
             FunctionContext context) {
         byte[] out = new byte[n];
-        if (isWide(left) && NumberRules.isFloating(right) || isWide(right) && NumberRules.isFloating(left)) {
+        if (left instanceof WideIntegerType || right instanceof WideIntegerType) {
+            IntToDoubleFunction order = ExactOrder.of(left, columns[0], right, columns[1]);
+            for (int i = 0; i < n; i++) {
+                out[i] = (byte) (op.holds(order.applyAsDouble(i), 0) ? 1 : 0);
+            }
+        } else if (has64Bits(left) && NumberRules.isFloating(right)
+                || has64Bits(right) && NumberRules.isFloating(left)) {
             exactly(op, left, right, columns, n, out);
         } else if (isMoment(left) && NumberRules.isFloating(right) || isMoment(right) && NumberRules.isFloating(left)
                 || NumberRules.isFloating(left) && isNumeric(right)
@@ -195,7 +223,7 @@ public final class ComparisonFunctions implements FunctionFamily {
         return ColumnShapes.ofBytes(out, n);
     }
 
-    private static boolean isWide(DataType type) {
+    private static boolean has64Bits(DataType type) {
         return type == NumberType.INT64 || type == NumberType.UINT64;
     }
 

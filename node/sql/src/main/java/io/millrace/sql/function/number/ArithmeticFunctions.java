@@ -4,6 +4,7 @@ import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Resolved;
+import io.millrace.sql.function.ScalarFunction;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.values.text.Integers;
@@ -19,6 +20,7 @@ import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.TimeType;
+import io.millrace.values.type.wide.WideIntegerType;
 import java.util.List;
 import java.util.function.BinaryOperator;
 import java.util.function.DoubleBinaryOperator;
@@ -33,31 +35,52 @@ public final class ArithmeticFunctions implements FunctionFamily {
 
     @Override
     public void register(FunctionRegistry.Registration r) {
-        r.add("plus", (a, c) -> sum("plus", a, 1));
-        r.add("minus", (a, c) -> sum("minus", a, -1));
-        r.add("multiply", (a, c) -> binary("multiply", a, NumberRules::sum, (x, y) -> x * y, (x, y) -> x * y));
-        r.add("divide", (a, c) -> binary("divide", a, (x, y) -> NumberType.FLOAT64, null, (x, y) -> x / y));
+        operator(r, "plus", (a, c) -> sum("plus", a, 1));
+        operator(r, "minus", (a, c) -> sum("minus", a, -1));
+        operator(r, "multiply", (a, c) -> binary("multiply", a, NumberRules::sum, (x, y) -> x * y, (x, y) -> x * y));
+        r.add("divide", WideArithmetic.withAddresses((a, c) -> divide(a)));
         r.add("negate", (a, c) -> negate(a));
         r.add("abs", (a, c) -> abs(a), Trait.ANY_CASE);
-        r.add("bitAnd", (a, c) -> bits("bitAnd", a, (x, y) -> x & y));
-        r.add("bitOr", (a, c) -> bits("bitOr", a, (x, y) -> x | y));
-        r.add("bitXor", (a, c) -> bits("bitXor", a, (x, y) -> x ^ y));
-        r.add("bitShiftLeft", (a, c) -> shift("bitShiftLeft", a, (x, y) -> y >= 64 ? 0 : x << y));
-        r.add("bitShiftRight", (a, c) -> shift("bitShiftRight", a, (x, y) -> y >= 64 ? 0 : x >> y));
+        operator(r, "bitAnd", (a, c) -> bits("bitAnd", a, (x, y) -> x & y));
+        operator(r, "bitOr", (a, c) -> bits("bitOr", a, (x, y) -> x | y));
+        operator(r, "bitXor", (a, c) -> bits("bitXor", a, (x, y) -> x ^ y));
+        operator(r, "bitShiftLeft", (a, c) -> shift("bitShiftLeft", a, (x, y) -> y >= 64 ? 0 : x << y));
+        operator(r, "bitShiftRight", (a, c) -> shift("bitShiftRight", a, (x, y) -> y >= 64 ? 0 : x >> y));
         r.add("bitTest", (a, c) -> bitTest(a));
         r.add("bitNot", (a, c) -> {
             Signatures.count("bitNot", a, 1);
+            if (a.getFirst().type() instanceof WideIntegerType wide) {
+                return WideArithmetic.bitNot(wide, a);
+            }
             Signatures.integer("bitNot", a, 0);
             return longs(a.getFirst().type(), a, (x, y) -> ~x);
         });
         r.add("bitCount", (a, c) -> {
             Signatures.count("bitCount", a, 1);
+            if (a.getFirst().type() instanceof WideIntegerType wide) {
+                return WideArithmetic.bitCount(wide);
+            }
             Signatures.integer("bitCount", a, 0);
             int bits = TypeTraits.widthBytes(a.getFirst().type()) * 8;
             return longs(NumberType.UINT8, a, (x, y) -> Long.bitCount(bits == 64 ? x : x & (1L << bits) - 1));
         });
         r.add("max2", (a, c) -> binary("max2", a, (x, y) -> NumberType.FLOAT64, null, Math::max), Trait.ANY_CASE);
         r.add("min2", (a, c) -> binary("min2", a, (x, y) -> NumberType.FLOAT64, null, Math::min), Trait.ANY_CASE);
+    }
+
+    private static void operator(FunctionRegistry.Registration r, String name, ScalarFunction narrow) {
+        r.add(name, WideArithmetic.binary(name, narrow));
+    }
+
+    private static Resolved divide(List<Argument> a) {
+        Signatures.count("divide", a, 2);
+        if (a.stream().allMatch(x -> NumberRules.isAnyNumber(x.type()))) {
+            return doubles(NumberType.FLOAT64, a, (x, y) -> x / y);
+        }
+        if (a.stream().noneMatch(x -> x.type() instanceof DecimalType)) {
+            throw Signatures.illegalPair("divide", a);
+        }
+        return DecimalArithmetic.resolve("divide", a);
     }
 
     private static Resolved sum(String name, List<Argument> a, int sign) {
@@ -129,6 +152,9 @@ public final class ArithmeticFunctions implements FunctionFamily {
 
     private static Resolved negate(List<Argument> a) {
         Signatures.count("negate", a, 1);
+        if (a.getFirst().type() instanceof WideIntegerType wide) {
+            return WideArithmetic.negate(wide, a);
+        }
         if (a.getFirst().type() instanceof DecimalType d) {
             return DecimalArithmetic.unary(d, java.math.BigInteger::negate);
         }
@@ -142,6 +168,9 @@ public final class ArithmeticFunctions implements FunctionFamily {
 
     private static Resolved abs(List<Argument> a) {
         Signatures.count("abs", a, 1);
+        if (a.getFirst().type() instanceof WideIntegerType wide) {
+            return WideArithmetic.abs(wide, a);
+        }
         if (a.getFirst().type() instanceof DecimalType d) {
             return DecimalArithmetic.unary(d, java.math.BigInteger::abs);
         }

@@ -8,13 +8,12 @@ import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.WideIntegers;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
-import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.wide.WideIntegerType;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -100,12 +99,12 @@ final class DecimalArithmetic {
                     "Decimal result's scale is less than argument's one");
         }
         DataType type = !quotient ? new DecimalType(Math.max(precision(left), precision(right)), Math.max(p, q))
-                : NumberRules.integer(true, Math.min(8, TypeTraits.widthBytes(left)));
+                : WideIntegerType.integer(true, left instanceof WideIntegerType wide ? wide.widthBytes()
+                        : Math.min(8, TypeTraits.widthBytes(left)));
         BigInteger raiseLeft = BigInteger.TEN.pow(quotient ? Math.max(0, q - p) : 0);
         BigInteger raiseRight = BigInteger.TEN.pow(quotient ? Math.max(0, p - q) : 0);
         return new Resolved(type, (columns, n) -> {
             ColumnBuilder out = type.newBuilder(n);
-            long[] quotients = new long[n];
             for (int i = 0; i < n; i++) {
                 BigInteger x = value(columns[0], left, i).multiply(raiseLeft);
                 BigInteger y = value(columns[1], right, i).multiply(raiseRight);
@@ -113,12 +112,13 @@ final class DecimalArithmetic {
                     throw new UserException(ErrorCode.ILLEGAL_DIVISION, "Division by zero");
                 }
                 BigInteger result = y.signum() == 0 ? BigInteger.ZERO : quotient ? x.divide(y) : x.remainder(y);
-                quotients[i] = result.longValue();
-                if (!quotient) {
+                if (quotient) {
+                    WideIntegers.appendWrapped(out, result);
+                } else {
                     append(out, result);
                 }
             }
-            return quotient ? ColumnShapes.ofLongs(type, quotients, n) : out.build();
+            return out.build();
         });
     }
 
@@ -139,7 +139,7 @@ final class DecimalArithmetic {
     }
 
     private static boolean isExact(DataType type) {
-        return type instanceof DecimalType || NumberRules.isInteger(type);
+        return type instanceof DecimalType || WideIntegerType.isAnyInteger(type);
     }
 
     private static int scale(DataType type) {
@@ -156,10 +156,6 @@ final class DecimalArithmetic {
     }
 
     static BigInteger value(Column column, DataType type, int row) {
-        if (type instanceof DecimalType) {
-            return WideIntegers.at(column, row);
-        }
-        long v = LongInput.of(column.slice(row, row + 1), type).at(0);
-        return v < 0 && !TypeTraits.isSigned(type) ? new BigInteger(Long.toUnsignedString(v)) : BigInteger.valueOf(v);
+        return WideIntegers.at(column, row, TypeTraits.isSigned(type));
     }
 }

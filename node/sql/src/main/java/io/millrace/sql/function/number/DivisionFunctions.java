@@ -8,6 +8,8 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.Shape;
+import io.millrace.values.column.WideIntegers;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
@@ -21,6 +23,9 @@ import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.wide.WideIntegerType;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.List;
 
 /** Division of integers with its remainders, and what comes of common divisors. ClickHouse computes them as C++ does. */
@@ -74,11 +79,11 @@ public final class DivisionFunctions implements FunctionFamily {
                 String name = operation.function + failure.suffix;
                 Trait[] traits = failure == OnFailure.THROW ? new Trait[] {Trait.MAY_THROW} : new Trait[0];
                 r.add(name, failure == OnFailure.THROW ? operation.aliases() : List.of(),
-                        (a, c) -> resolve(name, a, operation, failure), traits);
+                        WideArithmetic.withAddresses((a, c) -> resolve(name, a, operation, failure)), traits);
             }
         }
-        r.add("gcd", (a, c) -> divisors("gcd", a, false), Trait.MAY_THROW);
-        r.add("lcm", (a, c) -> divisors("lcm", a, true), Trait.MAY_THROW);
+        r.add("gcd", WideArithmetic.binary("gcd", (a, c) -> divisors("gcd", a, false)), Trait.MAY_THROW);
+        r.add("lcm", WideArithmetic.binary("lcm", (a, c) -> divisors("lcm", a, true)), Trait.MAY_THROW);
     }
 
     private static Resolved resolve(String name, List<Argument> a, Operation operation, OnFailure failure) {
@@ -87,6 +92,9 @@ public final class DivisionFunctions implements FunctionFamily {
         DataType right = a.get(1).type();
         if ((left instanceof DecimalType || right instanceof DecimalType) && failure != OnFailure.NULL) {
             return DecimalArithmetic.divide(name, a, operation == Operation.QUOTIENT, failure == OnFailure.THROW);
+        }
+        if (WideArithmetic.isAnyWide(a) && NumberRules.isAnyNumber(left) && NumberRules.isAnyNumber(right)) {
+            return wide(operation, left, right, failure);
         }
         boolean ofTime = operation != Operation.QUOTIENT && NumberRules.isInteger(right)
                 && (left == DateType.DATE || left instanceof DateTimeType);
@@ -119,6 +127,46 @@ public final class DivisionFunctions implements FunctionFamily {
             }
             return masked(ColumnShapes.ofLongs(type, out, n), failed, failure);
         });
+    }
+
+    /** The same rules where an operand has 128 or 256 bits. */
+    private static Resolved wide(Operation operation, DataType left, DataType right, OnFailure failure) {
+        Shape x = left.shape();
+        Shape y = right.shape();
+        boolean hasFloat = NumberRules.isFloating(left) || NumberRules.isFloating(right);
+        DataType type = hasFloat && operation != Operation.QUOTIENT ? NumberType.FLOAT64 : switch (operation) {
+            case QUOTIENT -> WideIntegerType.integer(x.isSigned() || y.isSigned(), x.widthBytes());
+            case REMAINDER ->
+                WideIntegerType.integer(x.isSigned(), y.widthBytes() * (x.isSigned() && y.widthBytes() < 8 ? 2 : 1));
+            case POSITIVE_REMAINDER -> WideIntegerType.integer(false, y.widthBytes());
+        };
+        return new Resolved(failure == OnFailure.NULL ? new NullableType(type) : type,
+                hasFloat ? (columns, n) -> floating(operation, type, left, right, columns, n, failure)
+                        : (columns, n) -> wideIntegers(operation, type, x, y, columns, n, failure));
+    }
+
+    private static Column wideIntegers(Operation operation, DataType type, Shape x, Shape y, Column[] columns, int n,
+            OnFailure failure) {
+        BigInteger least = BigInteger.ONE.shiftLeft(x.widthBytes() * 8 - 1).negate();
+        byte[] failed = new byte[n];
+        Column values = WideIntegers.column(type.shape(), n, row -> {
+            BigInteger a = WideIntegers.at(columns[0], row, x.isSigned());
+            BigInteger b = WideIntegers.at(columns[1], row, y.isSigned());
+            if (b.signum() == 0 || a.equals(least) && b.negate().equals(BigInteger.ONE)) {
+                fail(b.signum() == 0 ? "Division by zero" : "Division of minimal signed number by minus one", failure,
+                        failed, row);
+                return BigInteger.ZERO;
+            }
+            int width = Math.max(x.widthBytes(), y.widthBytes());
+            if (operation == Operation.QUOTIENT) {
+                boolean isSigned = x.isSigned() || y.isSigned();
+                return WideIntegers.wrap(a, x.widthBytes(), isSigned).divide(WideIntegers.wrap(b, width, isSigned));
+            }
+            boolean isSigned = (x.isSigned() || x.widthBytes() < width) && (y.isSigned() || y.widthBytes() < width);
+            BigInteger rest = WideIntegers.wrap(a, width, isSigned).remainder(WideIntegers.wrap(b, width, isSigned));
+            return operation == Operation.POSITIVE_REMAINDER && rest.signum() < 0 ? rest.add(b.abs()) : rest;
+        });
+        return masked(values, failed, failure);
     }
 
     private static void fail(String reason, OnFailure failure, byte[] failed, int row) {
@@ -162,14 +210,14 @@ public final class DivisionFunctions implements FunctionFamily {
         return Long.remainderUnsigned(a & mask, b & mask);
     }
 
-    private static Column floating(Operation operation, NumberType type, NumberType x, NumberType y, Column[] columns,
+    private static Column floating(Operation operation, DataType type, DataType x, DataType y, Column[] columns,
             int n, OnFailure failure) {
         DoubleInput in = DoubleInput.of(columns[0], x);
         DoubleInput by = DoubleInput.of(columns[1], y);
         byte[] failed = new byte[n];
         if (operation == Operation.QUOTIENT) {
-            long[] out = new long[n];
-            double limit = Math.scalb(1.0, type.widthBytes() * 8 - 1);
+            double[] out = new double[n];
+            double limit = Math.scalb(1.0, TypeTraits.widthBytes(type) * 8 - 1);
             for (int i = 0; i < n; i++) {
                 double quotient = in.at(i) / by.at(i);
                 if (by.at(i) == 0) {
@@ -178,10 +226,13 @@ public final class DivisionFunctions implements FunctionFamily {
                     fail("Cannot perform integer division, because it will produce infinite or too large number",
                             failure, failed, i);
                 } else {
-                    out[i] = (long) quotient;
+                    out[i] = quotient;
                 }
             }
-            return masked(ColumnShapes.ofLongs(type, out, n), failed, failure);
+            Column whole = type instanceof WideIntegerType
+                    ? WideIntegers.column(type.shape(), n, row -> new BigDecimal(out[row]).toBigInteger())
+                    : Kernels.longs(type, n, row -> (long) out[row]);
+            return masked(whole, failed, failure);
         }
         double[] out = new double[n];
         for (int i = 0; i < n; i++) {

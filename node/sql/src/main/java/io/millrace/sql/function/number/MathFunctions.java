@@ -18,6 +18,7 @@ import io.millrace.values.type.LongInput;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.wide.WideIntegerType;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
@@ -61,7 +62,7 @@ public final class MathFunctions implements FunctionFamily {
         r.add("e", (a, c) -> constant("e", a, Math.E));
         r.add("sign", (a, c) -> {
             Signatures.count("sign", a, 1);
-            if (!(a.getFirst().type() instanceof DecimalType)) {
+            if (!(a.getFirst().type() instanceof DecimalType) && !a.getFirst().type().isWholeNumber()) {
                 Signatures.number("sign", a, 0);
             }
             DataType type = a.getFirst().type();
@@ -113,7 +114,7 @@ public final class MathFunctions implements FunctionFamily {
 
     private static Resolved real(String name, List<Argument> a, DoubleUnaryOperator operator) {
         Signatures.count(name, a, 1);
-        if (!NumberRules.isNumber(a.getFirst().type()) && !(a.getFirst().type() instanceof DecimalType)) {
+        if (!NumberRules.isAnyNumber(a.getFirst().type()) && !(a.getFirst().type() instanceof DecimalType)) {
             throw Signatures.illegal(name, a, 0);
         }
         DataType type = a.getFirst().type() == NumberType.FLOAT32 ? NumberType.FLOAT32 : NumberType.FLOAT64;
@@ -146,15 +147,17 @@ public final class MathFunctions implements FunctionFamily {
         Signatures.count(name, a, 1, 2);
         int scale = a.size() == 2 ? (int) Signatures.constantInteger(name, a, 1) : 0;
         DataType type = a.getFirst().type();
+        RoundingMode exactMode = name.equals("round") ? RoundingMode.HALF_UP : mode;
+        if (type instanceof WideIntegerType wide) {
+            return WideArithmetic.round(wide, a, scale, exactMode);
+        }
         if (type instanceof DecimalType d) {
             return new Resolved(d, (columns, n) -> {
                 ColumnBuilder out = d.newBuilder(n);
-                RoundingMode decimalMode = mode == RoundingMode.HALF_EVEN && name.equals("round") ? RoundingMode.HALF_UP
-                        : mode;
                 for (int i = 0; i < n; i++) {
                     BigDecimal value = new BigDecimal(WideIntegers.at(columns[0], i), d.scale());
                     BigDecimal rounded = scale >= d.scale() ? value
-                            : value.setScale(scale, decimalMode).setScale(d.scale());
+                            : value.setScale(scale, exactMode).setScale(d.scale());
                     WideIntegers.append(out, rounded.unscaledValue());
                 }
                 return out.build();

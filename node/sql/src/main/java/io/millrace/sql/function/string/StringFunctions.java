@@ -1,6 +1,7 @@
 package io.millrace.sql.function.string;
 
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.ArgumentCasts;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
@@ -22,6 +23,7 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
@@ -41,8 +43,8 @@ public final class StringFunctions implements FunctionFamily {
         r.add("lengthUTF8", List.of("char_length", "CHAR_LENGTH", "CHARACTER_LENGTH", "character_length"),
                 (a, c) -> Kernels
                         .measureString("lengthUTF8", a, NumberType.UINT64, StringFunctions::codePoints));
-        r.add("empty", (a, c) -> emptiness("empty", a, 1));
-        r.add("notEmpty", (a, c) -> emptiness("notEmpty", a, 0));
+        r.add("empty", ArgumentCasts.asBytes(IpType.class::isInstance, (a, c) -> emptiness("empty", a, 1)));
+        r.add("notEmpty", ArgumentCasts.asBytes(IpType.class::isInstance, (a, c) -> emptiness("notEmpty", a, 0)));
         r.add("lower", List.of("lcase"),
                 (a, c) -> Kernels.mapString("lower", a, (b, from, end, out) -> letters(b, from, end, out,
                         'A', 'Z')),

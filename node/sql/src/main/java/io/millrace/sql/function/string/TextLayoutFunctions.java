@@ -64,7 +64,7 @@ public final class TextLayoutFunctions implements FunctionFamily {
     private static Resolved bar(List<Argument> a) {
         Signatures.count("bar", a, 3, 4);
         for (Argument argument : a) {
-            if (!NumberRules.isNumber(argument.type()) && !(argument.type() instanceof DecimalType)) {
+            if (!NumberRules.isAnyNumber(argument.type()) && !(argument.type() instanceof DecimalType)) {
                 throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                         "All arguments for function bar must be numeric");
             }

@@ -82,6 +82,11 @@ public final class NumberRules {
         return type instanceof NumberType || type == BoolType.BOOL;
     }
 
+    /** As {@link #isNumber}, and integers of more than 64 bits too. */
+    public static boolean isAnyNumber(DataType type) {
+        return isNumber(type) || type.isWholeNumber();
+    }
+
     /** The number type behind numbers and Bool, or null. */
     public static @Nullable NumberType number(DataType type) {
         return type instanceof NumberType n ? n : type == BoolType.BOOL ? NumberType.UINT8 : null;
