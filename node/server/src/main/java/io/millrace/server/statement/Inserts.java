@@ -14,6 +14,7 @@ import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.insert.TableWriter;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
+import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
@@ -154,7 +155,7 @@ final class Inserts {
         long blockBytes = Math.min(number(settings, "min_insert_block_size_bytes"), mostBlockBytes(context));
         try (SelectResult result = SelectExecutor.execute(query, context, tables)) {
             SelectedColumns selected = new SelectedColumns(result.schema(), target,
-                    text(settings, "insert_null_as_default").equals("1"), context.serverZone());
+                    text(settings, "insert_null_as_default").equals("1"), CastSettings.of(context));
             BlockGatherer gathered = new BlockGatherer(target, context.allowance());
             OmittedMask omitted = mask(columns);
             for (Block block = result.next(); block != null; block = result.next()) {

@@ -5,13 +5,13 @@ import io.millrace.sql.execution.BlockCast;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.CastContext;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
-import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,7 @@ final class SelectedColumns {
      * @param nullAsDefault {@code insert_null_as_default}; without it such a NULL is an error
      * @throws io.millrace.values.error.UserException the columns do not fit in number or type
      */
-    SelectedColumns(Schema source, Schema target, boolean nullAsDefault, ZoneId zone) {
+    SelectedColumns(Schema source, Schema target, boolean nullAsDefault, CastContext casts) {
         this.target = target;
         this.nullMeansDefault = new boolean[target.size()];
         List<Field> wide = new ArrayList<>();
@@ -46,9 +46,9 @@ final class SelectedColumns {
             wide.add(nullMeansDefault[i] ? new Field(field.name(), new NullableType(inner)) : field);
             narrow.add(nullMeansDefault[i] ? new Field(field.name(), inner) : field);
         }
-        this.nullable = BlockCast.byPosition(source, new Schema(wide), zone);
+        this.nullable = BlockCast.byPosition(source, new Schema(wide), casts);
         this.plain = new Schema(narrow);
-        this.complete = BlockCast.byPosition(plain, target, zone);
+        this.complete = BlockCast.byPosition(plain, target, casts);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.millrace.server.statement;
 import io.millrace.formats.input.ValuesExpressionFallback;
 import io.millrace.sql.execution.BlockCast;
 import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.QueryContext;
@@ -34,7 +35,7 @@ final class ValuesExpressions implements ValuesExpressionFallback {
             return false;
         }
         Schema given = new Schema(List.of(new Field(field.name(), compiled.fields().getFirst().type())));
-        Column converted = BlockCast.byName(given, new Schema(List.of(field)), context.serverZone())
+        Column converted = BlockCast.byPosition(given, new Schema(List.of(field)), CastSettings.of(context))
                 .apply(new Block(given, List.of(value), 1))
                 .column(0);
         if (!context.setting("input_format_integer_overflow").orElse("").equals("wrap")) {

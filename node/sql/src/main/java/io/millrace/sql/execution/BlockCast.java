@@ -5,6 +5,7 @@ import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.CastContext;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
@@ -13,6 +14,7 @@ import io.millrace.values.type.Schema;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Fits blocks of one schema to another: what INSERT SELECT and a materialized view's target do. Columns whose type is right
@@ -25,7 +27,7 @@ public final class BlockCast {
     private final Schema source;
     private final boolean identity;
 
-    private BlockCast(Schema source, Schema target, int[] sources, ZoneId serverZone) {
+    private BlockCast(Schema source, Schema target, int[] sources, CastContext casts) {
         this.source = source;
         this.target = target;
         this.sources = sources;
@@ -35,7 +37,7 @@ public final class BlockCast {
             DataType to = target.field(i).type();
             same &= sources[i] == i;
             conversions[i] = sources[i] < 0 ? column -> column
-                    : Casts.of(source.field(sources[i]).type(), to, serverZone);
+                    : casts.between(source.field(sources[i]).type(), to);
         }
         this.identity = same;
     }
@@ -45,7 +47,7 @@ public final class BlockCast {
      *
      * @throws UserException NUMBER_OF_COLUMNS_DOESNT_MATCH (20), CANNOT_CONVERT_TYPE (70)
      */
-    public static BlockCast byPosition(Schema source, Schema target, ZoneId serverZone) {
+    public static BlockCast byPosition(Schema source, Schema target, CastContext casts) {
         if (source.size() != target.size()) {
             throw new UserException(ErrorCode.NUMBER_OF_COLUMNS_DOESNT_MATCH,
                     "Number of columns doesn't match (source: " + source
@@ -55,7 +57,7 @@ public final class BlockCast {
         for (int i = 0; i < sources.length; i++) {
             sources[i] = i;
         }
-        return new BlockCast(source, target, sources, serverZone);
+        return new BlockCast(source, target, sources, casts);
     }
 
     /**
@@ -69,7 +71,7 @@ public final class BlockCast {
         for (int i = 0; i < sources.length; i++) {
             sources[i] = source.indexOf(target.field(i).name());
         }
-        return new BlockCast(source, target, sources, serverZone);
+        return new BlockCast(source, target, sources, Casts.context(serverZone, Map.of()));
     }
 
     public Schema target() {

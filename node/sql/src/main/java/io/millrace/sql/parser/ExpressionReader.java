@@ -45,10 +45,12 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Expressions down to operators; what operators join is read by {@link PrimaryReader}. Owned by one parse. */
 final class ExpressionReader {
+    private static final Pattern LONG_INTEGERS = Pattern.compile("(?=.*\\d{19})(?!.*[\\d\\]][-\\[])[-\\d,\\[\\]]++");
 
     /** Of expressions in expressions, as ClickHouse's {@code max_ast_depth}. */
     private static final int MAX_DEPTH = 1000;
@@ -255,7 +257,8 @@ final class ExpressionReader {
     /** A number is cast from its text, so that no digit of a Decimal is lost, as in ClickHouse. */
     private Expression cast(TypeCastContext context, boolean negative) {
         TypeName type = TypeReader.read(context.typeName());
-        if (context.operand() instanceof PrimaryOperandContext primary && isNumber(primary)) {
+        if (context.operand() instanceof PrimaryOperandContext primary
+                && (isNumber(primary) || isArrayOfLongIntegers(primary))) {
             return new Cast(new StringLiteral((negative ? "-" : "") + primary.getText()), type);
         }
         return new Cast(operand(context.operand(), negative), type);
@@ -270,6 +273,11 @@ final class ExpressionReader {
             case TypeCastContext cast -> startsWithNumber(cast.operand());
             default -> false;
         };
+    }
+
+    /** An array of integers, one of which may need more than 64 bits. */
+    private static boolean isArrayOfLongIntegers(PrimaryOperandContext context) {
+        return context.getStart().getText().equals("[") && LONG_INTEGERS.matcher(context.getText()).matches();
     }
 
     private static boolean isNumber(PrimaryOperandContext context) {

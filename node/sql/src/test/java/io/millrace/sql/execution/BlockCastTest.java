@@ -3,6 +3,7 @@ package io.millrace.sql.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.values.cast.Casts;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
@@ -12,6 +13,7 @@ import io.millrace.values.type.Schema;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class BlockCastTest {
@@ -29,14 +31,15 @@ class BlockCastTest {
     void passesABlockOfTheSameSchemaOnAsItIs() {
         Block block = Blocks.of("SELECT 1 AS a, 'x' AS b");
         assertThat(BlockCast.byName(block.schema(), block.schema(), ZoneOffset.UTC).apply(block)).isSameAs(block);
-        assertThat(BlockCast.byPosition(block.schema(), block.schema(), ZoneOffset.UTC).apply(block)).isSameAs(block);
+        assertThat(BlockCast.byPosition(block.schema(), block.schema(), Casts.context(ZoneOffset.UTC, Map.of()))
+                .apply(block)).isSameAs(block);
     }
 
     @Test
     void convertsByPositionWhateverTheNames() {
         Block block = Blocks.of("SELECT '5' AS a, 7 AS b, toLowCardinality('q') AS c, '2020-01-02 03:04:05' AS d");
         Schema target = schema("w", "UInt64", "x", "LowCardinality(String)", "y", "String", "z", "DateTime('UTC')");
-        Block out = BlockCast.byPosition(block.schema(), target, ZoneOffset.UTC).apply(block);
+        Block out = BlockCast.byPosition(block.schema(), target, Casts.context(ZoneOffset.UTC, Map.of())).apply(block);
         assertThat(out.schema()).isEqualTo(target);
         assertThat(Blocks.text(out)).containsExactly("5|7|q|2020-01-02 03:04:05");
     }
@@ -74,7 +77,8 @@ class BlockCastTest {
     @Test
     void refusesAnotherNumberOfColumns() {
         Schema two = schema("a", "UInt8", "b", "UInt8");
-        assertThatThrownBy(() -> BlockCast.byPosition(two, schema("a", "UInt8"), ZoneOffset.UTC))
+        assertThatThrownBy(
+                () -> BlockCast.byPosition(two, schema("a", "UInt8"), Casts.context(ZoneOffset.UTC, Map.of())))
                 .isInstanceOfSatisfying(
                         UserException.class,
                         e -> assertThat(e.code()).isEqualTo(ErrorCode.NUMBER_OF_COLUMNS_DOESNT_MATCH));

@@ -10,7 +10,10 @@ import io.millrace.sql.function.array.LambdaFunctions;
 import io.millrace.sql.function.array.TupleFunctions;
 import io.millrace.sql.function.conversion.AccurateCastFunctions;
 import io.millrace.sql.function.conversion.ConversionFunctions;
+import io.millrace.sql.function.conversion.ReinterpretFunctions;
 import io.millrace.sql.function.hash.HashFunctions;
+import io.millrace.sql.function.ip.IpNetworkFunctions;
+import io.millrace.sql.function.ip.IpTextFunctions;
 import io.millrace.sql.function.json.JsonFunctions;
 import io.millrace.sql.function.json.JsonMergeFunctions;
 import io.millrace.sql.function.json.SimpleJsonFunctions;
@@ -53,6 +56,8 @@ public final class BuiltInFunctions {
             new DivisionFunctions(),
             new EncodingFunctions(),
             new HashFunctions(),
+            new IpNetworkFunctions(),
+            new IpTextFunctions(),
             new JsonFunctions(),
             new JsonMergeFunctions(),
             new LambdaFunctions(),
@@ -61,6 +66,7 @@ public final class BuiltInFunctions {
             new MathFunctions(),
             new ParseTimeFunctions(),
             new RegexpGroupFunctions(),
+            new ReinterpretFunctions(),
             new SearchFunctions(),
             new ServerFunctions(),
             new SimpleJsonFunctions(),

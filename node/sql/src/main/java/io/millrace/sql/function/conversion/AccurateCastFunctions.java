@@ -1,6 +1,7 @@
 package io.millrace.sql.function.conversion;
 
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.ExactOrder;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
@@ -26,13 +27,16 @@ import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.enumeration.EnumType;
+import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.wide.WideIntegerType;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.function.IntToDoubleFunction;
 
 /** accurateCast and its kin: CAST that does not wrap, round or cut numbers. */
 public final class AccurateCastFunctions implements FunctionFamily {
@@ -57,17 +61,32 @@ public final class AccurateCastFunctions implements FunctionFamily {
             return TextCasts.fromTextOrNull(to, zone, true, true);
         }
         Conversion conversion = Casts.of(from, to.inner(), zone);
-        if (NumberRules.isNumber(from) && (to.inner() instanceof NumberType || to.inner() instanceof DateTimeType)) {
+        if (NumberRules.isNumber(from) && (to.inner() instanceof NumberType || to.inner() instanceof DateTimeType
+                || to.inner() == IpType.IPV4)) {
             NumberType target = to.inner() instanceof NumberType n ? n : NumberType.UINT32;
             return column -> ColumnShapes.withMask(conversion.apply(column), misfits(column, from, target));
         }
-        return column -> {
+        Conversion orNull = column -> {
             try {
                 return ColumnShapes.withMask(conversion.apply(column), null);
             } catch (UserException e) {
                 return rowByRow(conversion, to, column);
             }
         };
+        boolean mayChange = from instanceof WideIntegerType
+                && (to.inner() instanceof NumberType || to.inner() instanceof DateTimeType)
+                || to.inner() instanceof WideIntegerType && NumberRules.isAnyNumber(from);
+        return mayChange ? column -> nullIfChanged(from, column, to.inner(), orNull.apply(column)) : orNull;
+    }
+
+    private static Column nullIfChanged(DataType from, Column given, DataType to, Column converted) {
+        Column values = ColumnShapes.withoutNulls(converted);
+        IntToDoubleFunction order = ExactOrder.of(from, given, to, values);
+        byte[] nulls = new byte[given.rowCount()];
+        for (int row = 0; row < nulls.length; row++) {
+            nulls[row] = (byte) (converted.isNull(row) || order.applyAsDouble(row) != 0 ? 1 : 0);
+        }
+        return ColumnShapes.withMask(values, nulls);
     }
 
     private static Column rowByRow(Conversion conversion, NullableType to, Column column) {
@@ -141,7 +160,7 @@ public final class AccurateCastFunctions implements FunctionFamily {
             };
         }
         DataType plain = TypeTraits.plain(to);
-        if (NothingType.isNothing(from) || !NumberRules.isNumber(TypeTraits.plain(from))
+        if (NothingType.isNothing(from) || !NumberRules.isAnyNumber(TypeTraits.plain(from))
                 && !StringType.isStringLike(TypeTraits.plain(from))
                 || plain == StringType.STRING || plain instanceof EnumType || plain instanceof ArrayType) {
             return Casts.of(from, to, zone);
@@ -193,14 +212,15 @@ public final class AccurateCastFunctions implements FunctionFamily {
         });
     }
 
-    private static Resolved orDefault(List<Argument> a, FunctionContext c) {
+    /** The kernel reads only the first and the last column. */
+    static Resolved orDefault(List<Argument> a, FunctionContext c) {
         Signatures.count("accurateCastOrDefault", a, 2, 3);
         Resolved attempt = orNull("accurateCastOrDefault", a, c);
         DataType to = TypeTraits.withoutNullable(attempt.type());
         Conversion toDefault = a.size() == 3 ? Casts.of(a.get(2).type(), to, c.serverZone()) : null;
         return new Resolved(to, (columns, n) -> {
             Column tried = Columns.full(attempt.kernel().apply(columns, n));
-            Column other = toDefault == null ? Columns.defaults(to, n) : toDefault.apply(columns[2]);
+            Column other = toDefault == null ? Columns.defaults(to, n) : toDefault.apply(columns[columns.length - 1]);
             ColumnBuilder out = to.newBuilder(n);
             for (int i = 0; i < n; i++) {
                 out.appendFrom(tried.isNull(i) ? other : ColumnShapes.withoutNulls(tried), i);

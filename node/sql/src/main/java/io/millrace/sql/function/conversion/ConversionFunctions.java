@@ -1,6 +1,7 @@
 package io.millrace.sql.function.conversion;
 
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
@@ -19,6 +20,7 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberRules;
@@ -29,9 +31,12 @@ import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
 import io.millrace.values.type.uuid.UuidType;
+import io.millrace.values.type.wide.WideIntegerType;
 import java.time.DateTimeException;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** toUInt8 and its kin with OrZero, OrNull and OrDefault; CAST; what only changes a column's shape. */
@@ -40,6 +45,12 @@ public final class ConversionFunctions implements FunctionFamily {
 
     @Override
     public void register(FunctionRegistry.Registration r) {
+        for (DataType type : Stream.<DataType> concat(Stream.of(WideIntegerType.values()), Stream.of(IpType.values()))
+                .toList()) {
+            String name = "to" + type.text();
+            withOrZeroAndOrNull(r, name, (a, from) -> type, 1);
+            r.add(name + "OrDefault", (a, c) -> accurateOrDefault(name + "OrDefault", a, type, c), Trait.HANDLES_NULLS);
+        }
         for (NumberType type : NumberType.values()) {
             family(r, "to" + type.text(), (a, from) -> type, 1);
         }
@@ -93,6 +104,11 @@ public final class ConversionFunctions implements FunctionFamily {
     }
 
     private static void family(FunctionRegistry.Registration r, String name, Target target, int most) {
+        withOrZeroAndOrNull(r, name, target, most);
+        r.add(name + "OrDefault", (a, c) -> orDefault(name + "OrDefault", a, target, most, c));
+    }
+
+    private static void withOrZeroAndOrNull(FunctionRegistry.Registration r, String name, Target target, int most) {
         Trait[] anyCase = name.equals("toUnixTimestamp") ? new Trait[] {Trait.MAY_THROW, Trait.ANY_CASE}
                 : new Trait[] {Trait.MAY_THROW};
         r.add(name, (a, c) -> {
@@ -105,7 +121,17 @@ public final class ConversionFunctions implements FunctionFamily {
         }, anyCase);
         r.add(name + "OrZero", (a, c) -> orZero(name + "OrZero", a, target, most, c));
         r.add(name + "OrNull", (a, c) -> orNull(name + "OrNull", a, target, most, c));
-        r.add(name + "OrDefault", (a, c) -> orDefault(name + "OrDefault", a, target, most, c));
+    }
+
+    private static Resolved accurateOrDefault(String name, List<Argument> a, DataType to, FunctionContext c) {
+        Signatures.count(name, a, 1, 2);
+        if (a.size() == 2 && !a.getLast().type().equals(to)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "The default value of function " + name + " must be "
+                    + to.text() + ", not " + a.getLast().type().text());
+        }
+        List<Argument> withType = new ArrayList<>(a);
+        withType.add(1, new Argument(StringType.STRING, ColumnShapes.string(to.text())));
+        return AccurateCastFunctions.orDefault(withType, c);
     }
 
     private static Resolved inZone(String name, List<Argument> a, DataType to, FunctionContext c) {
@@ -193,7 +219,7 @@ public final class ConversionFunctions implements FunctionFamily {
     }
 
     private static Resolved cast(DataType from, DataType to, FunctionContext context) {
-        Conversion conversion = Casts.of(from, to, context.serverZone());
+        Conversion conversion = CastSettings.of(context).between(from, to);
         return new Resolved(to, (columns, n) -> conversion.apply(columns[0]));
     }
 
