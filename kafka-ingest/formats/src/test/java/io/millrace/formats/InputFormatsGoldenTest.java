@@ -3,6 +3,7 @@ package io.millrace.formats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -13,11 +14,15 @@ final class InputFormatsGoldenTest {
     }
 
     static List<Golden> otherFormats() {
-        return Golden.load("other-formats.txt");
+        return Stream.of("other-formats.txt", "wide-and-ip-inputs.txt")
+                .flatMap(file -> Golden.load(file).stream())
+                .toList();
     }
 
     static List<Golden> inputRules() {
-        return Golden.load("input-rules.txt");
+        return Stream.of("input-rules.txt", "wide-and-ip-rules.txt")
+                .flatMap(file -> Golden.load(file).stream())
+                .toList();
     }
 
     @ParameterizedTest

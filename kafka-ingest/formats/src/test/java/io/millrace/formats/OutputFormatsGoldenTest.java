@@ -27,7 +27,9 @@ final class OutputFormatsGoldenTest {
             "Native");
 
     static List<Golden> outputs() {
-        return Stream.of("outputs.txt", "tuple-outputs.txt").flatMap(file -> Golden.load(file).stream()).toList();
+        return Stream.of("outputs.txt", "tuple-outputs.txt", "wide-and-ip-outputs.txt")
+                .flatMap(file -> Golden.load(file).stream())
+                .toList();
     }
 
     @ParameterizedTest

@@ -28,7 +28,9 @@ class AnyArgumentsTest {
             "toLowCardinality('q')", "toLowCardinality(toNullable('z'))", "CAST(5, 'LowCardinality(Nullable(UInt8))')",
             "materialize('m')", "materialize(3)", "number", "toString(number)", "if(number = 1, NULL, number)",
             "if(number = 1, NULL, 's')", "(1, 'a')", "(number, NULL)", "tuple()", "[(number, 'a')]",
-            "if(number = 1, NULL, (1, [2]))", "'day'", "'UTC'", "'{\"a\":1}'");
+            "if(number = 1, NULL, (1, [2]))", "toIPv4(number)", "toIPv6('::1')", "toInt128(-1)", "toUInt128(number)",
+            "toInt256(number - 1)", "toUInt256(-1)", "[toInt128(number)]",
+            "'day'", "'UTC'", "'{\"a\":1}'");
 
     private final Random random = new Random(SEED);
     private final List<String> faults = new ArrayList<>();

@@ -4,6 +4,7 @@ import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberType;
@@ -54,10 +55,16 @@ public final class ColumnFixtures {
             "Array(Tuple(a Int32, b Int32))", "Map(LowCardinality(String), String)",
             "Map(UInt64, Map(String, Array(LowCardinality(Nullable(String)))))").map(DataTypes::parse).toList();
 
+    private static final List<DataType> WIDE_AND_IP_TYPES = Stream
+            .of("Int128", "UInt128", "Int256", "UInt256", "IPv4", "IPv6", "Nullable(UInt128)",
+                    "LowCardinality(Int256)", "LowCardinality(IPv4)", "LowCardinality(Nullable(IPv6))", "Array(IPv6)")
+            .map(DataTypes::parse)
+            .toList();
+
     private ColumnFixtures() {}
 
     public static Stream<DataType> allTypes() {
-        return Stream.of(TYPES, TUPLE_TYPES).flatMap(List::stream);
+        return Stream.of(TYPES, TUPLE_TYPES, WIDE_AND_IP_TYPES).flatMap(List::stream);
     }
 
     public static Column column(DataType type, int rowCount, Draw draw, Random random) {
@@ -183,8 +190,8 @@ public final class ColumnFixtures {
         if (plain == StringType.STRING) {
             byte[] bytes = bytes(draw, random, state);
             to.append(bytes, 0, bytes.length);
-        } else if (plain instanceof FixedStringType f) {
-            byte[] bytes = fixed(f.lengthBytes(), draw, random, state);
+        } else if (plain instanceof FixedStringType || TypeTraits.widthBytes(plain) > 8) {
+            byte[] bytes = fixed(TypeTraits.widthBytes(plain), draw, random, state);
             to.append(bytes, 0, bytes.length);
         } else if (plain instanceof NumberType n && n.isFloating()) {
             to.appendBits(Float.floatToRawIntBits((float) floating(draw, random, state)));
