@@ -54,7 +54,7 @@ final class SecureZooKeeperIT {
 
             makeCertificates(); // of a new authority of the same name, in the same files
             try (SecureZooKeeper _ = SecureZooKeeper.start(dir.resolve("zookeeper"), port, authority, "server")) {
-                node.awaitLogged("(?s)is lost; trying on.*Connected to ZooKeeper");
+                node.awaitLogged("(?s)is lost; retrying.*Connected to ZooKeeper");
                 assertThat(node.ask("INSERT INTO t VALUES (1)")).isEmpty();
             }
         }

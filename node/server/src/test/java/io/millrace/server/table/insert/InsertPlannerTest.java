@@ -85,7 +85,7 @@ final class InsertPlannerTest {
 
     @Test
     void aCircleIsRefused() {
-        assertRefused(ErrorCode.TOO_DEEP_RECURSION, "circle", "s", SOURCE,
+        assertRefused(ErrorCode.TOO_DEEP_RECURSION, "cycle", "s", SOURCE,
                 "CREATE TABLE t (a UInt64, b UInt64) ENGINE = Null",
                 "CREATE MATERIALIZED VIEW v TO t AS SELECT a, b FROM s",
                 "CREATE MATERIALIZED VIEW w TO s AS SELECT a, b FROM t");
