@@ -58,6 +58,34 @@ class MemoryTargetIT {
                 .toList());
     }
 
+    @Test
+    @Timeout(900)
+    void tuplesMapsAndNestedColumnsGoFromKafkaToParts() throws Exception {
+        SqlClient sql = cluster.nodes().getFirst().sql();
+        Topics.create(cluster.bootstrap(), "spans", 2);
+        String columns = " (scope Tuple(name String, version UInt8), tags Map(LowCardinality(String), String),"
+                + " events Nested(name String, tags Map(String, UInt8)))";
+        sql.run("CREATE TABLE spans" + columns + " ENGINE = MergeTree ORDER BY scope");
+        sql.run("CREATE TABLE spans_queue" + columns + " ENGINE = Kafka SETTINGS kafka_broker_list = '"
+                + cluster.bootstrap()
+                + "', kafka_topic_list = 'spans', kafka_group_name = 'spans', kafka_format = 'JSONEachRow',"
+                + " kafka_flush_interval_ms = 100, kafka_skip_broken_messages = 1, input_format_import_nested_json = 1");
+        try (Messages messages = new Messages(cluster.bootstrap(), "spans")) {
+            messages.send(1,
+                    """
+                    {"scope":{"version":2,"name":"a"},"tags":{"k":"v","n":1},"events":{"name":["e"],"tags":[{"x":3}]}}""");
+            messages.send(0, "{\"tags\":{\"left\":\"over\",\"broken\"}}");
+            messages.send(0, "{\"scope\":{\"name\":\"b\"},\"tags\":{\"k\":\"w\"}}");
+            messages.flush();
+        }
+        sql.run("CREATE MATERIALIZED VIEW spans_mv TO spans AS SELECT * FROM spans_queue");
+        Await.until("2 spans", TIMEOUT, () -> sql.number("SELECT count() FROM spans") == 2);
+
+        assertThat(sql.rows("SELECT * FROM spans ORDER BY scope")).containsExactly(
+                List.of("('a',2)", "{'k':'v','n':'1'}", "['e']", "[{'x':3}]"),
+                List.of("('b',0)", "{'k':'w'}", "[]", "[]"));
+    }
+
     /** Here because this node ingests, and has nothing else to do. */
     @Test
     @Order(Integer.MAX_VALUE)

@@ -95,7 +95,7 @@ final class ValuesReader extends RowReader {
             }
             failure = notAnExpression(column, b, p, end, q);
         } catch (ParseFailure e) {
-            if (e.code() == ErrorCode.ARGUMENT_OUT_OF_BOUND && isLiteral(delimiter, b, p, end)) {
+            if (e.code() == ErrorCode.ARGUMENT_OUT_OF_BOUND && (b[p] == '{' || isLiteral(delimiter, b, p, end))) {
                 throw fields.ofColumn(e, column);
             }
             failure = e.code() == ErrorCode.UNKNOWN_ELEMENT_OF_ENUM ? e

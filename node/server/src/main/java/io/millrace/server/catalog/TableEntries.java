@@ -11,7 +11,6 @@ import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
-import io.millrace.values.type.array.ArrayType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -129,7 +128,7 @@ final class TableEntries {
             case NullableType n -> n;
             case LowCardinalityType lc when lc.inner() instanceof NullableType -> lc;
             case LowCardinalityType lc -> new LowCardinalityType(new NullableType(lc.inner()));
-            case ArrayType a -> throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+            case DataType a when !a.canBeNullable() -> throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "Nested type " + a.text() + " cannot be inside Nullable type");
             default -> new NullableType(type);
         };

@@ -6,6 +6,9 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +31,12 @@ final class TableRules {
             if (before.filter(b -> b.columns().contains(column)).isEmpty()) {
                 refuse(column.written().ttl() != null, "TTL of column " + column.name(), table.name());
                 column.written().codecs().forEach(codec -> checkCodec(column, codec));
+                if (!table.kind().isView() && TypeTraits.contains(column.type(),
+                        t -> t instanceof NullableType n && n.inner() instanceof TupleType)) {
+                    throw new UserException(ErrorCode.ILLEGAL_COLUMN,
+                            "Column " + column.name() + " has type " + column.type().text()
+                                    + ", but a tuple in a table cannot be Nullable; make its elements Nullable");
+                }
             }
         }
     }

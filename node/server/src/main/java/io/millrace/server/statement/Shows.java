@@ -26,6 +26,7 @@ import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.number.NumberType;
@@ -106,8 +107,8 @@ final class Shows {
         boolean withSubcolumns = settings.text("describe_include_subcolumns").filter("1"::equals).isPresent();
         List<List<String>> rows = switch (s.source()) {
             case FromItem.Table t -> ofTable(t.name().inDatabase(context.currentDatabase()), context);
-            case FromItem.QuerySource q -> ofSchema(SelectExecutor.describe(q.query(), context, tables));
-            default -> ofSchema(SelectExecutor.describe(all(s.source()), context, tables));
+            case FromItem.QuerySource q -> ofSchema(SelectExecutor.describe(q.query(), context, tables), context);
+            default -> ofSchema(SelectExecutor.describe(all(s.source()), context, tables), context);
         };
         Answer answer = texts(
                 List.of("name", "type", "default_type", "default_expression", "comment", "codec_expression",
@@ -137,14 +138,21 @@ final class Shows {
         List<List<String>> rows = new ArrayList<>();
         for (ColumnDefinition c : definition.columns()) {
             boolean isPlain = c.kind() == ColumnDefinition.Kind.PLAIN;
-            rows.add(List.of(c.name(), c.type().text(), isPlain ? "" : c.kind().name(),
+            rows.add(List.of(c.name(), typeText(c.type(), context), isPlain ? "" : c.kind().name(),
                     c.expression() == null ? "" : SqlText.format(c.expression()), c.comment(), "", ""));
         }
         return rows;
     }
 
-    private static List<List<String>> ofSchema(Schema schema) {
-        return schema.fields().stream().map(f -> List.of(f.name(), f.type().text(), "", "", "", "", "")).toList();
+    private static String typeText(DataType type, QueryContext context) {
+        return context.setting("print_pretty_type_names").orElse("1").equals("1") ? type.prettyText(0) : type.text();
+    }
+
+    private static List<List<String>> ofSchema(Schema schema, QueryContext context) {
+        return schema.fields()
+                .stream()
+                .map(f -> List.of(f.name(), typeText(f.type(), context), "", "", "", "", ""))
+                .toList();
     }
 
     Answer exists(Statement.Exists s, QueryContext context) {

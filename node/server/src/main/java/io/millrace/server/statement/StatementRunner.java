@@ -1,6 +1,7 @@
 package io.millrace.server.statement;
 
 import io.millrace.coordination.meter.Meters;
+import io.millrace.server.catalog.NestedColumns;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.ddl.DdlService;
@@ -316,7 +317,8 @@ public final class StatementRunner implements QueryService {
         // IF NOT EXISTS leaves a table that is there alone, with its rows.
         boolean isThere = statement instanceof DdlStatement.CreateTable create && create.ifNotExists()
                 && catalog.catalog().entry(create.name().inDatabase(database)).isPresent();
-        ddl.execute(statement, database, timeout, query -> columns(query, context));
+        NestedColumns nested = new NestedColumns(catalog.catalog(), database, text(settings, NestedColumns.SETTING));
+        ddl.execute(nested.flatten(statement), database, timeout, query -> columns(query, context));
         if (!isThere && statement instanceof DdlStatement.CreateTable create
                 && create.as() instanceof DdlStatement.CreateSource.OfQuery query) {
             inserts.fill(create.name().inDatabase(database), query.query(), effective, context);

@@ -226,7 +226,7 @@ final class DdlText {
     void column(ColumnDefinition column) {
         out.text(SqlText.quotedIdentifier(column.name()));
         if (column.type() != null) {
-            out.text(" ").text(SqlText.type(column.type()));
+            out.text(" ").text(SqlText.columnType(column.type()));
         }
         if (column.nullable() != null) {
             out.text(column.nullable() ? " NULL" : " NOT NULL");

@@ -27,6 +27,8 @@ public final class SqlText {
             "else", "in", "like", "ilike", "between", "is", "as", "true", "false", "inf", "nan", "with", "into",
             "except", "intersect");
 
+    private static final int ONE_LINE = -1;
+
     private SqlText() {}
 
     /** The statement over several lines, without a semicolon. */
@@ -61,24 +63,36 @@ public final class SqlText {
     /** {@code Array(LowCardinality(String))}. */
     public static String type(TypeName type) {
         StringBuilder out = new StringBuilder();
-        type(type, out);
+        type(type, ONE_LINE, out);
         return out.toString();
     }
 
-    private static void type(TypeName type, StringBuilder out) {
+    /** The type in a list of columns: a tuple of several elements has each on its own line. */
+    static String columnType(TypeName type) {
+        StringBuilder out = new StringBuilder();
+        type(type, 1, out);
+        return out.toString();
+    }
+
+    private static void type(TypeName type, int indent, StringBuilder out) {
         out.append(BARE.matcher(type.name().replace(' ', '_')).matches() ? type.name() : quotedIdentifier(type.name()));
         if (type.arguments().isEmpty()) {
             return;
         }
+        boolean hasLines = indent != ONE_LINE && type.name().equals("Tuple") && type.arguments().size() > 1;
+        int inner = hasLines ? indent + 1 : indent;
+        String line = hasLines ? "\n" + "    ".repeat(inner) : "";
         String separator = "(";
         for (TypeName.Argument argument : type.arguments()) {
-            out.append(separator);
-            separator = ", ";
+            out.append(separator).append(line);
+            separator = hasLines ? "," : ", ";
             switch (argument) {
-                case TypeName.Argument.Type nested -> type(nested.type(), out);
+                case TypeName.Argument.Type nested -> type(nested.type(), inner, out);
                 case TypeName.Argument.Field field -> {
-                    out.append(columnName(field.name())).append(' ');
-                    type(field.type(), out);
+                    out.append(
+                            type.name().equalsIgnoreCase("JSON") ? columnName(field.name()) : identifier(field.name()))
+                            .append(' ');
+                    type(field.type(), inner, out);
                 }
                 case TypeName.Argument.Text text -> {
                     out.append(string(text.text()));

@@ -20,6 +20,11 @@ public interface DataType {
     /** ClickHouse's canonical text, e.g. {@code DateTime64(3, 'UTC')}. */
     String text();
 
+    /** The text as DESCRIBE shows it: each element of a named tuple on its own line, one step further in than {@code indent}. */
+    default String prettyText(int indent) {
+        return text();
+    }
+
     /** How the values lie in a column and in a part. Durable: the shape of a released type never changes. */
     Shape shape();
 

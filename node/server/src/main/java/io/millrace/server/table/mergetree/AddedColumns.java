@@ -4,7 +4,9 @@ import io.millrace.server.catalog.CatalogColumn;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.AliasColumns;
 import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.TableLayout;
@@ -16,7 +18,9 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.array.ArrayType;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The values of columns in parts that are older than they: the DEFAULT expression, computed from the row's other columns where it
@@ -41,11 +46,28 @@ public final class AddedColumns {
         this.layout = layout;
         AliasColumns aliases = new AliasColumns(entry);
         for (CatalogColumn column : entry.columns()) {
-            Expression expression = aliases.expressionOf(column);
+            Expression written = aliases.expressionOf(column);
+            Expression expression = written == null ? nestedDefault(entry, column) : written;
             if (expression != null && layout.column(column.name()) != null) {
                 compile(column, expression, contexts);
             }
         }
+    }
+
+    /** An array that was added to a nested table is as long as the oldest plain array of that table. Null for other columns. */
+    private static @Nullable Expression nestedDefault(TableEntry entry, CatalogColumn column) {
+        String prefix = column.name().substring(0, column.name().indexOf('.') + 1);
+        if (prefix.length() < 2 || !(column.type() instanceof ArrayType)) {
+            return null;
+        }
+        return entry.columns()
+                .stream()
+                .filter(c -> c.id() < column.id() && c.name().startsWith(prefix) && c.type() instanceof ArrayType
+                        && c.written().defaultKind() == null)
+                .min(Comparator.comparingInt(CatalogColumn::id))
+                .map(oldest -> SqlParser.parseExpression("arrayResize(CAST([], " + SqlText.string(column.type().text())
+                        + "), length(" + SqlText.quotedIdentifier(oldest.name()) + "))"))
+                .orElse(null);
     }
 
     private void compile(CatalogColumn column, Expression expression, Supplier<QueryContext> contexts) {

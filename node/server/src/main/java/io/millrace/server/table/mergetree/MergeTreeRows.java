@@ -31,21 +31,20 @@ public final class MergeTreeRows {
         this.sorting = CompiledExpressions.compile(meaning.sortingKey(), schema, contexts);
         this.partition = CompiledExpressions.compile(meaning.partitionKey(), schema, contexts);
         for (Field key : sorting.fields()) {
-            if (key.type().isNullable() && !meaning.allowsNullableKey()) {
+            if ((key.type().isNullable()
+                    || hasTuple(key.type()) && TypeTraits.contains(key.type(), DataType::isNullable))
+                    && !meaning.allowsNullableKey()) {
                 throw new UserException(ErrorCode.ILLEGAL_COLUMN,
                         "Sorting key contains nullable columns, but merge tree setting"
                                 + " `allow_nullable_key` is disabled: " + key.name());
             }
         }
-        sorting.fields().forEach(MergeTreeRows::requireStorable);
-        partition.fields().forEach(MergeTreeRows::requireStorable);
+        types(partition.fields()).stream().filter(MergeTreeRows::hasTuple).forEach(PartitionIds::checkType);
     }
 
-    private static void requireStorable(Field key) {
-        if (TypeTraits.contains(key.type(), TupleType.class::isInstance)) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "Not supported: a tuple as a value of a table's key: " + key.name());
-        }
+    /** Only such keys are checked at every depth: stored tables may have other keys that would fail, and they must still open. */
+    private static boolean hasTuple(DataType type) {
+        return TypeTraits.contains(type, TupleType.class::isInstance);
     }
 
     /** @param maxPartitions table partitions that one block may touch; 0 is no limit */

@@ -19,11 +19,25 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** Any number of values of {@code element}. */
-public record ArrayType(DataType element) implements DataType {
+/**
+ * Any number of values of {@code element}.
+ *
+ * @param isNested whether this array of named tuples is spelled {@code Nested(a Int8)}. Types made from it are plain arrays.
+ */
+public record ArrayType(DataType element, boolean isNested) implements DataType {
+    public ArrayType(DataType element) {
+        this(element, false);
+    }
+
     @Override
     public String text() {
-        return "Array(" + element.text() + ")";
+        String inner = element.text();
+        return isNested ? "Nested" + inner.substring(inner.indexOf('(')) : "Array(" + inner + ")";
+    }
+
+    @Override
+    public String prettyText(int indent) {
+        return isNested ? text() : "Array(" + element.prettyText(indent) + ")";
     }
 
     @Override

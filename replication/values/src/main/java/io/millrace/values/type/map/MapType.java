@@ -72,6 +72,11 @@ public record MapType(DataType key, DataType value) implements DataType {
     }
 
     @Override
+    public String prettyText(int indent) {
+        return "Map(" + key.prettyText(indent) + ", " + value.prettyText(indent) + ")";
+    }
+
+    @Override
     public Shape shape() {
         return asArray().shape();
     }

@@ -7,8 +7,8 @@ import io.millrace.values.column.TupleColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
-import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
+import io.millrace.values.text.TextEscapes;
 import io.millrace.values.text.ValueReader;
 import io.millrace.values.text.ValueWriter;
 import io.millrace.values.type.CastContext;
@@ -17,6 +17,7 @@ import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DataTypeParser;
 import io.millrace.values.type.TypeFamily;
+import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.string.StringType;
 import java.util.ArrayList;
@@ -64,7 +65,17 @@ public record TupleType(List<DataType> elements, List<String> names) implements 
     }
 
     public static List<TypeFamily> families() {
-        return List.of(TypeFamily.named("Tuple", TupleType::parseElements));
+        return List.of(TypeFamily.named("Tuple", TupleType::parseElements),
+                TypeFamily.named("Nested", TupleType::parseNested));
+    }
+
+    private static DataType parseNested(DataTypeParser parser) {
+        TupleType row = parseElements(parser);
+        if (!row.hasNames()) {
+            throw new UserException(row.elements.isEmpty() ? ErrorCode.EMPTY_DATA_PASSED : ErrorCode.SYNTAX_ERROR,
+                    "Nested needs columns with names and types: Nested(a Int8, b String)");
+        }
+        return new ArrayType(row, true);
     }
 
     /** Reads {@code (a Int8, b String)} or {@code (Int8, String)}. */
@@ -98,8 +109,7 @@ public record TupleType(List<DataType> elements, List<String> names) implements 
             return "";
         }
         String name = names.get(index);
-        return BARE_NAME.matcher(name).matches() ? name + " "
-                : "`" + ParseFailure.escaped(name).replace("\\'", "'").replace("`", "\\`") + "` ";
+        return (BARE_NAME.matcher(name).matches() ? name : TextEscapes.quote(name, '`')) + " ";
     }
 
     @Override
@@ -107,6 +117,15 @@ public record TupleType(List<DataType> elements, List<String> names) implements 
         return IntStream.range(0, elements.size())
                 .mapToObj(i -> label(i) + elements.get(i).text())
                 .collect(Collectors.joining(", ", "Tuple(", ")"));
+    }
+
+    @Override
+    public String prettyText(int indent) {
+        int inner = hasNames() ? indent + 1 : indent;
+        String line = hasNames() ? "\n" + "    ".repeat(inner) : "";
+        return IntStream.range(0, elements.size())
+                .mapToObj(i -> line + label(i) + elements.get(i).prettyText(inner))
+                .collect(Collectors.joining(hasNames() ? "," : ", ", "Tuple(", ")"));
     }
 
     @Override
@@ -144,9 +163,14 @@ public record TupleType(List<DataType> elements, List<String> names) implements 
         return hasNames() && from.hasNames();
     }
 
+    /** The element of {@code from} that CAST converts to element {@code index}, or -1. */
+    public int castSource(TupleType from, int index) {
+        return isCastByName(from) ? from.names.indexOf(names.get(index)) : index;
+    }
+
     /** From a whole tuple to one element of this type. An element that the source does not have gets its default. */
     private Conversion elementFrom(TupleType from, int index, CastContext context) {
-        int source = isCastByName(from) ? from.names.indexOf(names.get(index)) : index;
+        int source = castSource(from, index);
         if (source < 0) {
             return column -> Columns.defaults(elements.get(index), column.rowCount());
         }
