@@ -67,7 +67,7 @@ public final class StatementRunner implements QueryService {
         this.inserts = new Inserts(catalog, tables);
         this.systemCommands = systemCommands;
         this.meters = new QueryMeters(meters);
-        meters.gauge("ClickHouseMetrics_Query", "Statements that run now.", running::size);
+        meters.gauge("ClickHouseMetrics_Query", "Running statements.", running::size);
     }
 
     @Override
