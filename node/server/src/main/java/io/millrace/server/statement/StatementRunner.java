@@ -90,9 +90,7 @@ public final class StatementRunner implements QueryService {
         Map<String, String> settings = new HashMap<>(profile);
         settings.putAll(request.session().settings());
         request.settings().forEach((name, value) -> settings.put(name, KnownSettings.get().check(name, value)));
-        boolean isReadOnly = request.readOnly() || isReadOnly(profile)
-                || isReadOnly(request.session().settings())
-                || isReadOnly(settings);
+        boolean isReadOnly = isReadOnly(settings);
         SentStatement text = read(request, settings);
         ParsedStatement parsed = text.parsed();
         merge(settings, parsed.settings());
@@ -106,8 +104,12 @@ public final class StatementRunner implements QueryService {
         if (parsed.statement() instanceof Statement.SelectStatement select) {
             mergeOf(select.query(), settings);
         }
-        if (isReadOnly || isReadOnly(settings)) {
-            requireReadOnly(parsed.statement());
+        if (isReadOnly(profile) || isReadOnly(request.session().settings())) {
+            requireReadOnly(parsed.statement(), "readonly is set in the user's profile or in the session");
+        } else if (isReadOnly || isReadOnly(settings)) {
+            requireReadOnly(parsed.statement(), "readonly is set for this query");
+        } else if (request.readOnly()) {
+            requireReadOnly(parsed.statement(), "to make changes, use HTTP POST and a user that may write");
         }
         Allowance allowance = allowance(settings);
         QueryContext context = context(request, settings, allowance);
@@ -187,7 +189,7 @@ public final class StatementRunner implements QueryService {
         }
     }
 
-    private static void requireReadOnly(Statement statement) {
+    private static void requireReadOnly(Statement statement, String reason) {
         boolean isReading = switch (statement) {
             case Statement.Insert s -> false;
             case Statement.Use s -> true;
@@ -199,8 +201,7 @@ public final class StatementRunner implements QueryService {
         };
         if (!isReading) {
             throw new UserException(ErrorCode.READONLY,
-                    "Cannot execute query in readonly mode: the user's profile, the session or the query has the setting"
-                            + " readonly, or it came over HTTP by another method than POST, which implies readonly");
+                    "Cannot execute query in readonly mode: " + reason);
         }
     }
 

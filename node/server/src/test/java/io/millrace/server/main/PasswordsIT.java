@@ -71,6 +71,7 @@ final class PasswordsIT {
                 users:
                   default: {password: hush-admin}
                   reader: {password: %s, profile: looks}
+                  viewer: {password: hush-viewer, profile: looks}
                 profiles: {looks: {readonly: 1}}
                 """.formatted(readersPassword));
     }
@@ -95,6 +96,14 @@ final class PasswordsIT {
         int status = AdminCli.run(args, stream, stream);
         said.append(out.toString(StandardCharsets.UTF_8));
         return status;
+    }
+
+    @Test
+    void aRejectedWriteSaysWhereReadonlyIsSet() throws Exception {
+        String write = "DROP TABLE IF EXISTS absent";
+        assertThat(ask(ADMIN + "&readonly=1", write).body()).contains("Code: 164", "set for this query");
+        assertThat(ask("user=viewer&password=hush-viewer&readonly=0", write).body()).contains("Code: 164",
+                "set in the user's profile");
     }
 
     @Test
