@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A body may be cut anywhere: within a quote, an escape, a letter, a line end. The rows are those of the whole body. */
 final class CutStreamTest {
     private static final Schema SCHEMA = Golden.schema(
-            "n UInt64, s String, a Array(String), d Nullable(Decimal(9, 2)), e Enum8('x,\"y' = 1, 'z' = 2), t DateTime('UTC')");
+            "n UInt64, s String, a Array(String), d Nullable(Decimal(9, 2)), e Enum8('x,\"y' = 1, 'z' = 2), t DateTime('UTC')"
+                    + ", ip IPv6, w Int128");
     private static final String[] PIECES = {"'", "''", "\"", "\"\"", "\\", "\\\\'", "\n", "\r\n", "\t", ",", ";", "(",
         ")", "[", "]", "}", "{", "é", "“", "🦔", "NULL", "\\N", "a", " ", "0", "--", "/*"};
 
@@ -41,8 +42,8 @@ final class CutStreamTest {
             String text = "{\"n\":" + random.nextLong(Long.MAX_VALUE) + ",\"s\":" + json(random, length) + ",\"a\":["
                     + json(random, i % 89 == 3 ? 9000 : 3) + "," + json(random, 2) + "],\"d\":"
                     + (i % 3 == 0 ? "null" : "12" + i + ".5") + ",\"e\":" + (i % 2 + 1) + ",\"t\":"
-                    + (1_700_000_000 + i)
-                    + "}";
+                    + (1_700_000_000 + i) + ",\"ip\":\"" + (i % 2 == 0 ? "10.0.0.1" : "fe80::1:" + i)
+                    + "\",\"w\":-100000000000000000000" + i + "}";
             byte[] b = text.getBytes(StandardCharsets.UTF_8);
             decoder.decode(b, 0, b.length, to);
         }
