@@ -187,9 +187,10 @@ abstract class HeaderedReader extends RowReader {
             int column = order.length == texts.size() ? order[i] : -1;
             if (column >= 0) {
                 Field field = fields.schema.field(column);
-                if (!texts.get(i).equals(field.type().text())) {
+                if (!texts.get(i).equals(field.declaredType().text())) {
                     throw inHeader(
-                            "Type of '" + field.name() + "' must be " + field.type().text() + ", not " + texts.get(i),
+                            "Type of '" + field.name() + "' must be " + field.declaredType().text() + ", not "
+                                    + texts.get(i),
                             q);
                 }
             }
@@ -218,7 +219,7 @@ abstract class HeaderedReader extends RowReader {
         joinTypes(second);
         boolean isTypes = second.size() == found.size();
         for (int i = 0; isTypes && i < second.size(); i++) {
-            isTypes = order[i] >= 0 && second.get(i).equals(fields.schema.field(order[i]).type().text());
+            isTypes = order[i] >= 0 && second.get(i).equals(fields.schema.field(order[i]).declaredType().text());
         }
         return isTypes ? r : q;
     }

@@ -11,6 +11,7 @@ import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.state.StateType;
 
 /**
  * Native as clients send it over HTTP: blocks without block info. Columns are matched by name; their types must be the table's,
@@ -52,7 +53,8 @@ final class NativeReader extends RowReader {
         boolean[] present = new boolean[schema.size()];
         for (int i = 0; i < columns; i++) {
             String name = in.readText();
-            DataType type = DataTypes.parse(in.readText());
+            String typeText = in.readText();
+            DataType type = StateType.inNative(DataTypes.parse(typeText), typeText);
             if (rows > 0) {
                 column(name, type, rows, present, in);
             }
@@ -83,7 +85,7 @@ final class NativeReader extends RowReader {
             throw new ParseFailure(ErrorCode.TYPE_MISMATCH, "Column " + name + " has type " + wanted.text()
                     + " in the table, and " + type.text() + " in the Native data", in.position());
         }
-        if (type.innerTypes().isEmpty()) {
+        if (type.innerTypes().isEmpty() && !(type instanceof StateType)) {
             in.readLeaves(fields.get(position), rows);
             return;
         }

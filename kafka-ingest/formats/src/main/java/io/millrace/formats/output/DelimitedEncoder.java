@@ -56,7 +56,7 @@ final class DelimitedEncoder implements BlockEncoder {
             header(fields.stream().map(f -> f.name()).toList(), out);
         }
         if (types) {
-            header(fields.stream().map(f -> f.type().text()).toList(), out);
+            header(fields.stream().map(f -> f.declaredType().text()).toList(), out);
         }
     }
 

@@ -57,7 +57,7 @@ final class JsonEachRowEncoder implements BlockEncoder {
             if (i > 0) {
                 out.put(", ");
             }
-            cells.string(ofTypes ? schema.field(i).type().text() : schema.field(i).name(), out);
+            cells.string(ofTypes ? schema.field(i).declaredType().text() : schema.field(i).name(), out);
         }
         out.put("]\n");
     }

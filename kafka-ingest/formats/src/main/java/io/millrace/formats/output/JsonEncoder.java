@@ -32,7 +32,7 @@ final class JsonEncoder implements BlockEncoder {
             out.put("\t\t{\n\t\t\t\"name\": ");
             cells.string(schema.field(i).name(), out);
             out.put(",\n\t\t\t\"type\": ");
-            cells.string(schema.field(i).type().text(), out);
+            cells.string(schema.field(i).declaredType().text(), out);
             out.put("\n\t\t}");
             out.put(i + 1 < schema.size() ? ",\n" : "\n");
         }

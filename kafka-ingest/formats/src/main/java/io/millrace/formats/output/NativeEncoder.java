@@ -62,7 +62,7 @@ public final class NativeEncoder implements BlockEncoder {
         out.putVarint(schema.size());
         out.putVarint(block.rowCount());
         for (int i = 0; i < schema.size(); i++) {
-            DataType type = schema.field(i).type();
+            DataType type = schema.field(i).declaredType();
             DataType sent = TypeTraits.contains(type, t -> t.shape() instanceof Shape.OfDictionary)
                     ? TypeTraits.withoutLowCardinality(type)
                     : type;
@@ -72,7 +72,7 @@ public final class NativeEncoder implements BlockEncoder {
                 out.put(0);
             }
             Column c = block.column(i);
-            values(sent, c instanceof ConstColumn k ? k.copyFull() : c, out);
+            values(sent.valueType(), c instanceof ConstColumn k ? k.copyFull() : c, out);
         }
     }
 

@@ -31,7 +31,7 @@ public final class RowBinaryEncoder implements BlockEncoder {
         }
         if (types) {
             for (Field f : schema.fields()) {
-                string(f.type().text(), out);
+                string(f.declaredType().text(), out);
             }
         }
     }

@@ -47,7 +47,7 @@ final class XmlEncoder implements BlockEncoder {
             out.put("\t\t\t<column>\n\t\t\t\t<name>");
             text(schema.field(i).name(), out);
             out.put("</name>\n\t\t\t\t<type>");
-            text(schema.field(i).type().text(), out);
+            text(schema.field(i).declaredType().text(), out);
             out.put("</type>\n\t\t\t</column>\n");
         }
         out.put("\t\t</columns>\n\t</meta>\n\t<data>\n");

@@ -82,7 +82,7 @@ final class Alteration {
         CatalogColumn old = columns.get(at);
         DdlStatement.ColumnDefinition w = old.written();
         columns.set(at,
-                new CatalogColumn(old.id(), old.type(),
+                new CatalogColumn(old.id(), old.declaredType(),
                         new DdlStatement.ColumnDefinition(w.name(), w.type(), w.nullable(),
                                 w.defaultKind(), w.defaultExpression(), a.comment(), w.codecs(), w.ttl())));
         return withColumns(table, columns, table.nextColumnId());

@@ -102,7 +102,7 @@ public final class CatalogCodec {
             if (!ids.has(column.name())) {
                 throw new CorruptionException("no id for column " + column.name() + " of " + fresh.name());
             }
-            columns.add(new CatalogColumn(ids.intValue(column.name()), column.type(), column.written()));
+            columns.add(new CatalogColumn(ids.intValue(column.name()), column.declaredType(), column.written()));
         }
         return new TableEntry(create, fresh.kind(), columns, fields.intValue("nextColumnId"),
                 fields.intValue("schemaVersion"), fields.booleanValue("detached"));

@@ -120,7 +120,7 @@ final class TableEntries {
             throw new UserException(ErrorCode.EMPTY_LIST_OF_COLUMNS_QUERIED,
                     "Column " + column.name() + " has no type; write one beside its default");
         }
-        DataType type = DataTypes.parse(written.toString());
+        DataType type = DataTypes.parseDeclared(written.toString());
         if (!Boolean.TRUE.equals(column.nullable())) {
             return type;
         }

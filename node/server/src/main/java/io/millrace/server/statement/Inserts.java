@@ -145,7 +145,7 @@ final class Inserts {
     }
 
     private static Schema schema(List<ColumnDefinition> columns) {
-        return new Schema(columns.stream().map(c -> new Field(c.name(), c.type())).toList());
+        return new Schema(columns.stream().map(c -> new Field(c.name(), c.declaredType())).toList());
     }
 
     private void fromQuery(Query query, List<ColumnDefinition> columns, TableWriter writer, EffectiveSettings settings,

@@ -138,7 +138,7 @@ final class Shows {
         List<List<String>> rows = new ArrayList<>();
         for (ColumnDefinition c : definition.columns()) {
             boolean isPlain = c.kind() == ColumnDefinition.Kind.PLAIN;
-            rows.add(List.of(c.name(), typeText(c.type(), context), isPlain ? "" : c.kind().name(),
+            rows.add(List.of(c.name(), typeText(c.declaredType(), context), isPlain ? "" : c.kind().name(),
                     c.expression() == null ? "" : SqlText.format(c.expression()), c.comment(), "", ""));
         }
         return rows;
@@ -151,7 +151,7 @@ final class Shows {
     private static List<List<String>> ofSchema(Schema schema, QueryContext context) {
         return schema.fields()
                 .stream()
-                .map(f -> List.of(f.name(), typeText(f.type(), context), "", "", "", "", ""))
+                .map(f -> List.of(f.name(), typeText(f.declaredType(), context), "", "", "", "", ""))
                 .toList();
     }
 

@@ -333,7 +333,7 @@ public final class StatementRunner implements QueryService {
     }
 
     private static DdlStatement.ColumnDefinition column(Field field) {
-        TypeName type = SqlParser.parseType(field.type().text());
+        TypeName type = SqlParser.parseType(field.declaredType().text());
         return DdlStatement.ColumnDefinition.of(field.name(), type);
     }
 

@@ -87,7 +87,7 @@ public final class ShownStatements {
 
     private static ColumnDefinition column(CatalogColumn column) {
         ColumnDefinition w = column.written();
-        return new ColumnDefinition(w.name(), SqlParser.parseType(column.type().text()), null, w.defaultKind(),
+        return new ColumnDefinition(w.name(), SqlParser.parseType(column.declaredType().text()), null, w.defaultKind(),
                 w.defaultExpression(), w.comment(), w.codecs().stream().map(ShownStatements::codec).toList(), w.ttl());
     }
 

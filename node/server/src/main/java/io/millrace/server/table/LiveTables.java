@@ -328,7 +328,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
             return SelectExecutor.describe(view.query().orElseThrow(), services.contexts().get(), this)
                     .fields()
                     .stream()
-                    .map(f -> DdlStatement.ColumnDefinition.of(f.name(), SqlParser.parseType(f.type().text())))
+                    .map(f -> DdlStatement.ColumnDefinition.of(f.name(), SqlParser.parseType(f.declaredType().text())))
                     .toList();
         } catch (UserException e) {
             return List.of(); // reason() tells why

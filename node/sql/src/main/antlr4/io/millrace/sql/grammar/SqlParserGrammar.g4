@@ -383,6 +383,7 @@ typeWord
     : IDENTIFIER
     | BACKQUOTED
     | DOUBLE_QUOTED
+    | ANY // the function in AggregateFunction(any, T)
     | ARRAY
     | SET
     | INTERVAL_UNIT

@@ -45,7 +45,7 @@ final class ScanColumns {
             if (c.kind() == ColumnDefinition.Kind.ALIAS) {
                 columns.add(new NamedColumn(c.name(), c.type(), false, () -> computed(c)));
             } else if (c.isStored()) {
-                columns.add(stored(c.name(), c.type(), c.isOrdinary(), qualifier));
+                columns.add(stored(c.name(), c.declaredType(), c.isOrdinary(), qualifier));
             }
         }
         for (Field f : definition.virtualColumns()) {
@@ -58,7 +58,7 @@ final class ScanColumns {
     }
 
     private NamedColumn stored(String name, DataType type, boolean inStar, String qualifier) {
-        return new NamedColumn(name, type, inStar,
+        return new NamedColumn(name, type.valueType(), inStar,
                 () -> used.computeIfAbsent(name, n -> analyzer.newSlot(type, qualifier + n)));
     }
 

@@ -229,7 +229,7 @@ final class SelectAnalyzer {
         List<Bound.Slot> slots = new ArrayList<>();
         for (SelectItems.Item item : items) {
             expressions.add(afterAggregation(item.value()));
-            slots.add(analyzer.newSlot(item.value().type(), item.name()));
+            slots.add(analyzer.newSlot(item.value().declaredType(), item.name()));
         }
         List<Bound.Slot> outputs = List.copyOf(slots);
         List<OrderColumn> sortKeys = new ArrayList<>();

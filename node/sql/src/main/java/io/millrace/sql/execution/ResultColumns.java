@@ -27,7 +27,7 @@ final class ResultColumns {
     static ResultColumns ofAnswer(PlannedQuery query) {
         List<Field> fields = new ArrayList<>();
         for (int i = 0; i < query.outputs().size(); i++) {
-            fields.add(new Field(name(query.names().get(i)), query.outputs().get(i).type()));
+            fields.add(new Field(name(query.names().get(i)), query.outputs().get(i).declaredType()));
         }
         return new ResultColumns(query.outputs(), Schema.ofAnswer(fields));
     }
@@ -46,7 +46,7 @@ final class ResultColumns {
                 }
                 name = name + "_" + n;
             }
-            fields.add(new Field(name, query.outputs().get(i).type()));
+            fields.add(new Field(name, query.outputs().get(i).declaredType()));
         }
         return new ResultColumns(query.outputs(), new Schema(fields));
     }

@@ -22,8 +22,17 @@ public sealed interface Bound {
 
     DataType type();
 
+    /** The type as the user sees it; see {@link DataType#valueType()}. */
+    default DataType declaredType() {
+        return type();
+    }
+
     /** Values of an operator's input, by slot. */
-    record Slot(int id, DataType type, String name) implements Bound {
+    record Slot(int id, DataType type, DataType declaredType, String name) implements Bound {
+        public Slot(int id, DataType declaredType, String name) {
+            this(id, declaredType.valueType(), declaredType, name);
+        }
+
         @Override
         public boolean equals(@Nullable Object other) {
             return other instanceof Slot that && id == that.id;
@@ -36,7 +45,11 @@ public sealed interface Bound {
     }
 
     /** One value. */
-    record Constant(DataType type, Column value) implements Bound {
+    record Constant(DataType type, DataType declaredType, Column value) implements Bound {
+        public Constant(DataType declaredType, Column value) {
+            this(declaredType.valueType(), declaredType, value);
+        }
+
         public Constant {
             if (value.rowCount() != 1) {
                 throw new IllegalArgumentException("a constant has one row, not " + value.rowCount());
@@ -67,15 +80,17 @@ public sealed interface Bound {
         private final FunctionDefinition function;
         private final List<Bound> arguments;
         private final DataType type;
+        private final DataType declaredType;
         private final Kernel kernel;
         private final boolean mayThrow;
         private final boolean isVolatile;
         private final int hash;
 
-        public Call(FunctionDefinition function, List<Bound> arguments, DataType type, Kernel kernel) {
+        public Call(FunctionDefinition function, List<Bound> arguments, DataType declaredType, Kernel kernel) {
             this.function = function;
             this.arguments = List.copyOf(arguments);
-            this.type = type;
+            this.type = declaredType.valueType();
+            this.declaredType = declaredType;
             this.kernel = kernel;
             this.mayThrow = function.has(Trait.MAY_THROW) || this.arguments.stream().anyMatch(Bound::mayThrow);
             this.isVolatile = function.has(Trait.VOLATILE) && !function.name().equals("materialize")
@@ -94,6 +109,11 @@ public sealed interface Bound {
         @Override
         public DataType type() {
             return type;
+        }
+
+        @Override
+        public DataType declaredType() {
+            return declaredType;
         }
 
         Kernel kernel() {

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param expression what computes it; null exactly for {@link Kind#PLAIN}, and optional for {@link Kind#EPHEMERAL}
  */
-public record ColumnDefinition(String name, DataType type, Kind kind, @Nullable Expression expression, String comment) {
+public record ColumnDefinition(String name, DataType declaredType, Kind kind, @Nullable Expression expression,
+        String comment) {
 
     /** Where a column's value comes from. */
     public enum Kind {
@@ -36,6 +37,11 @@ public record ColumnDefinition(String name, DataType type, Kind kind, @Nullable 
 
     public static ColumnDefinition plain(String name, DataType type) {
         return new ColumnDefinition(name, type, Kind.PLAIN, null, "");
+    }
+
+    /** The type of the values; see {@link DataType#valueType()}. */
+    public DataType type() {
+        return declaredType.valueType();
     }
 
     /** Whether a part holds it. */

@@ -81,7 +81,8 @@ class RecordedQueriesTest {
                 List<Field> fields = result.schema().fields();
                 lines.add("  => "
                         + String.join("\t", result.names().stream().map(RecordedQueriesTest::escaped).toList()));
-                lines.add("  => " + String.join("\t", fields.stream().map(f -> escaped(f.type().text())).toList()));
+                lines.add("  => "
+                        + String.join("\t", fields.stream().map(f -> escaped(f.declaredType().text())).toList()));
                 Block block;
                 while ((block = result.next()) != null) {
                     for (int row = 0; row < block.rowCount(); row++) {

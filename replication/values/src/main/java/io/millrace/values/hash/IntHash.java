@@ -8,7 +8,12 @@ public final class IntHash {
     private IntHash() {}
 
     public static long hash64(long value) {
-        long x = value ^ SALT_64;
+        return mix64(value ^ SALT_64);
+    }
+
+    /** The last step of MurmurHash3; 0 stays 0. */
+    public static long mix64(long value) {
+        long x = value;
         x ^= x >>> 33;
         x *= 0xff51afd7ed558ccdL;
         x ^= x >>> 33;

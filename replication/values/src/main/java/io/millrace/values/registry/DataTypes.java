@@ -15,6 +15,7 @@ import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.state.StateFamilies;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTimeType;
@@ -47,6 +48,7 @@ public final class DataTypes {
             LowCardinalityType.families(),
             TupleType.families(),
             MapType.families(),
+            StateFamilies.families(),
             ArrayType.families()).flatMap(List::stream).toList();
     private static final Map<String, TypeFamily> BY_NAME = new HashMap<>();
     private static final Map<String, TypeFamily> BY_ANY_CASE = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
@@ -65,6 +67,11 @@ public final class DataTypes {
      * @throws UserException UNKNOWN_TYPE (50) and what ClickHouse says of bad arguments
      */
     public static DataType parse(String text) {
+        return parseDeclared(text).valueType();
+    }
+
+    /** As {@link #parse}, but keeps SimpleAggregateFunction; see {@link DataType#valueType()}. */
+    public static DataType parseDeclared(String text) {
         return new DataTypeParser(text, DataTypes::family).parse();
     }
 

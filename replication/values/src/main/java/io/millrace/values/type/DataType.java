@@ -76,6 +76,15 @@ public interface DataType {
         return this;
     }
 
+    /**
+    * The type that code works with: this one, with T in place of each {@code SimpleAggregateFunction(f, T)}. A type that may still have
+    * that name is called a <i>declared type</i>.
+    */
+    default DataType valueType() {
+        DataType mapped = mapInnerTypes(DataType::valueType);
+        return mapped.innerTypes().equals(innerTypes()) ? this : mapped;
+    }
+
     /** Whether a value may be NULL. */
     default boolean isNullable() {
         return false;

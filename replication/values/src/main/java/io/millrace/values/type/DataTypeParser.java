@@ -106,6 +106,20 @@ public final class DataTypeParser {
         return text.substring(start, at);
     }
 
+    /** A name or a number, as it is written. */
+    public String token() {
+        skipSpace();
+        int start = at;
+        while (at < text.length()
+                && (Character.isLetterOrDigit(text.charAt(at)) || "_.+-".indexOf(text.charAt(at)) >= 0)) {
+            at++;
+        }
+        if (start == at) {
+            throw syntax("a name or a number is missing");
+        }
+        return text.substring(start, at);
+    }
+
     public int integer() {
         skipSpace();
         int start = at;

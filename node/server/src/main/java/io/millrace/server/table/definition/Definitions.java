@@ -51,7 +51,7 @@ public final class Definitions {
             case EPHEMERAL -> ColumnDefinition.Kind.EPHEMERAL;
         };
         String comment = written.comment() == null ? "" : written.comment();
-        return new ColumnDefinition(column.name(), column.type(), kind, expression, comment);
+        return new ColumnDefinition(column.name(), column.declaredType(), kind, expression, comment);
     }
 
     /** @throws UserException when a default or an alias cannot be computed */
@@ -63,7 +63,7 @@ public final class Definitions {
                 Schema all = new Schema(definition.columns()
                         .stream()
                         .filter(c -> c.kind() != ColumnDefinition.Kind.ALIAS)
-                        .map(c -> new Field(c.name(), c.type()))
+                        .map(c -> new Field(c.name(), c.declaredType()))
                         .toList());
                 CompiledExpressions.compile(List.of(column.expression()), List.of(column.type()), all,
                         services.contexts());

@@ -118,7 +118,7 @@ public final class KafkaEngine implements TableEngine {
         Schema columns = new Schema(describe().columns()
                 .stream()
                 .filter(c -> c.kind() == ColumnDefinition.Kind.PLAIN)
-                .map(c -> new Field(c.name(), c.type()))
+                .map(c -> new Field(c.name(), c.declaredType()))
                 .toList());
         access = new KafkaAccess(entry, settings(), columns, services);
     }

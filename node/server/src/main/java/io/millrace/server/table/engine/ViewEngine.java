@@ -35,7 +35,8 @@ record ViewEngine(TableEntry entry, TableServices services, TableResolver resolv
         Schema schema = SelectExecutor.describe(query(entry), services.contexts().get(), resolver);
         TableDefinition shape = Definitions.of(entry, List.of());
         return new TableDefinition(shape.database(), shape.name(), shape.uuid(), shape.engine(),
-                schema.fields().stream().map(f -> ColumnDefinition.plain(f.name(), f.type())).toList(), List.of(),
+                schema.fields().stream().map(f -> ColumnDefinition.plain(f.name(), f.declaredType())).toList(),
+                List.of(),
                 List.of(),
                 List.of(), null);
     }

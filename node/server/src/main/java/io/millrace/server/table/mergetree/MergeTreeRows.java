@@ -14,6 +14,7 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.state.StateType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.List;
 import java.util.function.Supplier;
@@ -40,6 +41,15 @@ public final class MergeTreeRows {
             }
         }
         types(partition.fields()).stream().filter(MergeTreeRows::hasTuple).forEach(PartitionIds::checkType);
+        sorting.fields().forEach(MergeTreeRows::refuseStates);
+        partition.fields().forEach(MergeTreeRows::refuseStates);
+    }
+
+    private static void refuseStates(Field key) {
+        if (StateType.isIn(key.type())) {
+            throw new UserException(ErrorCode.DATA_TYPE_CANNOT_BE_USED_IN_KEY, "Column " + key.name() + " of type "
+                    + key.type().text() + " cannot be in a key: aggregate states have no order");
+        }
     }
 
     /** Only such keys are checked at every depth: stored tables may have other keys that would fail, and they must still open. */

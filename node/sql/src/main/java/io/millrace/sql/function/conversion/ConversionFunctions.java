@@ -239,12 +239,12 @@ public final class ConversionFunctions implements FunctionFamily {
 
     private static Resolved castTo(String name, List<Argument> a, FunctionContext c) {
         Signatures.count(name, a, 2);
-        DataType to = DataTypes.parse(Signatures.constantString(name, a, 1));
+        DataType to = DataTypes.parseDeclared(Signatures.constantString(name, a, 1));
         DataType from = a.getFirst().type();
         if (NothingType.isNothing(from) && from.isNullable() && !to.isNullable()) {
             throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE, "Cannot convert NULL to a non-nullable type");
         }
-        return cast(from, to, c);
+        return new Resolved(to, cast(from, to.valueType(), c).kernel());
     }
 
     private static void requireString(String name, List<Argument> a) {

@@ -3,10 +3,12 @@ package io.millrace.sql.function.string;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.Kernel;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
+import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FloatColumn;
@@ -15,6 +17,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.Columns;
+import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
@@ -22,9 +25,11 @@ import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.state.StateType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.uuid.UuidType;
 import io.millrace.values.type.wide.WideIntegerType;
+import java.time.ZoneOffset;
 import java.util.Base64;
 import java.util.List;
 
@@ -60,6 +65,12 @@ public final class EncodingFunctions implements FunctionFamily {
     private static Resolved digits(String name, List<Argument> a, int bitsPerDigit) {
         Signatures.count(name, a, 1);
         DataType type = a.getFirst().type();
+        if (type instanceof StateType) {
+            Conversion toBytes = Casts.of(type, StringType.STRING, ZoneOffset.UTC);
+            Kernel ofBytes = digits(name, List.of(new Argument(StringType.STRING, null)), bitsPerDigit).kernel();
+            return new Resolved(StringType.STRING,
+                    (columns, n) -> ofBytes.apply(new Column[] {toBytes.apply(columns[0])}, n));
+        }
         if (type instanceof WideIntegerType) {
             return new Resolved(StringType.STRING, (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
