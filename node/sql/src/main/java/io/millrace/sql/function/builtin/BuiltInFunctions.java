@@ -7,7 +7,6 @@ import io.millrace.sql.function.array.ArraySetFunctions;
 import io.millrace.sql.function.array.ArraySplitFunctions;
 import io.millrace.sql.function.array.ArraySumFunctions;
 import io.millrace.sql.function.array.LambdaFunctions;
-import io.millrace.sql.function.array.TupleFunctions;
 import io.millrace.sql.function.conversion.AccurateCastFunctions;
 import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.sql.function.conversion.ReinterpretFunctions;
@@ -37,6 +36,7 @@ import io.millrace.sql.function.time.ParseTimeFunctions;
 import io.millrace.sql.function.time.TimeFunctions;
 import io.millrace.sql.function.time.TimeRoundFunctions;
 import io.millrace.sql.function.time.TimeShiftFunctions;
+import io.millrace.sql.function.tuple.TupleFunctions;
 import java.util.List;
 
 /** The one list of all families of scalar functions. */

@@ -10,7 +10,7 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.array.ArrayFunctions;
-import io.millrace.sql.function.array.TupleFunctions;
+import io.millrace.sql.function.tuple.TupleFunctions;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;

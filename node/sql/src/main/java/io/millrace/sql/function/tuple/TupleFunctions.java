@@ -1,4 +1,4 @@
-package io.millrace.sql.function.array;
+package io.millrace.sql.function.tuple;
 
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionFamily;
