@@ -147,7 +147,7 @@ final class CatalogTables {
 
     private static boolean mentions(Expression key, String column) {
         return switch (key) {
-            case Expression.Identifier i -> i.joined().equals(column);
+            case Expression.Identifier i -> i.joined().equals(column) || i.joined().startsWith(column + ".");
             case Expression.FunctionCall f -> mentions(f.arguments(), column);
             case Expression.TupleExpression t -> mentions(t.elements(), column);
             case Expression.Cast c -> mentions(c.value(), column);

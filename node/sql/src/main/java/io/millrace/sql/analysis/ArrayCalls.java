@@ -16,6 +16,8 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.map.MapType;
+import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
@@ -45,16 +47,8 @@ final class ArrayCalls {
         boolean withLambda = first instanceof Expression.Lambda;
         List<Bound> arrays = binder
                 .bindAll(withLambda ? call.arguments().subList(1, call.arguments().size()) : call.arguments());
-        List<DataType> elements = new ArrayList<>();
-        for (int i = 0; i < arrays.size(); i++) {
-            if (arrays.get(i).type() instanceof ArrayType type) {
-                elements.add(TypeTraits.withoutLowCardinality(type.element()));
-            } else {
-                throw calls.inScope(new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
-                        "Argument " + (i + 2) + " of function " + call
-                                .name() + " must be array. Found " + arrays.get(i).type().text() + " instead"));
-            }
-        }
+        arrays = asArrays(call.name(), function, arrays);
+        List<DataType> elements = arrays.stream().map(a -> ((ArrayType) a.type()).element()).toList();
         if (arrays.isEmpty()) {
             throw calls.inScope(new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH, "Function " + call.name()
                     + " needs at least one array argument"));
@@ -80,18 +74,44 @@ final class ArrayCalls {
                                 + arrays
                                         .size()));
             }
-            body = lambdaBody(lambda, given);
+            body = lambdaBody(lambda, given.stream().map(this::withoutLowCardinality).toList());
         }
-        List<Bound> plain = arrays.stream()
-                .map(a -> analyzer.cast(a, TypeTraits.withoutLowCardinality(a.type())))
-                .toList();
         DataType result;
         try {
             result = function.resultType(call.name(), body.type(), elements.getFirst());
         } catch (UserException e) {
             throw calls.inScope(e);
         }
-        return new Bound.HigherOrder(call.name().toLowerCase(Locale.ROOT), function, parameters, body, plain, result);
+        return new Bound.HigherOrder(call.name().toLowerCase(Locale.ROOT), function, parameters, body, arrays, result);
+    }
+
+    /** Maps keep their dictionaries, because a filtered or sorted map has the type that it had. */
+    private List<Bound> asArrays(String name, HigherOrderFunction function, List<Bound> arguments) {
+        List<Bound> arrays = new ArrayList<>();
+        for (int i = 0; i < arguments.size(); i++) {
+            Bound argument = arguments.get(i);
+            if (i == 0 && function.takesLimit()) {
+                if (!NumberRules.isInteger(argument.type())) {
+                    throw wrongArgument(name, i, "an integer", argument);
+                }
+            } else if (function.takesMaps() && argument.type() instanceof MapType) {
+                arrays.add(calls.unfoldable(argument));
+            } else if (!function.takesMaps() && argument.type() instanceof ArrayType) {
+                arrays.add(withoutLowCardinality(argument));
+            } else {
+                throw wrongArgument(name, i, function.takesMaps() ? "a map" : "array", argument);
+            }
+        }
+        return arrays;
+    }
+
+    private UserException wrongArgument(String name, int index, String expected, Bound found) {
+        return calls.inScope(new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Argument " + (index + 2)
+                + " of function " + name + " must be " + expected + ". Found " + found.type().text() + " instead"));
+    }
+
+    private Bound withoutLowCardinality(Bound value) {
+        return analyzer.cast(value, TypeTraits.withoutLowCardinality(value.type()));
     }
 
     private Bound lambdaBody(Expression.Lambda lambda, List<? extends Bound> parameters) {
@@ -122,7 +142,7 @@ final class ArrayCalls {
         }
         List<Bound> arguments = new ArrayList<>();
         for (Bound argument : binder.bindAll(written.subList(1, written.size()))) {
-            arguments.add(analyzer.cast(argument, TypeTraits.withoutLowCardinality(argument.type())));
+            arguments.add(withoutLowCardinality(argument));
         }
         DataType type = arguments.getLast().type();
         List<Bound.Parameter> parameters = new ArrayList<>(List.of(analyzer.newParameter(type)));

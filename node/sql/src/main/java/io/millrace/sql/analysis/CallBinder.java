@@ -10,6 +10,7 @@ import io.millrace.sql.function.HigherOrderFunction;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
+import io.millrace.sql.function.tuple.Subcolumn;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.values.column.Column;
@@ -21,6 +22,7 @@ import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +65,12 @@ final class CallBinder {
             case "array" -> {
                 return binder.array(call.arguments());
             }
+            case "tuple" -> {
+                return binder.tuple(call.arguments());
+            }
+            case "untuple" -> throw new UserException(ErrorCode.UNSUPPORTED_METHOD,
+                    "Function untuple is allowed only in the list of SELECT and among arguments. In scope "
+                            + scope.line());
             case "arrayFold" -> {
                 return arrays.fold(call);
             }
@@ -133,9 +141,6 @@ final class CallBinder {
     }
 
     private UserException unknownFunction(String name) {
-        if (name.equals("map")) {
-            return ExpressionBinder.notSupported("a map as a value");
-        }
         List<String> names = new ArrayList<>(BuiltInFunctions.registry().names());
         names.addAll(AggregateRegistry.builtIn().names());
         return new UserException(ErrorCode.UNKNOWN_FUNCTION,
@@ -203,12 +208,25 @@ final class CallBinder {
                     "Function arrayJoin requires exactly 1 argument, got "
                             + call.arguments().size());
         }
-        Bound array = binder.bind(call.arguments().getFirst());
-        if (!(array.type() instanceof ArrayType type)) {
+        Bound array = unfoldable(binder.bind(call.arguments().getFirst()));
+        return scope.unfold(array, ((ArrayType) array.type()).element());
+    }
+
+    /** An array as it is, a map as the array of its entries. */
+    Bound unfoldable(Bound value) {
+        if (!(Subcolumn.mapAsArray(value.type()) instanceof ArrayType type)) {
             throw new UserException(ErrorCode.TYPE_MISMATCH,
-                    "ARRAY JOIN requires array argument, got " + array.type().text());
+                    "ARRAY JOIN requires array argument, got " + value.type().text());
         }
-        return scope.unfold(array, type.element());
+        return analyzer.cast(value, type);
+    }
+
+    /** What {@code value.path} means; null if there is no such part. */
+    @Nullable
+    Bound subcolumn(Bound value, String path) {
+        return Subcolumn.find(value.type(), path) == null ? null
+                : call("getSubcolumn",
+                        List.of(value, new Bound.Constant(StringType.STRING, ColumnShapes.string(path))));
     }
 
     private Bound aggregate(FunctionCall call, String canonical) {

@@ -9,6 +9,7 @@ import io.millrace.values.cast.Supertype;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.column.TupleColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
@@ -22,8 +23,12 @@ import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.tuple.TupleType;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Expressions of one scope into typed ones. */
 final class ExpressionBinder {
@@ -39,12 +44,16 @@ final class ExpressionBinder {
         this.analyzer = scope.analyzer();
         this.identifiers = new Identifiers(scope, this);
         this.calls = new CallBinder(scope, this);
-        this.matchers = new Matchers(scope);
+        this.matchers = new Matchers(scope, this);
         this.lambdas = new NamedLambdas(scope, this);
     }
 
     SelectScope scope() {
         return scope;
+    }
+
+    Identifiers identifiers() {
+        return identifiers;
     }
 
     CallBinder calls() {
@@ -64,7 +73,7 @@ final class ExpressionBinder {
                     new Expression.FunctionCall(c.name(), c.parameters(), matchers.arguments(c)));
             case Expression.Cast c -> cast(c);
             case Expression.ArrayExpression a -> array(matchers.expand(a.elements()));
-            case Expression.TupleExpression t -> calls.call("tuple", bindAll(matchers.expand(t.elements())));
+            case Expression.TupleExpression t -> tuple(matchers.expand(t.elements()));
             case Expression.Lambda l -> throw new UserException(ErrorCode.UNEXPECTED_EXPRESSION, "Unexpected lambda "
                     + QueryLine.of(l) + ": only a function over arrays takes one. In scope " + scope.line());
             case Expression.Subquery s -> scalar(s);
@@ -102,6 +111,21 @@ final class ExpressionBinder {
         DataType type = DataTypes.parse(SqlText.type(c.type()));
         Bound text = new Bound.Constant(StringType.STRING, ColumnShapes.string(type.text()));
         return calls.call("CAST", List.of(value, text));
+    }
+
+    /** With the setting, the elements are named after their aliases and columns, if that gives each a simple name of its own. */
+    Bound tuple(List<Expression> elements) {
+        Bound tuple = calls.call("tuple", bindAll(elements));
+        if (!analyzer.context().setting("enable_named_columns_in_function_tuple").orElse("0").equals("1")) {
+            return tuple;
+        }
+        List<String> names = elements.stream()
+                .map(new ResultNames(scope, matchers)::of)
+                .filter(name -> name.matches("(?i)(?!(null|true|false)$)[a-z_]\\w*"))
+                .distinct()
+                .toList();
+        return names.size() == elements.size() ? analyzer.cast(tuple, new TupleType(tuple.type().innerTypes(), names))
+                : tuple;
     }
 
     Bound array(List<Expression> elements) {
@@ -145,10 +169,10 @@ final class ExpressionBinder {
     /** The one value of a subquery; NULL when it has no rows. */
     private Bound scalar(Expression.Subquery s) {
         PlannedQuery planned = analyzer.plan(s.query(), scope);
-        if (planned.outputs().size() != 1) {
-            throw notSupported("a scalar subquery with " + planned.outputs().size() + " columns");
-        }
         Column[] columns = analyzer.run(planned, 1);
+        if (columns.length > 1) {
+            return row(planned, columns);
+        }
         DataType type = TypeTraits.asNullable(planned.outputs().getFirst().type());
         if (columns[0].rowCount() == 0) {
             if (!type.isNullable()) {
@@ -159,6 +183,24 @@ final class ExpressionBinder {
             return new Bound.Constant(type, Columns.defaults(type, 1).single());
         }
         return analyzer.cast(new Bound.Constant(planned.outputs().getFirst().type(), columns[0]), type);
+    }
+
+    /** Several columns of a scalar subquery make a tuple. */
+    private static Bound row(PlannedQuery planned, Column[] columns) {
+        List<DataType> types = planned.outputs().stream().map(Bound::type).toList();
+        if (columns[0].rowCount() == 0) {
+            DataType type = TypeTraits.asNullable(new TupleType(types));
+            return new Bound.Constant(type, Columns.defaults(type, 1).single());
+        }
+        Set<String> names = new LinkedHashSet<>();
+        for (String name : planned.names()) {
+            String unique = name;
+            for (int repeat = 1; !names.add(unique); repeat++) {
+                unique = name + "_" + repeat;
+            }
+        }
+        return new Bound.Constant(new TupleType(types, List.copyOf(names)),
+                new TupleColumn(Arrays.stream(columns).map(Columns::full).toList(), 1));
     }
 
     /** Whether a subquery has rows. */

@@ -14,10 +14,12 @@ import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -145,21 +147,8 @@ final class FromAnalyzer {
         List<Bound.Slot> slots = new ArrayList<>();
         for (Expression expression : a.arrays()) {
             String alias = expression.alias();
-            if (alias != null && expression.withoutAlias() instanceof Expression.FunctionCall zip
-                    && zip.name().equals("arrayZip")) {
-                // A tuple is its members: alias.1, alias.2 and so on.
-                List<Expression> members = new ArrayList<>();
-                for (int i = 0; i < zip.arguments().size(); i++) {
-                    String member = alias + "." + (i + 1);
-                    unfold(zip.arguments().get(i), member, arrays, slots, overlay);
-                    members.add(Expression.Identifier.of(member));
-                }
-                scope.alias(alias, new Expression.TupleExpression(members));
-                continue;
-            }
             String name = alias != null ? alias
-                    : expression instanceof Expression.Identifier i ? i.joined()
-                            : SqlText.expression(expression);
+                    : expression instanceof Expression.Identifier i ? withoutTable(i) : SqlText.expression(expression);
             unfold(expression.withoutAlias(), name, arrays, slots, overlay);
         }
         return new FromClause(left.tables(), left.star(), left.using(), overlay, (filter, limit) -> {
@@ -170,6 +159,15 @@ final class FromAnalyzer {
         }, id -> left.owns().test(id) || slots.stream().anyMatch(s -> s.id() == id), null);
     }
 
+    /** Among several tables the name keeps its table, so that it does not hide a column of another. */
+    private String withoutTable(Expression.Identifier name) {
+        List<ScopeTable> tables = scope.from().tables();
+        int length = tables.size() == 1 && tables.getFirst().column(name.joined()).isEmpty()
+                ? tables.getFirst().qualifierLength(name.parts())
+                : 0;
+        return String.join(".", name.parts().subList(length, name.parts().size()));
+    }
+
     private void unfold(Expression expression, String name, List<Bound> arrays, List<Bound.Slot> slots,
             Map<String, Bound> overlay) {
         // An alias that only renames the result (SELECT tag AS tags … ARRAY JOIN tags AS tag) hides no column here.
@@ -177,13 +175,16 @@ final class FromAnalyzer {
                 && Expression.Identifier.of(name).equals(scope.aliasOf(i.joined()))
                         ? scope.aliases().without(i.joined(), () -> binder.bind(expression))
                         : binder.bind(expression);
-        if (!(array.type() instanceof ArrayType type)) {
-            throw new UserException(ErrorCode.TYPE_MISMATCH,
-                    "ARRAY JOIN requires array argument, got " + array.type().text());
-        }
-        Bound.Slot slot = analyzer.newSlot(type.element(), name);
+        array = binder.calls().unfoldable(array);
+        Bound.Slot slot = analyzer.newSlot(((ArrayType) array.type()).element(), name);
         arrays.add(array);
         slots.add(slot);
         overlay.put(name, slot);
+        if (slot.type() instanceof TupleType tuple) {
+            // The elements hide the arrays of a Nested column, which have the same names.
+            for (String element : tuple.names()) {
+                overlay.put(name + "." + element, Objects.requireNonNull(binder.calls().subcolumn(slot, element)));
+            }
+        }
     }
 }

@@ -18,6 +18,8 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -47,6 +49,10 @@ final class InlineValues {
         }
         List<Field> fields = structured ? structure(((Literal.StringLiteral) arguments.getFirst()).value())
                 : inferred(rows);
+        if (fields.size() == 1 && TypeTraits.plain(fields.getFirst().type()) instanceof TupleType) {
+            // The parentheses were those of the one value, not of a row.
+            rows.replaceAll(row -> row.size() == 1 ? row : List.of(binder.calls().call("tuple", row)));
+        }
         return new Constants(new Block(new Schema(fields), columns(fields, rows), rows.size()));
     }
 

@@ -5,6 +5,7 @@ import io.millrace.sql.expression.ValueSet;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.values.cast.Casts;
@@ -29,7 +30,9 @@ import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** IN: with a list, an array, a subquery or a table on the right; with a tuple on the left for several columns. */
@@ -52,10 +55,11 @@ final class Memberships {
         }
         Expression left = call.arguments().get(0).withoutAlias();
         Expression right = call.arguments().get(1).withoutAlias();
-        if (left instanceof FunctionCall f && f.name().equals("tuple")) {
+        if (left instanceof FunctionCall f && f.name().equals("tuple") && f.arguments().size() > 1) {
             left = new Expression.TupleExpression(f.arguments());
         }
-        List<Bound> values = left instanceof Expression.TupleExpression t ? binder.bindAll(t.elements())
+        List<Bound> values = left instanceof Expression.TupleExpression t
+                ? binder.bindAll(binder.matchers().expand(t.elements()))
                 : members(binder.bind(call.arguments().get(0)));
         Query query = subquery(right);
         if (query != null) {
@@ -65,14 +69,10 @@ final class Memberships {
             return new Bound.Constant(NothingType.NULL, Columns.defaults(NothingType.NULL, 1).single());
         }
         List<Expression> members = switch (right) {
-            case Expression.TupleExpression t -> values.size() > 1 && !(t.elements()
-                    .getFirst()
-                    .withoutAlias() instanceof Expression.TupleExpression) ? List.of(t) : t.elements();
-            case FunctionCall f when f.name().equals("tuple") -> f.arguments();
             case Expression.ArrayExpression a when !(values.getFirst().type() instanceof ArrayType)
                     || a.elements().stream().allMatch(e -> e instanceof Expression.ArrayExpression) ->
                 a.elements();
-            default -> List.of(right);
+            default -> listed(values, right);
         };
         if (members.size() == 1 && values.size() == 1 && !(members.getFirst() instanceof Expression.TupleExpression)) {
             Bound only = binder.bind(members.getFirst());
@@ -90,6 +90,34 @@ final class Memberships {
         }
         ValueSet set = listSet(values, members);
         return set == null ? anyOf(call, members, negated) : membership(values, set, negated);
+    }
+
+    /** A tuple on the right is the list of members, unless it is nested no deeper than the left: then it is the only member. */
+    private List<Expression> listed(List<Bound> values, Expression right) {
+        List<Expression> elements = binder.calls().tupleOf(right);
+        if (elements == null && binder.bind(right).type() instanceof TupleType tuple) {
+            elements = IntStream.range(0, tuple.elements().size())
+                    .<Expression> mapToObj(
+                            i -> FunctionCall.of("tupleElement", right, new Literal.StringLiteral(tuple.nameAt(i))))
+                    .toList();
+        }
+        if (elements == null) {
+            return List.of(right);
+        }
+        int depth = tupleDepth(values.getFirst().type()) + (values.size() > 1 ? 1 : 0);
+        boolean isList = depth == 0 || !elements.isEmpty() && elements.stream()
+                .map(e -> binder.bind(e).type())
+                .filter(type -> !NothingType.isNothing(type))
+                .limit(1)
+                .allMatch(type -> tupleDepth(type) >= depth);
+        return isList ? elements : List.of(right);
+    }
+
+    private static int tupleDepth(DataType type) {
+        if (!(TypeTraits.plain(type) instanceof TupleType tuple)) {
+            return 0;
+        }
+        return tuple.elements().isEmpty() ? 1 : 1 + tupleDepth(tuple.elements().getFirst());
     }
 
     /** A tuple is looked up by its members. */
@@ -117,6 +145,10 @@ final class Memberships {
 
     private boolean isColumn(Expression.Identifier identifier) {
         String joined = identifier.joined();
+        if (scope.outerNamed(joined) != null
+                || identifier.parts().size() > 1 && binder.identifiers().find(identifier.parts()) != null) {
+            return true;
+        }
         return scope.from().overlay().containsKey(joined) || scope.from()
                 .tables()
                 .stream()
@@ -196,6 +228,9 @@ final class Memberships {
         List<Expression> elements = plain instanceof Expression.TupleExpression t ? t.elements()
                 : plain instanceof FunctionCall f && f.name().equals("tuple") ? f.arguments() : List.of(plain);
         List<Bound> bound = elements.size() == 1 ? members(binder.bind(plain)) : binder.bindAll(elements);
+        if (bound.size() == 1 && NothingType.isNothing(bound.getFirst().type())) {
+            return Collections.nCopies(size, bound.getFirst());
+        }
         if (bound.size() != size) {
             throw new UserException(ErrorCode.INCORRECT_ELEMENT_OF_SET,
                     "Incorrect size of tuple in set: " + bound.size()
@@ -212,6 +247,11 @@ final class Memberships {
         DataType from = TypeTraits.plain(c.type());
         DataType plain = TypeTraits.withoutNullable(type);
         Column value = ColumnShapes.withoutNulls(ColumnShapes.flat(c.value()));
+        if (from instanceof TupleType given && plain instanceof TupleType wanted
+                && given.elements().size() == wanted.elements().size()) {
+            Column tuple = convertedTuple(given, (TupleColumn) value, wanted);
+            return tuple != null && type.isNullable() ? ColumnShapes.withMask(tuple, null) : tuple;
+        }
         if (NumberRules.isAnyNumber(from)
                 && (plain instanceof NumberType || plain.isWholeNumber() || plain == IpType.IPV4)) {
             // 300 is no UInt8, and 1.5 no integer: compared by value, they equal none.
@@ -226,6 +266,21 @@ final class Memberships {
                 .apply(Columns.full(Casts.of(from, plain, analyzer
                         .context()
                         .serverZone()).apply(value))));
+    }
+
+    private @Nullable Column convertedTuple(TupleType from, TupleColumn value, TupleType to) {
+        List<Column> elements = new ArrayList<>();
+        for (int i = 0; i < to.elements().size(); i++) {
+            DataType type = to.elements().get(i);
+            Column given = value.elements().get(i);
+            Column element = given.isNull(0) && type.isNullable() ? Columns.defaults(type, 1).single()
+                    : converted(new Bound.Constant(from.elements().get(i), given), type);
+            if (element == null) {
+                return null;
+            }
+            elements.add(element);
+        }
+        return new TupleColumn(elements, 1);
     }
 
     private Bound array(Bound value, Bound array, boolean negated) {

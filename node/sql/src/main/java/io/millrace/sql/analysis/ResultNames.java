@@ -1,7 +1,9 @@
 package io.millrace.sql.analysis;
 
+import io.millrace.sql.expression.Bound;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,6 +11,7 @@ import java.util.List;
 final class ResultNames {
     private final SelectScope scope;
     private final Matchers matchers;
+    private int lambdaDepth;
 
     ResultNames(SelectScope scope, Matchers matchers) {
         this.scope = scope;
@@ -24,7 +27,10 @@ final class ResultNames {
 
     /** Of a table's column that an asterisk showed. */
     String of(ScopeTable table, String column) {
-        if (table.qualifiers().isEmpty() || !isTaken(table, column)) {
+        // ClickHouse puts no table before an unfolded array, but views that are already stored have such names.
+        boolean isUnfolded = scope.from().overlay().get(column) instanceof Bound.Slot slot
+                && !(slot.type() instanceof TupleType);
+        if (table.qualifiers().isEmpty() || !isUnfolded && !isTaken(table, column)) {
             return column;
         }
         return String.join(".", table.qualifiers().getFirst()) + "." + column;
@@ -33,15 +39,42 @@ final class ResultNames {
     private Expression named(Expression e) {
         return switch (e) {
             case Expression.FunctionCall c ->
-                new Expression.FunctionCall(c.name(), c.parameters(), each(matchers.arguments(c)));
+                new Expression.FunctionCall(c.name(), c.parameters(),
+                        each(isExpandable(c.arguments()) ? matchers.arguments(c) : c.arguments()));
             case Expression.Aliased a -> new Expression.Identifier(List.of(a.alias()));
             case Expression.Identifier i -> shortest(i);
             case Expression.Cast c -> new Expression.Cast(named(c.value()), c.type());
-            case Expression.ArrayExpression a -> new Expression.ArrayExpression(each(matchers.expand(a.elements())));
-            case Expression.TupleExpression t -> new Expression.TupleExpression(each(t.elements()));
-            case Expression.Lambda l -> new Expression.Lambda(l.parameters(), named(l.body()));
+            case Expression.ArrayExpression a -> new Expression.ArrayExpression(expanded(a.elements()));
+            case Expression.TupleExpression t -> Expression.FunctionCall.of("tuple", expanded(t.elements()));
+            case Expression.Lambda l -> {
+                lambdaDepth++;
+                Expression body = named(l.body());
+                lambdaDepth--;
+                yield new Expression.Lambda(l.parameters(), body);
+            }
             default -> e;
         };
+    }
+
+    private List<Expression> expanded(List<Expression> list) {
+        return each(isExpandable(list) ? matchers.expand(list) : list);
+    }
+
+    /** The types of a lambda's parameters are not known here, so a matcher that may name one stays as it is written. */
+    private boolean isExpandable(List<Expression> list) {
+        return lambdaDepth == 0 || list.stream().filter(Matchers::isMatcher).allMatch(this::matchesTable);
+    }
+
+    private boolean matchesTable(Expression matcher) {
+        List<String> qualifier = matcher instanceof Expression.Asterisk a ? a.qualifier()
+                : matcher instanceof Expression.ColumnsMatching m ? m.qualifier() : List.of();
+        return !(matcher.withoutAlias() instanceof Expression.FunctionCall)
+                && (qualifier.isEmpty()
+                        || scope.from().tables().stream().anyMatch(t -> t.qualifiers().contains(qualifier)));
+    }
+
+    private static boolean hasColumnOrPart(ScopeTable table, String name) {
+        return table.columns().stream().anyMatch(c -> name.equals(c.name()) || name.startsWith(c.name() + "."));
     }
 
     private List<Expression> each(List<Expression> list) {
@@ -52,11 +85,12 @@ final class ResultNames {
     private Expression.Identifier shortest(Expression.Identifier i) {
         for (ScopeTable table : scope.from().tables()) {
             int length = table.qualifierLength(i.parts());
-            if (length > 0 && table.column(String.join(".", i.parts().subList(length, i.parts().size()))).isPresent()) {
+            if (length > 0 && hasColumnOrPart(table, String.join(".", i.parts().subList(length, i.parts().size())))) {
                 List<String> parts = i.parts();
                 for (int removed = 0; removed < length; removed++) {
                     List<String> shorter = new ArrayList<>(parts.subList(1, parts.size()));
-                    if (isTaken(table, String.join(".", shorter))) {
+                    String name = String.join(".", shorter);
+                    if (isTaken(table, name) || scope.from().overlay().containsKey(name)) {
                         break;
                     }
                     parts = shorter;
@@ -71,7 +105,7 @@ final class ResultNames {
     private boolean isTaken(ScopeTable table, String name) {
         List<ScopeTable> tables = scope.from().tables();
         boolean goesFirst = tables.size() == 2 && tables.getFirst().equals(table);
-        return scope.aliases().names().contains(name) || scope.from().overlay().containsKey(name)
-                || !goesFirst && tables.stream().anyMatch(t -> !t.equals(table) && t.column(name).isPresent());
+        return scope.aliases().names().contains(name)
+                || !goesFirst && tables.stream().anyMatch(t -> !t.equals(table) && hasColumnOrPart(t, name));
     }
 }

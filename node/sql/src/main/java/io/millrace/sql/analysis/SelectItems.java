@@ -43,7 +43,7 @@ final class SelectItems {
     private Item item(Matchers.Match match) {
         Bound value = match.value();
         if (value == null) {
-            String name = match.column().isEmpty() ? names.of(match.expression()) : match.column();
+            String name = match.column().isEmpty() ? names.of(match.expression()) : match.prefix() + match.column();
             return new Item(name, binder.bind(match.expression()));
         }
         ScopeTable table = match.table();

@@ -13,15 +13,21 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.DictionaryEncoder;
 import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.TypeTraits;
-import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.nothing.NothingType;
 import java.util.List;
+import java.util.Objects;
 
 /** Resolves a function and puts around its kernel what most functions have in common: constants, dictionaries, NULLs. */
 public final class FunctionBinder {
     private FunctionBinder() {}
 
-    public static Resolved bind(FunctionDefinition definition, List<Argument> arguments, FunctionContext context) {
+    /** For a function that is made of the built-in function {@code name}. */
+    public static Resolved bind(String name, List<Argument> arguments, FunctionContext context) {
+        return bind(Objects.requireNonNull(context.functions().find(name), name), arguments, context);
+    }
+
+    public static Resolved bind(FunctionDefinition function, List<Argument> arguments, FunctionContext context) {
+        FunctionDefinition definition = context.functions().overloadFor(function, arguments);
         Resolved resolved = definition.has(Trait.HANDLES_LOW_CARDINALITY)
                 ? withNulls(definition, arguments, context)
                 : withDictionaries(definition, arguments, context);
@@ -126,12 +132,12 @@ public final class FunctionBinder {
         }
         List<Argument> plain = arguments.stream().map(Argument::withoutNullable).toList();
         Resolved inner = definition.function().resolve(plain, context);
-        if (inner.type() instanceof ArrayType) {
+        if (definition.has(Trait.KEEPS_NULLS) && !TypeTraits.asNullable(inner.type()).isNullable()) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Nested type " + inner.type().text()
                     + " cannot be inside Nullable type");
         }
         DataType type = TypeTraits.asNullable(inner.type());
-        boolean guarded = definition.has(Trait.MAY_THROW);
+        boolean guarded = definition.has(Trait.MAY_THROW) || !type.isNullable();
         return new Resolved(type, (columns, rowCount) -> overNulls(inner, type, columns, rowCount, guarded));
     }
 
@@ -152,7 +158,8 @@ public final class FunctionBinder {
             }
         }
         if (mask == null) {
-            return mask(inner.kernel().apply(values, rowCount), null);
+            Column result = inner.kernel().apply(values, rowCount);
+            return type.isNullable() ? mask(result, null) : result;
         }
         if (!guarded) {
             try {

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** All scalar functions by name. Immutable after construction, thread-safe. */
@@ -16,6 +17,10 @@ public final class FunctionRegistry {
     private final Map<String, FunctionDefinition> byName = new TreeMap<>();
     private final Map<String, FunctionDefinition> byLowerName = new HashMap<>();
     private final Map<String, HigherOrderFunction> higherOrder = new TreeMap<>();
+
+    private final Map<String, List<Overload>> overloads = new HashMap<>();
+
+    private record Overload(Predicate<List<Argument>> takes, FunctionDefinition definition) {}
 
     public FunctionRegistry(List<FunctionFamily> families) {
         Registration registration = new Registration(this);
@@ -41,6 +46,16 @@ public final class FunctionRegistry {
     public @Nullable FunctionDefinition find(String name) {
         FunctionDefinition exact = byName.get(name);
         return exact != null ? exact : byLowerName.get(name.toLowerCase(Locale.ROOT));
+    }
+
+    /** The overload that takes these arguments, or else the function itself. */
+    FunctionDefinition overloadFor(FunctionDefinition function, List<Argument> arguments) {
+        for (Overload overload : overloads.getOrDefault(function.name(), List.of())) {
+            if (overload.takes().test(arguments)) {
+                return overload.definition();
+            }
+        }
+        return function;
     }
 
     /** A function that takes a lambda; null when there is none. */
@@ -77,6 +92,17 @@ public final class FunctionRegistry {
             for (String alias : aliases) {
                 registry.add(definition, alias);
             }
+        }
+
+        /**
+         * Gives a function of another family a meaning for more types, such as {@code length} for maps.
+         *
+         * @param takes sees the arguments as they are given, with Nullable and LowCardinality
+         * @param traits those about NULL and LowCardinality; the others come from the function itself
+         */
+        public void overload(String name, Predicate<List<Argument>> takes, ScalarFunction function, Trait... traits) {
+            registry.overloads.computeIfAbsent(name, n -> new ArrayList<>())
+                    .add(new Overload(takes, new FunctionDefinition(name, Set.of(traits), function)));
         }
 
         public void addHigherOrder(String name, HigherOrderFunction function) {

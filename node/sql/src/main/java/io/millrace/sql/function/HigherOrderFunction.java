@@ -19,6 +19,16 @@ public interface HigherOrderFunction {
      */
     Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType);
 
+    /** Whether its arguments are maps. It gets them as arrays of (key, value) tuples. */
+    default boolean takesMaps() {
+        return false;
+    }
+
+    /** Whether a number stands before the arrays: how many elements the caller needs in order. */
+    default boolean takesLimit() {
+        return false;
+    }
+
     /** Whether it cannot be called with arrays alone, whose first one would stand for the lambda's results. */
     default boolean needsLambda() {
         return false;

@@ -14,6 +14,8 @@ public enum Trait {
     PER_QUERY,
     /** Fails for some values: evaluated only for the rows that need it. */
     MAY_THROW,
+    /** Refuses Nullable arguments if its result cannot be NULL; other functions return an empty array or map for NULL. */
+    KEEPS_NULLS,
     /** Found in any letter case. */
     ANY_CASE
 }

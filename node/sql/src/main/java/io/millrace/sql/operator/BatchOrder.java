@@ -6,12 +6,17 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FloatColumn;
+import io.millrace.values.column.TupleColumn;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The order of a batch's rows by several keys. */
 final class BatchOrder {
@@ -19,7 +24,7 @@ final class BatchOrder {
 
     static RowComparator of(Batch batch, List<OrderColumn> keys) {
         RowComparator[] each = keys.stream()
-                .map(k -> one(batch.column(k.slot().id()), k))
+                .flatMap(k -> byElements(Columns.full(batch.column(k.slot().id())), k.slot().type(), k))
                 .toArray(RowComparator[]::new);
         if (each.length == 1) {
             return each[0];
@@ -35,11 +40,20 @@ final class BatchOrder {
         };
     }
 
-    private static RowComparator one(Column column, OrderColumn key) {
-        Column full = Columns.full(column);
-        RowComparator values = RowComparator.forSorting(key.slot().type(), full);
+    /** The elements of a tuple are keys of their own, so that NULLS FIRST and LAST hold for each. */
+    private static Stream<RowComparator> byElements(Column full, DataType type, OrderColumn key) {
+        if (!(type instanceof TupleType tuple)) {
+            return Stream.of(one(full, type, key));
+        }
+        return IntStream.range(0, tuple.elements().size())
+                .boxed()
+                .flatMap(i -> byElements(((TupleColumn) full).elements().get(i), tuple.elements().get(i), key));
+    }
+
+    private static RowComparator one(Column full, DataType type, OrderColumn key) {
+        RowComparator values = RowComparator.forSorting(type, full);
         int sign = key.descending() ? -1 : 1;
-        boolean special = key.slot().type().isNullable() || NumberRules.isFloating(TypeTraits.plain(key.slot().type()));
+        boolean special = type.isNullable() || NumberRules.isFloating(TypeTraits.plain(type));
         if (!special) {
             return sign > 0 ? values : (a, b) -> values.compare(b, a);
         }

@@ -252,6 +252,17 @@ class TableReadingTest {
     }
 
     @Test
+    void takesTuplesAndMapsAsQueryParameters() {
+        QueryContext context = QueryContext.builder()
+                .parameters(Map.of("m", "{'a':1}", "t", "(1,'x')", "s", "(1,2)"))
+                .build();
+        try (SelectResult result = SelectExecutor.execute(Blocks.query("SELECT {m:Map(String, UInt8)}['a'],"
+                + " tupleElement({t:Tuple(a UInt8, b String)}, 'b'), 2 IN {s:Tuple(UInt8, UInt8)}"), context, tables)) {
+            assertThat(Blocks.text(result.next())).containsExactly("1|x|1");
+        }
+    }
+
+    @Test
     void takesQueryParameters() {
         QueryContext context = QueryContext.builder().parameters(Map.of("low", "3")).build();
         try (SelectResult result = SelectExecutor.execute(

@@ -45,6 +45,7 @@ public final class ArrayFunctions implements FunctionFamily {
     public void register(FunctionRegistry.Registration r) {
         r.add("array", (a, c) -> array(a), Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY);
         r.add("arrayElement", (a, c) -> element(a), Trait.HANDLES_NULLS, Trait.PLAIN_RESULT);
+        r.add("arrayElementOrNull", ArrayFunctions::elementOrNull, Trait.HANDLES_NULLS, Trait.PLAIN_RESULT);
         r.add("has", (a, c) -> search("has", a, c, (found, count) -> found > 0 ? 1 : 0, Kernels.UINT8), RAW);
         r.add("indexOf", (a, c) -> search("indexOf", a, c, (found, count) -> found, NumberType.UINT64), RAW);
         r.add("countEqual", (a, c) -> search("countEqual", a, c, (found, count) -> count, NumberType.UINT64), RAW);
@@ -155,6 +156,15 @@ public final class ArrayFunctions implements FunctionFamily {
         });
     }
 
+    private static Resolved elementOrNull(List<Argument> a, FunctionContext c) {
+        Signatures.count("arrayElementOrNull", a, 2);
+        ArrayType nullable = new ArrayType(TypeTraits.asNullable(Signatures.element("arrayElementOrNull", a, 0)));
+        Conversion widen = Casts.of(a.getFirst().type(), nullable, c.serverZone());
+        Resolved element = element(List.of(new Argument(nullable, null), a.get(1)));
+        return new Resolved(element.type(),
+                (columns, n) -> element.kernel().apply(new Column[] {widen.apply(columns[0]), columns[1]}, n));
+    }
+
     private interface Found {
         long answer(long firstPlace, long count);
     }
@@ -189,7 +199,7 @@ public final class ArrayFunctions implements FunctionFamily {
     }
 
     /** A type in which two can be compared: for integers of 64 bits of which one is signed, a decimal that holds both. */
-    private static DataType comparable(DataType a, DataType b) {
+    public static DataType comparable(DataType a, DataType b) {
         DataType x = TypeTraits.plain(a);
         DataType y = TypeTraits.plain(b);
         boolean mixed = NumberRules.isInteger(x) && NumberRules.isInteger(y)

@@ -29,8 +29,10 @@ public final class LambdaFunctions implements FunctionFamily {
     public void register(FunctionRegistry.Registration r) {
         r.addHigherOrder("arrayMap", new Mapping());
         r.addHigherOrder("arrayFilter", new Filtering());
-        counted(r, "arrayExists", NumberType.UINT8, (truths, from, end) -> any(truths, from, end) ? 1 : 0);
-        counted(r, "arrayAll", NumberType.UINT8, (truths, from, end) -> count(truths, from, end) == end - from ? 1 : 0);
+        HigherOrderFunction exists = counted(r, "arrayExists", NumberType.UINT8,
+                (truths, from, end) -> any(truths, from, end) ? 1 : 0);
+        HigherOrderFunction all = counted(r, "arrayAll", NumberType.UINT8,
+                (truths, from, end) -> count(truths, from, end) == end - from ? 1 : 0);
         counted(r, "arrayCount", NumberType.UINT32, LambdaFunctions::count);
         counted(r, "arrayFirstIndex", NumberType.UINT32, (truths, from, end) -> first(truths, from, end) - from + 1L);
         counted(r, "arrayLastIndex", NumberType.UINT32, (truths, from, end) -> last(truths, from, end) - from + 1L);
@@ -40,6 +42,15 @@ public final class LambdaFunctions implements FunctionFamily {
         r.addHigherOrder("arrayMax", new Extreme(1));
         r.addHigherOrder("arraySort", new Sorting(1));
         r.addHigherOrder("arrayReverseSort", new Sorting(-1));
+        r.addHigherOrder("mapApply", new OverMaps(new Mapping(), true, false));
+        r.addHigherOrder("mapFilter", new OverMaps(new Filtering(), true, false));
+        r.addHigherOrder("mapExists", new OverMaps(exists, false, false));
+        r.addHigherOrder("mapAll", new OverMaps(all, false, false));
+        r.addHigherOrder("mapSort", new OverMaps(new Sorting(1), false, false));
+        r.addHigherOrder("mapReverseSort", new OverMaps(new Sorting(-1), false, false));
+        // The order after the limit is not defined, so sorting everything is right for any limit.
+        r.addHigherOrder("mapPartialSort", new OverMaps(new Sorting(1), false, true));
+        r.addHigherOrder("mapPartialReverseSort", new OverMaps(new Sorting(-1), false, true));
     }
 
     private interface OverTruths {
@@ -54,7 +65,7 @@ public final class LambdaFunctions implements FunctionFamily {
         return n;
     }
 
-    private static boolean any(byte[] truths, int from, int end) {
+    public static boolean any(byte[] truths, int from, int end) {
         return first(truths, from, end) >= from;
     }
 
@@ -86,8 +97,9 @@ public final class LambdaFunctions implements FunctionFamily {
         return lambdaType;
     }
 
-    private static void counted(FunctionRegistry.Registration r, String name, DataType type, OverTruths rule) {
-        r.addHigherOrder(name, new HigherOrderFunction() {
+    private static HigherOrderFunction counted(FunctionRegistry.Registration r, String name, DataType type,
+            OverTruths rule) {
+        HigherOrderFunction function = new HigherOrderFunction() {
             @Override
             public DataType resultType(String spelled, DataType lambdaType, DataType elementType) {
                 condition(spelled, lambdaType);
@@ -100,7 +112,9 @@ public final class LambdaFunctions implements FunctionFamily {
                 return Kernels.longs(type, array.rowCount(),
                         row -> rule.apply(truths, array.startAt(row), array.endAt(row)));
             }
-        });
+        };
+        r.addHigherOrder(name, function);
+        return function;
     }
 
     private record Mapping() implements HigherOrderFunction {
@@ -124,20 +138,24 @@ public final class LambdaFunctions implements FunctionFamily {
 
         @Override
         public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
-            byte[] truths = LogicFunctions.truths(results, lambdaType, results.rowCount());
-            int[] offsets = new int[array.rowCount() + 1];
-            int[] kept = new int[truths.length];
-            int n = 0;
-            for (int row = 0; row < array.rowCount(); row++) {
-                for (int e = array.startAt(row); e < array.endAt(row); e++) {
-                    if (truths[e] == 1) {
-                        kept[n++] = e;
-                    }
-                }
-                offsets[row + 1] = n;
-            }
-            return new ArrayColumn(offsets, 0, array.rowCount(), array.elements().gather(kept, n));
+            return filter(array, LogicFunctions.truths(results, lambdaType, results.rowCount()));
         }
+    }
+
+    /** The elements of a compact column whose byte in {@code truths} is 1. */
+    public static ArrayColumn filter(ArrayColumn array, byte[] truths) {
+        int[] offsets = new int[array.rowCount() + 1];
+        int[] kept = new int[truths.length];
+        int n = 0;
+        for (int row = 0; row < array.rowCount(); row++) {
+            for (int e = array.startAt(row); e < array.endAt(row); e++) {
+                if (truths[e] == 1) {
+                    kept[n++] = e;
+                }
+            }
+            offsets[row + 1] = n;
+        }
+        return new ArrayColumn(offsets, 0, array.rowCount(), array.elements().gather(kept, n));
     }
 
     private record Picking(boolean fromStart) implements HigherOrderFunction {

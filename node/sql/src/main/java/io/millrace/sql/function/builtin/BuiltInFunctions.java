@@ -20,6 +20,10 @@ import io.millrace.sql.function.logic.ComparisonFunctions;
 import io.millrace.sql.function.logic.ConditionalFunctions;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.function.logic.TransformFunctions;
+import io.millrace.sql.function.map.KeyValueFunctions;
+import io.millrace.sql.function.map.MapArithmetic;
+import io.millrace.sql.function.map.MapFunctions;
+import io.millrace.sql.function.map.MapSearchFunctions;
 import io.millrace.sql.function.number.ArithmeticFunctions;
 import io.millrace.sql.function.number.DivisionFunctions;
 import io.millrace.sql.function.number.MathFunctions;
@@ -36,7 +40,9 @@ import io.millrace.sql.function.time.ParseTimeFunctions;
 import io.millrace.sql.function.time.TimeFunctions;
 import io.millrace.sql.function.time.TimeRoundFunctions;
 import io.millrace.sql.function.time.TimeShiftFunctions;
+import io.millrace.sql.function.tuple.TupleArithmetic;
 import io.millrace.sql.function.tuple.TupleFunctions;
+import io.millrace.sql.function.tuple.TupleNameFunctions;
 import java.util.List;
 
 /** The one list of all families of scalar functions. */
@@ -60,9 +66,13 @@ public final class BuiltInFunctions {
             new IpTextFunctions(),
             new JsonFunctions(),
             new JsonMergeFunctions(),
+            new KeyValueFunctions(),
             new LambdaFunctions(),
             new LogicFunctions(),
             new MakeTimeFunctions(),
+            new MapArithmetic(),
+            new MapFunctions(),
+            new MapSearchFunctions(),
             new MathFunctions(),
             new ParseTimeFunctions(),
             new RegexpGroupFunctions(),
@@ -77,7 +87,9 @@ public final class BuiltInFunctions {
             new TimeRoundFunctions(),
             new TimeShiftFunctions(),
             new TransformFunctions(),
+            new TupleArithmetic(),
             new TupleFunctions(),
+            new TupleNameFunctions(),
             new UrlFunctions()));
 
     private BuiltInFunctions() {}

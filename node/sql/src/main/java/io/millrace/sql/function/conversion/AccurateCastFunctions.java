@@ -13,6 +13,7 @@ import io.millrace.values.cast.TextCasts;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.TupleColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
@@ -28,15 +29,19 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.ip.IpType;
+import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.type.wide.WideIntegerType;
 import java.time.ZoneId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntToDoubleFunction;
+import java.util.stream.IntStream;
 
 /** accurateCast and its kin: CAST that does not wrap, round or cut numbers. */
 public final class AccurateCastFunctions implements FunctionFamily {
@@ -60,7 +65,8 @@ public final class AccurateCastFunctions implements FunctionFamily {
         if (StringType.isStringLike(from) && !(to.inner() instanceof EnumType)) {
             return TextCasts.fromTextOrNull(to, zone, true, true);
         }
-        Conversion conversion = Casts.of(from, to.inner(), zone);
+        Conversion conversion = from instanceof TupleType ? strict(from, to.inner(), zone)
+                : Casts.of(from, to.inner(), zone);
         if (NumberRules.isNumber(from) && (to.inner() instanceof NumberType || to.inner() instanceof DateTimeType
                 || to.inner() == IpType.IPV4)) {
             NumberType target = to.inner() instanceof NumberType n ? n : NumberType.UINT32;
@@ -152,7 +158,10 @@ public final class AccurateCastFunctions implements FunctionFamily {
     }
 
     private static Conversion strict(DataType from, DataType to, ZoneId zone) {
-        if (from instanceof ArrayType f && to instanceof ArrayType t) {
+        if (from instanceof TupleType f && to instanceof TupleType t) {
+            return strictTuple(f, t, zone);
+        }
+        if (mapAsArray(from) instanceof ArrayType f && mapAsArray(to) instanceof ArrayType t) {
             Conversion inner = strict(f.element(), t.element(), zone);
             return column -> {
                 ArrayColumn array = ColumnShapes.compact(column);
@@ -162,7 +171,7 @@ public final class AccurateCastFunctions implements FunctionFamily {
         DataType plain = TypeTraits.plain(to);
         if (NothingType.isNothing(from) || !NumberRules.isAnyNumber(TypeTraits.plain(from))
                 && !StringType.isStringLike(TypeTraits.plain(from))
-                || plain == StringType.STRING || plain instanceof EnumType || plain instanceof ArrayType) {
+                || plain == StringType.STRING || plain instanceof EnumType || !plain.canBeNullable()) {
             return Casts.of(from, to, zone);
         }
         Conversion attempt = attempt(TypeTraits.plain(from), new NullableType(plain), zone);
@@ -188,9 +197,28 @@ public final class AccurateCastFunctions implements FunctionFamily {
         };
     }
 
+    private static DataType mapAsArray(DataType type) {
+        return type instanceof MapType map ? map.asArray() : type;
+    }
+
+    /** Converts each element where it stands, then lets CAST put the elements in their places. */
+    private static Conversion strictTuple(TupleType from, TupleType to, ZoneId zone) {
+        List<DataType> types = new ArrayList<>();
+        List<Conversion> conversions = new ArrayList<>();
+        for (int i = 0; i < from.elements().size(); i++) {
+            int place = from.hasNames() && to.hasNames() ? to.names().indexOf(from.nameAt(i)) : i;
+            types.add(place >= 0 && place < to.elements().size() ? to.elements().get(place) : from.elements().get(i));
+            conversions.add(strict(from.elements().get(i), types.get(i), zone));
+        }
+        Conversion arrange = Casts.of(new TupleType(types, from.names()), to, zone);
+        return column -> arrange.apply(new TupleColumn(IntStream.range(0, types.size())
+                .mapToObj(i -> Columns.full(conversions.get(i).apply(((TupleColumn) column).elements().get(i))))
+                .toList(), column.rowCount()));
+    }
+
     private static Resolved orNull(String name, List<Argument> a, FunctionContext c) {
         DataType to = TypeTraits.withoutNullable(target(name, a));
-        if (to instanceof ArrayType || to instanceof LowCardinalityType) {
+        if (!to.canBeNullable() || to instanceof LowCardinalityType) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Type " + to.text() + " is not supported for "
                     + name + " because it cannot be inside Nullable");
         }

@@ -9,6 +9,7 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.number.ArithmeticFunctions;
+import io.millrace.sql.function.tuple.Subcolumn;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DoubleColumn;
@@ -16,8 +17,6 @@ import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.column.TupleColumn;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import io.millrace.values.hash.IntHash;
 import io.millrace.values.hash.MurmurHash;
 import io.millrace.values.hash.SipHash;
@@ -49,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 /** Hashes with exactly ClickHouse's values. */
 public final class HashFunctions implements FunctionFamily {
     private static final long OF_NOTHING = 0xe28dbde7fe22e41cL;
+    private static final long OF_NULL = 0xc58ad2da03d9a871L;
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     @Override
@@ -120,7 +120,7 @@ public final class HashFunctions implements FunctionFamily {
     private static long[] hashes(HashAlgorithm algorithm, long @Nullable [] before, Column column, DataType type,
             int n) {
         Column full = Columns.full(column);
-        if (type instanceof ArrayType array) {
+        if (Subcolumn.mapAsArray(type) instanceof ArrayType array) {
             return ofArrays(algorithm, before, ColumnShapes.compact(full), array, n);
         }
         if (type instanceof TupleType tuple) {
@@ -136,13 +136,18 @@ public final class HashFunctions implements FunctionFamily {
     /** As of as many arguments. */
     private static long[] ofTuples(HashAlgorithm algorithm, long @Nullable [] before, TupleColumn tuples,
             TupleType tuple, int n) {
+        long ofNull = algorithm.isWide() ? OF_NULL : OF_NULL & 0xFFFFFFFFL;
         long[] out = before;
         for (int e = 0; e < tuple.elements().size(); e++) {
-            if (tuple.elements().get(e).isNullable()) {
-                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Not supported: a hash of " + tuple.text());
-            }
-            out = hashes(algorithm, out, ColumnShapes.withoutNulls(ColumnShapes.flat(tuples.elements().get(e))),
+            Column element = ColumnShapes.flat(tuples.elements().get(e));
+            long[] next = hashes(algorithm, out, ColumnShapes.withoutNulls(element),
                     TypeTraits.plain(tuple.elements().get(e)), n);
+            for (int i = 0; i < n; i++) {
+                if (element.isNull(i)) {
+                    next[i] = out == null ? ofNull : algorithm.combine(out[i], ofNull);
+                }
+            }
+            out = next;
         }
         if (out == null) {
             out = new long[n];

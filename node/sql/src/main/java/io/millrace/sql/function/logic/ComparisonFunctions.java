@@ -29,6 +29,7 @@ import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.ip.IpType;
+import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
@@ -176,7 +177,8 @@ public final class ComparisonFunctions implements FunctionFamily {
         boolean timeNumbers = isMoment(left) && NumberRules.isAnyNumber(right)
                 || isMoment(right) && NumberRules.isAnyNumber(left);
         boolean nothing = left == NothingType.NOTHING || right == NothingType.NOTHING;
-        boolean arrays = left instanceof ArrayType && right instanceof ArrayType;
+        boolean arrays = left instanceof ArrayType && right instanceof ArrayType
+                || left instanceof MapType && right instanceof MapType;
         boolean tuples = left instanceof TupleType l && right instanceof TupleType r
                 && l.elements().size() == r.elements().size();
         if (!(numbers || texts || times || enums || timeNumbers || nothing || arrays || tuples || left.equals(right))) {

@@ -3,7 +3,6 @@ package io.millrace.sql.function.logic;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionBinder;
 import io.millrace.sql.function.FunctionContext;
-import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Resolved;
@@ -16,6 +15,7 @@ import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.Conversion;
@@ -24,7 +24,6 @@ import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.TypeTraits;
-import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
@@ -49,6 +48,14 @@ public final class ConditionalFunctions implements FunctionFamily {
         r.add("isNotNull", (a, c) -> isNull("isNotNull", a, 0), RAW);
         r.add("assumeNotNull", (a, c) -> assumeNotNull(a), RAW);
         r.add("toNullable", (a, c) -> toNullable(a, c), RAW);
+        r.add("defaultValueOfArgumentType", (a, c) -> {
+            Signatures.count("defaultValueOfArgumentType", a, 1);
+            return defaultOf(a.getFirst().type());
+        }, RAW);
+        r.add("defaultValueOfTypeName", (a, c) -> {
+            Signatures.count("defaultValueOfTypeName", a, 1);
+            return defaultOf(DataTypes.parse(Signatures.constantString("defaultValueOfTypeName", a, 0)));
+        }, RAW);
         r.add("isZeroOrNull", (a, c) -> {
             Signatures.count("isZeroOrNull", a, 1);
             DataType type = a.getFirst().type();
@@ -226,12 +233,8 @@ public final class ConditionalFunctions implements FunctionFamily {
         if (NothingType.isNothing(a.getFirst().type())) {
             return new Resolved(NothingType.NULL, (columns, n) -> Columns.defaults(NothingType.NULL, n));
         }
-        FunctionDefinition equals = context.functions().find("equals");
-        if (equals == null) {
-            throw new IllegalStateException("equals is not registered");
-        }
-        Resolved test = FunctionBinder.bind(equals, a, context);
-        DataType type = TypeTraits.asNullable(a.getFirst().type());
+        Resolved test = FunctionBinder.bind("equals", a, context);
+        DataType type = nullable(a.getFirst().type());
         Conversion widen = Casts.of(a.getFirst().type(), type, context.serverZone());
         return new Resolved(type, (columns, n) -> {
             byte[] same = LogicFunctions.truths(test.kernel().apply(columns, n), test.type(), n);
@@ -277,14 +280,23 @@ public final class ConditionalFunctions implements FunctionFamily {
         });
     }
 
+    private static DataType nullable(DataType type) {
+        DataType nullable = TypeTraits.asNullable(type);
+        if (!nullable.isNullable()) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                    "Nested type " + type.text() + " cannot be inside Nullable type");
+        }
+        return nullable;
+    }
+
+    private static Resolved defaultOf(DataType type) {
+        return new Resolved(type, (columns, n) -> Columns.defaults(type, n));
+    }
+
     private static Resolved toNullable(List<Argument> a, FunctionContext context) {
         Signatures.count("toNullable", a, 1);
         DataType from = a.getFirst().type();
-        if (from instanceof ArrayType) {
-            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Nested type " + from.text()
-                    + " cannot be inside Nullable type");
-        }
-        DataType type = TypeTraits.asNullable(from);
+        DataType type = nullable(from);
         Conversion widen = Casts.of(from, type, context.serverZone());
         boolean mask = type instanceof NullableType && !from.isNullable();
         return new Resolved(type, (columns, n) -> mask && !(columns[0] instanceof ConstColumn)

@@ -10,7 +10,6 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.array.ArrayFunctions;
-import io.millrace.sql.function.tuple.TupleFunctions;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
@@ -71,7 +70,7 @@ public final class StringFunctions implements FunctionFamily {
         trim(r, "trimBoth", "trim", true, true);
         trim(r, "trimLeft", "ltrim", true, false);
         trim(r, "trimRight", "rtrim", false, true);
-        r.add("concat", (a, c) -> TupleFunctions.areTuples(a) ? TupleFunctions.concat(a) : concat(a, c),
+        r.add("concat", (a, c) -> concat(a, c),
                 Trait.ANY_CASE);
         r.add("concatWithSeparator", List.of("concat_ws"), (a, c) -> concatWithSeparator(a, c), Trait.ANY_CASE);
         r.add("substring", List.of("substr", "mid", "byteSlice"), (a, c) -> substring("substring", a, false),

@@ -14,6 +14,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.string.StringType;
@@ -21,6 +22,7 @@ import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Tuples: building, taking apart, from arrays. */
 public final class TupleFunctions implements FunctionFamily {
@@ -35,8 +37,11 @@ public final class TupleFunctions implements FunctionFamily {
             }
             return concat(a);
         }, Trait.HANDLES_LOW_CARDINALITY);
-        r.add("tupleElement", (a, c) -> element(a), Trait.HANDLES_LOW_CARDINALITY);
-        r.add("arrayZip", (a, c) -> zip(a), Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY, Trait.MAY_THROW);
+        r.add("tupleElement", (a, c) -> element(a), Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY);
+        r.overload("concat", TupleFunctions::areTuples, (a, c) -> concat(a));
+        r.overload("reverse", TupleFunctions::areTuples, (a, c) -> reverse(a));
+        r.add("arrayZip", (a, c) -> zip("arrayZip", a, List.of()), Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY,
+                Trait.MAY_THROW);
     }
 
     private static Resolved tuple(List<Argument> a) {
@@ -44,12 +49,30 @@ public final class TupleFunctions implements FunctionFamily {
                 (columns, n) -> new TupleColumn(Arrays.stream(columns).map(Columns::full).toList(), n));
     }
 
-    public static boolean areTuples(List<Argument> a) {
-        return !a.isEmpty() && a.stream().allMatch(x -> x.type() instanceof TupleType);
+    static boolean isTuple(Argument argument) {
+        return TypeTraits.plain(argument.type()) instanceof TupleType;
+    }
+
+    static boolean areTuples(List<Argument> a) {
+        return !a.isEmpty() && a.stream().allMatch(TupleFunctions::isTuple);
+    }
+
+    static TupleType tupleAt(String name, List<Argument> a, int index) {
+        if (TypeTraits.plain(a.get(index).type()) instanceof TupleType tuple) {
+            return tuple;
+        }
+        throw Signatures.illegal(name, a, index);
+    }
+
+    private static Resolved reverse(List<Argument> a) {
+        Signatures.count("reverse", a, 1);
+        TupleType tuple = tupleAt("reverse", a, 0);
+        return new Resolved(new TupleType(tuple.elements().reversed(), tuple.names().reversed()),
+                (columns, n) -> new TupleColumn(((TupleColumn) Columns.full(columns[0])).elements().reversed(), n));
     }
 
     /** One tuple with the members of all. */
-    public static Resolved concat(List<Argument> a) {
+    private static Resolved concat(List<Argument> a) {
         List<DataType> elements = a.stream().flatMap(x -> ((TupleType) x.type()).elements().stream()).toList();
         return new Resolved(new TupleType(elements), (columns, n) -> new TupleColumn(Arrays.stream(columns)
                 .flatMap(column -> ((TupleColumn) Columns.full(column)).elements().stream())
@@ -59,21 +82,14 @@ public final class TupleFunctions implements FunctionFamily {
     private static Resolved element(List<Argument> a) {
         Signatures.count("tupleElement", a, 2, 3);
         DataType given = a.getFirst().type();
-        if (given instanceof ArrayType array && array.element() instanceof TupleType tuple) {
-            int place = place(a, tuple);
-            return place < 0 ? otherwise(a) : new Resolved(new ArrayType(tuple.elements().get(place)), (columns, n) -> {
-                ArrayColumn rows = ColumnShapes.compact(columns[0]);
-                return ColumnShapes.withElements(rows, ((TupleColumn) rows.elements()).elements().get(place));
-            });
-        }
-        if (!(given instanceof TupleType tuple)) {
+        TupleType tuple = Subcolumn.tupleIn(given);
+        if (tuple == null) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                     "First argument for function tupleElement must be Tuple or array of these. Actual " + given.text());
         }
         int place = place(a, tuple);
         return place < 0 ? otherwise(a)
-                : new Resolved(tuple.elements().get(place),
-                        (columns, n) -> ((TupleColumn) Columns.full(columns[0])).elements().get(place));
+                : Subcolumn.element(given, place).ofFirstArgument();
     }
 
     /** The third argument stands for a member that is not there. */
@@ -90,14 +106,14 @@ public final class TupleFunctions implements FunctionFamily {
                     "Second argument to tupleElement must be a constant Int, UInt or String");
         }
         int size = tuple.elements().size();
-        long number = isName ? 0 : wanted.integer();
-        if (number != 0 && Math.abs(number) <= size) {
+        long number = isName ? IntStream.range(0, size).mapToObj(tuple::nameAt).toList().indexOf(wanted.string()) + 1L
+                : wanted.integer();
+        if (number != 0 && number >= -size && number <= size) {
             return (int) (number > 0 ? number - 1 : size + number);
         }
         if (a.size() == 3) {
             return -1;
         }
-        // No member has a name yet.
         throw isName
                 ? new UserException(ErrorCode.BAD_ARGUMENTS,
                         "Tuple doesn't have element with name '" + wanted.string() + "'")
@@ -105,21 +121,21 @@ public final class TupleFunctions implements FunctionFamily {
                         "Tuple doesn't have element with index '" + number + "'");
     }
 
-    private static Resolved zip(List<Argument> a) {
+    static Resolved zip(String name, List<Argument> a, List<String> names) {
         List<DataType> elements = new ArrayList<>();
         for (Argument argument : a) {
             if (!(argument.type() instanceof ArrayType array)) {
                 throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Argument " + (elements.size() + 1)
-                        + " of function arrayZip must be array. Found " + argument.type().text() + " instead");
+                        + " of function " + name + " must be array. Found " + argument.type().text() + " instead");
             }
             elements.add(array.element());
         }
-        ArrayType type = new ArrayType(new TupleType(elements));
+        ArrayType type = new ArrayType(new TupleType(elements, names));
         return new Resolved(type, elements.isEmpty() ? (columns, n) -> Columns.defaults(type, n)
-                : TupleFunctions::zipped);
+                : (columns, n) -> zipped(name, columns, n));
     }
 
-    private static Column zipped(Column[] columns, int rowCount) {
+    private static Column zipped(String name, Column[] columns, int rowCount) {
         ArrayColumn first = ColumnShapes.compact(columns[0]);
         List<Column> elements = new ArrayList<>();
         for (Column column : columns) {
@@ -128,7 +144,7 @@ public final class TupleFunctions implements FunctionFamily {
                 if (array.lengthAt(row) != first.lengthAt(row)) {
                     throw new UserException(ErrorCode.SIZES_OF_ARRAYS_DONT_MATCH,
                             "The argument 1 and argument " + (elements.size() + 1)
-                                    + " of function arrayZip have different array sizes");
+                                    + " of function " + name + " have different array sizes");
                 }
             }
             elements.add(array.elements());
