@@ -15,6 +15,7 @@ import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.tuple.TupleType;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -29,6 +30,8 @@ public final class JsonReader {
     private final List<byte[]> names;
     private final ValueText values;
     private final ByteSink text = new ByteSink(64);
+    private int nextPlace;
+    private boolean anyElementFits;
 
     public JsonReader(DataType type, ZoneId serverZone) {
         DataType plain = TypeTraits.plain(type);
@@ -43,12 +46,23 @@ public final class JsonReader {
 
     /** Appends one row: the cursor's current value, or the default. Tells whether the value fitted. The cursor may move. */
     public boolean read(JsonCursor cursor, ColumnBuilder out) {
-        JsonKind kind = JsonKind.of(cursor.kind());
-        if (kind != JsonKind.NULL && append(kind, cursor, out)) {
-            return true;
+        boolean fits = tryRead(cursor, out);
+        if (!fits) {
+            out.appendDefault();
         }
-        out.appendDefault();
-        return kind == JsonKind.NULL && isNullable;
+        return fits;
+    }
+
+    /** As {@link #read}, but appends nothing if the value does not fit. */
+    public boolean tryRead(JsonCursor cursor, ColumnBuilder out) {
+        JsonKind kind = JsonKind.of(cursor.kind());
+        if (kind != JsonKind.NULL) {
+            return append(kind, cursor, out);
+        }
+        if (isNullable) {
+            out.appendDefault();
+        }
+        return isNullable;
     }
 
     private boolean append(JsonKind kind, JsonCursor cursor, ColumnBuilder out) {
@@ -64,7 +78,7 @@ public final class JsonReader {
                     : kind == JsonKind.ARRAY && array(cursor, array);
         }
         if (out instanceof TupleColumnBuilder tuple) {
-            return tuple(kind == JsonKind.OBJECT && !names.isEmpty(), cursor, tuple);
+            return tuple(cursor, tuple);
         }
         if (kind == JsonKind.NUMBER || kind == JsonKind.BOOLEAN) {
             return values.tryExtract(kind, cursor.bytes(), cursor.valueFrom(), cursor.valueEnd(), out);
@@ -97,25 +111,40 @@ public final class JsonReader {
         return true;
     }
 
-    /** A tuple fits if one of its elements does. */
-    private boolean tuple(boolean isByName, JsonCursor cursor, TupleColumnBuilder out) {
-        int from = cursor.valueFrom();
-        int end = cursor.valueEnd();
-        boolean anyFits = false;
-        for (int i = 0; i < inner.size(); i++) {
-            cursor.enter(from, end);
-            if (isByName ? cursor.member(names.get(i), 0, names.get(i).length) : cursor.element(i + 1L)) {
-                anyFits |= inner.get(i).read(cursor, out.elements().get(i));
-            } else {
-                out.elements().get(i).appendDefault();
+    /** By name if both sides have names, else by place. A tuple fits if any of its elements does. */
+    private boolean tuple(JsonCursor cursor, TupleColumnBuilder out) {
+        List<ColumnBuilder> elements = out.elements();
+        nextPlace = 0;
+        anyElementFits = false;
+        cursor.forEach((nameFrom, nameEnd, start, stop) -> {
+            int place = nameFrom < 0 || names.isEmpty() ? nextPlace++ : placeOf(cursor, nameFrom, nameEnd);
+            if (place < elements.size() && elements.get(place).rowCount() == out.rowCount()) {
+                cursor.enter(start, stop);
+                anyElementFits |= inner.get(place).tryRead(cursor, elements.get(place));
+            }
+        });
+        if (!anyElementFits) {
+            return false;
+        }
+        for (ColumnBuilder element : elements) {
+            if (element.rowCount() == out.rowCount()) {
+                element.appendDefault();
             }
         }
-        if (anyFits) {
-            out.endRow();
-        } else {
-            out.truncate(out.rowCount());
+        out.endRow();
+        return true;
+    }
+
+    /** The number of elements if none has the name. */
+    private int placeOf(JsonCursor cursor, int nameFrom, int nameEnd) {
+        text.clear();
+        cursor.unescape(nameFrom, nameEnd, text);
+        int place = 0;
+        while (place < names.size()
+                && !Arrays.equals(names.get(place), 0, names.get(place).length, text.array(), 0, text.length())) {
+            place++;
         }
-        return anyFits;
+        return place;
     }
 
     private boolean array(JsonCursor cursor, ArrayColumnBuilder out) {

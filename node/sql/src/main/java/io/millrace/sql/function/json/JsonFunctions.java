@@ -3,7 +3,6 @@ package io.millrace.sql.function.json;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionBinder;
 import io.millrace.sql.function.FunctionContext;
-import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
@@ -14,9 +13,12 @@ import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.string.SplitFunctions;
 import io.millrace.sql.json.JsonCursor;
 import io.millrace.sql.json.JsonReader;
+import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
+import io.millrace.values.column.TupleColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
@@ -26,14 +28,18 @@ import io.millrace.values.text.Integers;
 import io.millrace.values.text.JsonKind;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.ValueText;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.enumeration.EnumType;
+import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 
 /** JSONExtract and its kin over strings. */
 public final class JsonFunctions implements FunctionFamily {
@@ -58,10 +64,16 @@ public final class JsonFunctions implements FunctionFamily {
         typed(r, "JSONExtractFloat", NumberType.FLOAT64);
         r.add("JSONExtractBool", (a, c) -> answer("JSONExtractBool", a, NumberType.UINT8, JsonFunctions::truth));
         r.add("JSONExtract", (a, c) -> {
-            Signatures.count("JSONExtract", a, 2, Integer.MAX_VALUE);
-            DataType type = DataTypes.parse(Signatures.constantString("JSONExtract", a, a.size() - 1));
+            DataType type = namedType("JSONExtract", a);
             return extract("JSONExtract", a.subList(0, a.size() - 1), type, true, c);
         });
+        r.add("JSONExtractKeysAndValues", (a, c) -> {
+            DataType type = namedType("JSONExtractKeysAndValues", a);
+            return members("JSONExtractKeysAndValues", a.subList(0, a.size() - 1), type,
+                    () -> new JsonReader(type, c.serverZone())::tryRead);
+        });
+        r.add("JSONExtractKeysAndValuesRaw",
+                (a, c) -> members("JSONExtractKeysAndValuesRaw", a, StringType.STRING, JsonFunctions::rawReader));
         r.add("JSONExtractRaw", (a, c) -> strings("JSONExtractRaw", a, JsonCursor::minified));
         r.add("JSONExtractArrayRaw", (a, c) -> arrays("JSONExtractArrayRaw", a, '['));
         r.add("JSONExtractKeys", (a, c) -> keys("JSONExtractKeys", a));
@@ -101,7 +113,7 @@ public final class JsonFunctions implements FunctionFamily {
     /** None of these is LowCardinality when its argument is. */
     private record Plain(FunctionRegistry.Registration registration) {
         void add(String name, ScalarFunction function) {
-            registration.add(name, function, Trait.PLAIN_RESULT);
+            registration.add(name, function, Trait.PLAIN_RESULT, Trait.KEEPS_NULLS);
         }
 
     }
@@ -181,6 +193,61 @@ public final class JsonFunctions implements FunctionFamily {
                 } else {
                     out.appendDefault();
                 }
+            }
+            return out.build();
+        });
+    }
+
+    /** The type that the last argument names. */
+    private static DataType namedType(String name, List<Argument> a) {
+        Signatures.count(name, a, 2, Integer.MAX_VALUE);
+        DataType type = DataTypes.parse(Signatures.constantString(name, a, a.size() - 1));
+        if (TypeTraits.contains(type,
+                t -> t instanceof MapType map && TypeTraits.plain(map.key()) != StringType.STRING)) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                    "Function " + name + " needs String as the key of a map, got " + type.text());
+        }
+        return type;
+    }
+
+    private static BiPredicate<JsonCursor, ColumnBuilder> rawReader() {
+        ByteSink text = new ByteSink(64);
+        return (cursor, out) -> {
+            text.clear();
+            cursor.minified(text);
+            ((StringColumnBuilder) out).append(text.array(), 0, text.length());
+            return true;
+        };
+    }
+
+    /** An object as (name, value) tuples, without the members whose value the reader refuses. */
+    private static Resolved members(String name, List<Argument> a, DataType value,
+            Supplier<BiPredicate<JsonCursor, ColumnBuilder>> readers) {
+        checkPath(name, a, 1);
+        ArrayType type = new MapType(StringType.STRING, value).asArray();
+        return new Resolved(type, (columns, n) -> {
+            StringInput json = StringInput.of(columns[0]);
+            Path path = new Path(a, columns, 1);
+            JsonCursor cursor = new JsonCursor();
+            BiPredicate<JsonCursor, ColumnBuilder> reader = readers.get();
+            ByteSink key = new ByteSink(64);
+            ArrayColumnBuilder out = (ArrayColumnBuilder) type.newBuilder(n);
+            TupleColumnBuilder pair = (TupleColumnBuilder) out.elements();
+            JsonCursor.Visitor member = (nameFrom, nameEnd, start, stop) -> {
+                cursor.enter(start, stop);
+                if (reader.test(cursor, pair.elements().get(1))) {
+                    key.clear();
+                    cursor.unescape(nameFrom, nameEnd, key);
+                    ((StringColumnBuilder) pair.elements().get(0)).append(key.array(), 0, key.length());
+                    pair.endRow();
+                }
+            };
+            for (int row = 0; row < n; row++) {
+                if (cursor.open(json.bytes(), json.start(row), json.end(row)) && path.follow(cursor, row, 1)
+                        && cursor.kind() == '{') {
+                    cursor.forEach(member);
+                }
+                out.endRow();
             }
             return out.build();
         });
@@ -279,8 +346,7 @@ public final class JsonFunctions implements FunctionFamily {
         Signatures.count("JSONKey", a, 2, Integer.MAX_VALUE);
         Signatures.integer("JSONKey", a, a.size() - 1);
         Resolved names = keys("JSONKey", a.subList(0, a.size() - 1));
-        FunctionDefinition element = java.util.Objects.requireNonNull(c.functions().find("arrayElement"));
-        Resolved pick = FunctionBinder.bind(element,
+        Resolved pick = FunctionBinder.bind("arrayElement",
                 List.of(new Argument(names.type(), null), new Argument(a.getLast().type(),
                         null)),
                 c);
