@@ -22,7 +22,7 @@ import java.util.Map;
  */
 public final class BlockCast {
     private final Schema target;
-    private final int[] sources; // position in the source, -1 = the type's default
+    private final int[] sources; // position in the source
     private final Conversion[] conversions;
     private final Schema source;
     private final boolean identity;
@@ -36,8 +36,7 @@ public final class BlockCast {
         for (int i = 0; i < sources.length; i++) {
             DataType to = target.field(i).type();
             same &= sources[i] == i;
-            conversions[i] = sources[i] < 0 ? column -> column
-                    : casts.between(source.field(sources[i]).type(), to);
+            conversions[i] = casts.between(source.field(sources[i]).type(), to);
         }
         this.identity = same;
     }
@@ -61,8 +60,8 @@ public final class BlockCast {
     }
 
     /**
-     * Columns by their names, as a materialized view's target takes them: a missing one becomes its type's default, one that the
-     * target does not have is dropped. {@link #missing} tells which need the default expression of the table instead.
+     * Columns by their names, as a materialized view's target takes them: one that the target does not have is dropped. The source
+     * must have every column of the target: the table fills in defaults.
      *
      * @throws UserException CANNOT_CONVERT_TYPE (70)
      */
@@ -70,23 +69,15 @@ public final class BlockCast {
         int[] sources = new int[target.size()];
         for (int i = 0; i < sources.length; i++) {
             sources[i] = source.indexOf(target.field(i).name());
+            if (sources[i] == -1) {
+                throw new IllegalArgumentException("no column " + target.field(i).name() + " in " + source);
+            }
         }
         return new BlockCast(source, target, sources, Casts.context(serverZone, Map.of()));
     }
 
     public Schema target() {
         return target;
-    }
-
-    /** Names of target columns that no source column fills. */
-    public List<String> missing() {
-        List<String> names = new ArrayList<>();
-        for (int i = 0; i < sources.length; i++) {
-            if (sources[i] < 0) {
-                names.add(target.field(i).name());
-            }
-        }
-        return names;
     }
 
     /** @throws UserException CANNOT_INSERT_NULL_IN_ORDINARY_COLUMN (349), and what ClickHouse throws of values */
@@ -97,10 +88,6 @@ public final class BlockCast {
         List<Column> columns = new ArrayList<>(sources.length);
         for (int i = 0; i < sources.length; i++) {
             Field to = target.field(i);
-            if (sources[i] < 0) {
-                columns.add(Columns.full(Columns.defaults(to.type(), block.rowCount())));
-                continue;
-            }
             try {
                 columns.add(Columns.full(conversions[i].apply(block.column(sources[i]))));
             } catch (UserException e) {

@@ -45,14 +45,11 @@ class BlockCastTest {
     }
 
     @Test
-    void convertsByNameAndFillsWhatIsMissing() {
+    void convertsByNameAndDropsTheRest() {
         Block block = Blocks.of("SELECT 300 AS b, [1, 2] AS a, 'dropped' AS other");
-        Schema target = schema("a", "Array(LowCardinality(String))", "b", "UInt8", "c", "Enum8('none' = 5, 'x' = 7)",
-                "d",
-                "Nullable(String)");
+        Schema target = schema("a", "Array(LowCardinality(String))", "b", "UInt8");
         BlockCast cast = BlockCast.byName(block.schema(), target, ZoneOffset.UTC);
-        assertThat(cast.missing()).containsExactly("c", "d");
-        assertThat(Blocks.text(cast.apply(block))).containsExactly("['1','2']|44|none|NULL");
+        assertThat(Blocks.text(cast.apply(block))).containsExactly("['1','2']|44");
     }
 
     @Test
