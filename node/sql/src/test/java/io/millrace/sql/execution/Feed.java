@@ -1,4 +1,4 @@
-package io.millrace.values.input;
+package io.millrace.sql.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,6 +13,7 @@ import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.error.UserException;
+import io.millrace.values.input.TypedInput;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;

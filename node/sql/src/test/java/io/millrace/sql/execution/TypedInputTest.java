@@ -1,4 +1,4 @@
-package io.millrace.values.input;
+package io.millrace.sql.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.management.ThreadMXBean;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.input.TypedInput;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.number.NumberType;

@@ -1,10 +1,11 @@
-package io.millrace.values.input;
+package io.millrace.sql.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.Shape;
+import io.millrace.values.input.TypedInput;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
@@ -23,7 +24,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Every kind of value into every type, against what ClickHouse 26.7 read from a Parquet file with that value. In {@code recorded.tsv} a line
+ * Every kind of value into every type, against what ClickHouse 26.7 read from a Parquet file with that value. In the file a line
  * has the source's type and value. Each indented line below it has a target type and ClickHouse's answer. A known difference
  * has two more cells: what we answer, and why.
  */
@@ -32,7 +33,7 @@ final class RecordedInputTest {
 
     private static List<Case> cases() throws IOException {
         List<Case> cases = new ArrayList<>();
-        try (InputStream in = RecordedInputTest.class.getResourceAsStream("recorded.tsv")) {
+        try (InputStream in = RecordedInputTest.class.getResourceAsStream("typed_input.tsv")) {
             String[] source = {};
             for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList()) {
                 String[] cells = line.split("\t", -1);
