@@ -51,6 +51,7 @@ final class TuplesAndMapsInputTest {
             CSV          | T.A,T.B,X/1,2,3 | (1,2) 3/
             CSV          | \\N,2,3/,,3     | (NULL,2) 3/(NULL,0) 3/
             CSVWithNames | t.b,t.a,x/1,2,3 | ! 117
+            CSVWithNames | "t.a ",t.b/1,2  | (1,2) 0/
             CSVWithNames | x,t.a/1,2       | ! 117
             """)
     void readsCsvWithAFieldForEachElement(String format, String input, String expected) {

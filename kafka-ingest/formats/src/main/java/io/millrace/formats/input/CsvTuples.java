@@ -37,7 +37,7 @@ final class CsvTuples {
         this.widths = fieldsByColumn.stream().mapToInt(List::size).toArray();
         this.nameOrder = settings.text(FormatSetting.INPUT_FORMAT_COLUMN_NAME_MATCHING_MODE).equals("match_case")
                 ? Comparator.naturalOrder()
-                : String.CASE_INSENSITIVE_ORDER;
+                : Comparator.comparing(String::strip, String.CASE_INSENSITIVE_ORDER);
         this.columnByElement = new TreeMap<>(nameOrder);
         for (int column = 0; column < widths.length; column++) {
             for (Field field : fieldsByColumn.get(column)) {
