@@ -73,8 +73,8 @@ final class ServerFunctions implements FunctionFamily {
         r.add("toTypeName", (a, c) -> {
             Signatures.count("toTypeName", a, 1);
             DataType type = a.getFirst().type();
-boolean isPretty = c.setting("print_pretty_type_names").orElse("1").equals("1");
-return Kernels.constantString(isPretty ? type.prettyText(0) : type.text());
+            boolean isPretty = c.setting("print_pretty_type_names").orElse("1").equals("1");
+            return Kernels.constantString(isPretty ? type.prettyText(0) : type.text());
         }, Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY);
         r.add("isConstant", (a, c) -> {
             Signatures.count("isConstant", a, 1);
