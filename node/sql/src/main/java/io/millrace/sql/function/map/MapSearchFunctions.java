@@ -146,7 +146,9 @@ public final class MapSearchFunctions implements FunctionFamily {
                 || !StringType.isStringLike(TypeTraits.plain(a.get(1).type()))) {
             throw Signatures.illegalPair(name, a);
         }
-        Resolved like = FunctionBinder.bind("like", List.of(new Argument(text, null), a.get(1)), c);
+        Column constant = a.get(1).constant();
+        Argument pattern = new Argument(TypeTraits.plain(a.get(1).type()), constant == null ? null : plain(constant));
+        Resolved like = FunctionBinder.bind("like", List.of(new Argument(text, null), pattern), c);
         return (columns, n) -> {
             ArrayColumn maps = ColumnShapes.compact(columns[0]);
             int count = maps.elements().rowCount();
@@ -158,9 +160,13 @@ public final class MapSearchFunctions implements FunctionFamily {
                 Arrays.fill(rows, maps.startAt(row), maps.endAt(row), row);
             }
             Column matches = like.kernel()
-                    .apply(new Column[] {side.columnIn(maps), columns[1].gather(rows, count)}, count);
+                    .apply(new Column[] {side.columnIn(maps), plain(columns[1]).gather(rows, count)}, count);
             return result.apply(maps, LogicFunctions.truths(matches, like.type(), count));
         };
+    }
+
+    private static Column plain(Column column) {
+        return ColumnShapes.withoutNulls(ColumnShapes.withoutDictionary(column));
     }
 
     private static Column anyMatch(ArrayColumn maps, byte[] matches) {
