@@ -27,7 +27,10 @@ class AnyArgumentsTest {
             "toFixedString('ab', 3)", "CAST('a', 'Enum8(\\'a\\' = 1)')", "toNullable(5)", "toNullable('x')",
             "toLowCardinality('q')", "toLowCardinality(toNullable('z'))", "CAST(5, 'LowCardinality(Nullable(UInt8))')",
             "materialize('m')", "materialize(3)", "number", "toString(number)", "if(number = 1, NULL, number)",
-            "if(number = 1, NULL, 's')", "(1, 'a')", "(number, NULL)", "tuple()", "[(number, 'a')]",
+            "if(number = 1, NULL, 's')", "(1, 'a')", "(number, NULL)", "tuple()", "map()", "map('a', number)",
+            "map(number, 1, 5, 2)", "map(toLowCardinality('a'), toLowCardinality('b'))", "map(1, NULL)",
+            "[map('a', [1])]",
+            "CAST((number, 2), 'Tuple(a UInt8, b UInt8)')", "([1], [number])", "[(number, 'a')]",
             "if(number = 1, NULL, (1, [2]))", "toIPv4(number)", "toIPv6('::1')", "toInt128(-1)", "toUInt128(number)",
             "toInt256(number - 1)", "toUInt256(-1)", "[toInt128(number)]",
             "'day'", "'UTC'", "'{\"a\":1}'");
@@ -55,6 +58,22 @@ class AnyArgumentsTest {
         assertThat(faults).isEmpty();
     }
 
+    @Test
+    void functionsOfMapsAndTuplesAnswerOrRefuse() {
+        List<String> composites = VALUES.stream().filter(v -> v.matches("(map|tuple|CAST\\()?\\(.*")).toList();
+        for (String name : BuiltInFunctions.registry().names()) {
+            if (name.matches("(map|tuple|arrayElement).*|has|multiply|concat|equals")) {
+                for (String first : composites) {
+                    call(name, List.of(first));
+                    call(name, List.of(first, first));
+                    call(name, List.of("(k, v) -> (v, k)", first));
+                    call(name, List.of(first, VALUES.get(random.nextInt(VALUES.size()))));
+                }
+            }
+        }
+        assertThat(faults).isEmpty();
+    }
+
     private void callWithAnything(String name, int callsPerCount) {
         call(name, 0);
         for (int count = 1; count <= 4; count++) {
@@ -69,6 +88,10 @@ class AnyArgumentsTest {
         for (int i = 0; i < count; i++) {
             arguments.add(VALUES.get(random.nextInt(VALUES.size())));
         }
+        call(name, arguments);
+    }
+
+    private void call(String name, List<String> arguments) {
         String query = "SELECT " + name + "(" + String.join(", ", arguments) + ") FROM numbers(3)";
         try (SelectResult result = SelectExecutor.execute(Blocks.query(query), QueryContext.builder().build(),
                 new MemoryTables())) {
