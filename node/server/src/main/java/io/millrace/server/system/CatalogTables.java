@@ -109,7 +109,7 @@ final class CatalogTables {
         long position = 1;
         for (ColumnDefinition c : system.columns()) {
             Numeric numeric = Numeric.of(c.type());
-            sink.row(system.database(), system.name(), c.name(), c.type().text(), position++,
+            sink.row(system.database(), system.name(), c.name(), c.declaredType().text(), position++,
                     c.expression() == null ? "" : c.kind().name(), text(c.expression()), 0, 0, 0, c.comment(),
                     0, 0, 0, 0, "", null, numeric.precision(), numeric.radix(), numeric.scale(),
                     numeric.dateTimePrecision());
@@ -122,7 +122,7 @@ final class CatalogTables {
         for (CatalogColumn c : t.columns()) {
             DdlStatement.ColumnDefinition written = c.written();
             Numeric numeric = Numeric.of(c.type());
-            sink.row(t.database(), t.name().name(), c.name(), c.type().text(), position++,
+            sink.row(t.database(), t.name().name(), c.name(), c.declaredType().text(), position++,
                     written.defaultKind() == null ? "" : written.defaultKind().name(),
                     text(written.defaultExpression()), 0, 0, 0,
                     written.comment() == null ? "" : written.comment(),

@@ -1,9 +1,52 @@
 package io.millrace.sql.aggregate;
 
+import io.millrace.sql.aggregate.state.StateInput;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.StringColumn;
+import io.millrace.values.column.StringInput;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.ParseFailure;
 
-/** The states of all groups of one aggregate function. Owned by one thread. */
-public interface Accumulator {
+/**
+ * The states of all groups of one aggregate function. The same calls in the same order give the same bytes on every machine. Writing
+ * states or results leaves the accumulator usable. Owned by one thread.
+ */
+public abstract class Accumulator {
+    private int capacity;
+
+    /** Makes the arrays by group {@code capacity} long, which is more than before. New groups have the state of no rows. */
+    protected abstract void resize(int capacity);
+
+    /** {@link #add}, with the groups reserved. */
+    protected abstract void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount);
+
+    /** Merges a state of another accumulator of the same function into {@code group}. Both groups are reserved. */
+    public abstract void merge(int group, Accumulator other, int otherGroup);
+
+    /** Writes the state of a reserved group: at least one byte. */
+    public abstract void write(int group, ByteSink out);
+
+    /**
+     * Reads one state and merges it into a reserved group. Takes memory only in proportion to the bytes that are there.
+     *
+     * @throws ParseFailure if the bytes are no state; the accumulator cannot be used after that
+     */
+    public abstract void read(int group, StateInput in);
+
+    /** {@link #result}, with the groups reserved. The column shares no array that may still change. */
+    protected abstract Column finish(int groupCount);
+
+    /** Heap bytes of the states, roughly. */
+    public abstract long sizeBytes(int groupCount);
+
+    /** Makes room for the groups below {@code groupCount}. */
+    public final void reserve(int groupCount) {
+        if (groupCount > capacity) {
+            capacity = Allowance.grownLength(capacity, groupCount, Long.BYTES);
+            resize(capacity);
+        }
+    }
 
     /**
      * Feeds rows.
@@ -12,13 +55,51 @@ public interface Accumulator {
      * @param groups the group of each row
      * @param groupCount groups there are so far: every group number is less
      */
-    void add(Column[] arguments, int[] groups, int rowCount, int groupCount);
-
-    /** Heap bytes of the states, roughly; for states that grow with the rows, and not only with the groups, to be overridden. */
-    default long sizeBytes(int groupCount) {
-        return 48L * groupCount;
+    public final void add(Column[] arguments, int[] groups, int rowCount, int groupCount) {
+        reserve(groupCount);
+        addRows(arguments, groups, rowCount, groupCount);
     }
 
-    /** One row per group. The accumulator is spent. */
-    Column result(int groupCount);
+    /** Merges each group {@code g} of another accumulator of the same function into {@code groups[g]}. */
+    public final void mergeAll(Accumulator other, int[] groups, int groupCount) {
+        reserve(groupCount);
+        other.reserve(groups.length);
+        for (int g = 0; g < groups.length; g++) {
+            merge(groups[g], other, g);
+        }
+    }
+
+    /** Merges each row of a column of states into its group. */
+    public final void addStates(Column states, int[] groups, int rowCount, int groupCount) {
+        reserve(groupCount);
+        StringInput rows = StringInput.of(states);
+        StateInput in = new StateInput();
+        try {
+            for (int row = 0; row < rowCount; row++) {
+                if (rows.length(row) > 0) { // else the column's default: the state of no rows
+                    read(groups[row], in.over(rows.bytes(), rows.start(row), rows.end(row)));
+                }
+            }
+        } catch (ParseFailure e) {
+            throw e.toUser();
+        }
+    }
+
+    /** The state of each group, as a column of the type AggregateFunction holds it. */
+    public final StringColumn states(int groupCount) {
+        reserve(groupCount);
+        ByteSink out = new ByteSink(groupCount);
+        int[] offsets = new int[Allowance.arrayLength(groupCount + 1L, Integer.BYTES)];
+        for (int g = 0; g < groupCount; g++) {
+            write(g, out);
+            offsets[g + 1] = out.length();
+        }
+        return new StringColumn(out.array(), offsets, 0, groupCount);
+    }
+
+    /** One row per group. */
+    public final Column result(int groupCount) {
+        reserve(groupCount);
+        return finish(groupCount);
+    }
 }

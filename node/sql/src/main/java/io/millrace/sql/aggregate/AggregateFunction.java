@@ -6,10 +6,15 @@ import java.util.function.Supplier;
 /**
  * An aggregate function bound to argument types.
  *
- * @param ofNothing what it answers for no rows is not NULL even when its arguments are Nullable (count, uniq, groupArray)
+ * @param declaredType of the result, by the name that the user sees
+ * @param layout equal for functions that can use each other's states
  */
-public record AggregateFunction(DataType type, boolean ofNothing, Supplier<Accumulator> accumulator) {
-    public AggregateFunction(DataType type, Supplier<Accumulator> accumulator) {
-        this(type, false, accumulator);
+public record AggregateFunction(DataType declaredType, String layout, Supplier<Accumulator> accumulator) {
+    public DataType type() {
+        return declaredType.valueType();
+    }
+
+    public Accumulator newAccumulator() {
+        return accumulator.get();
     }
 }

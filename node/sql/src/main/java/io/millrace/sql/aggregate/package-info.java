@@ -1,9 +1,6 @@
 /**
- * Aggregate functions: one accumulator holds the states of all groups of a query in primitive arrays, and is fed whole
- * columns with a group number per row.
- *
- * <p>What only approximates in ClickHouse to save memory is exact here: {@code uniq}, {@code uniqCombined}, {@code uniqHLL12},
- * {@code quantile}, {@code quantileTDigest}, {@code median}, {@code topK}.
+ * What every aggregate function is made of. One accumulator holds the states of all groups of a query, and is fed whole columns
+ * with a group number per row. The functions are in the packages below; {@code state} documents their bytes.
  */
 @NullMarked
 package io.millrace.sql.aggregate;

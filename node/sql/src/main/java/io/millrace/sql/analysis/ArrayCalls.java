@@ -1,14 +1,11 @@
 package io.millrace.sql.analysis;
 
 import io.millrace.sql.aggregate.AggregateFunction;
-import io.millrace.sql.aggregate.AggregateRegistry;
 import io.millrace.sql.expression.Bound;
-import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.HigherOrderFunction;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Trait;
-import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.values.error.ErrorCode;
@@ -18,7 +15,6 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.number.NumberRules;
-import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -173,15 +169,7 @@ final class ArrayCalls {
             throw calls.inScope(new UserException(ErrorCode.TOO_FEW_ARGUMENTS_FOR_FUNCTION, "Number of arguments for "
                     + "function arrayReduce doesn't match: passed " + arguments.size() + ", should be at least 2"));
         }
-        if (!(arguments.getFirst() instanceof Bound.Constant c) || !StringType.isStringLike(c.type())) {
-            throw calls.inScope(new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
-                    "First argument for function arrayReduce must be constant string: name of aggregate function"));
-        }
-        String text = new Argument(c.type(), c.value()).string();
-        if (text.isBlank()) {
-            throw calls.inScope(new UserException(ErrorCode.BAD_ARGUMENTS,
-                    "First argument for function arrayReduce (name of aggregate function) cannot be empty"));
-        }
+        String text = StateCalls.aggregateText("arrayReduce", arguments.getFirst());
         List<DataType> elements = new ArrayList<>();
         for (Bound array : arguments.subList(1, arguments.size())) {
             if (!(array.type() instanceof ArrayType a)) {
@@ -191,30 +179,13 @@ final class ArrayCalls {
             }
             elements.add(TypeTraits.withoutLowCardinality(a.element()));
         }
-        // The text is an aggregate function without its arguments; its parameters stand where arguments would.
-        List<Argument> parameters = List.of();
-        String name = text.strip();
-        if (SqlParser.parseExpression(text) instanceof FunctionCall function) {
-            name = function.name();
-            parameters = calls.parameters(function.arguments());
-        }
-        String canonical = AggregateRegistry.builtIn().canonicalName(name);
-        if (canonical == null) {
-            throw calls.inScope(new UserException(ErrorCode.UNKNOWN_AGGREGATE_FUNCTION,
-                    "Unknown aggregate function " + name));
-        }
-        AggregateFunction aggregate;
-        try {
-            aggregate = AggregateRegistry.builtIn().bind(canonical, parameters, elements);
-        } catch (UserException e) {
-            throw calls.inScope(e);
-        }
-        Resolved resolved = new Resolved(aggregate.type(), new ArrayReduction(aggregate));
+        AggregateFunction aggregate = StateCalls.named(text, elements, calls);
+        Resolved resolved = new Resolved(aggregate.declaredType(), new ArrayReduction(aggregate));
         return calls.call(definition("arrayReduce(" + text + ")", resolved, false),
                 arguments.subList(1, arguments.size()));
     }
 
-    private static FunctionDefinition definition(String name, Resolved resolved, boolean isVolatile) {
+    static FunctionDefinition definition(String name, Resolved resolved, boolean isVolatile) {
         Set<Trait> traits = isVolatile
                 ? Set.of(Trait.HANDLES_NULLS, Trait.PLAIN_RESULT, Trait.MAY_THROW, Trait.VOLATILE)
                 : Set.of(Trait.HANDLES_NULLS, Trait.PLAIN_RESULT, Trait.MAY_THROW);

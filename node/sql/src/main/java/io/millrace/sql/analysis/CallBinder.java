@@ -1,7 +1,7 @@
 package io.millrace.sql.analysis;
 
 import io.millrace.sql.aggregate.AggregateFunction;
-import io.millrace.sql.aggregate.AggregateRegistry;
+import io.millrace.sql.aggregate.registry.AggregateRegistry;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionBinder;
@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 /** Function calls: those that are syntax in disguise, aggregate functions, functions with lambdas, and plain ones. */
 final class CallBinder {
     private static final Set<String> LAZY = Set.of("if", "multiIf", "and", "or", "coalesce", "ifNull");
+
+    /** Aggregate functions that return one of their values, with its declared type. */
+    private static final Set<String> CHOOSING = Set.of("min", "max", "any", "anyLast", "argMin", "argMax");
 
     private final SelectScope scope;
     private final Analyzer analyzer;
@@ -74,6 +77,9 @@ final class CallBinder {
             case "arrayFold" -> {
                 return arrays.fold(call);
             }
+            case "initializeAggregation" -> { return StateCalls.initialize(binder.bindAll(call.arguments()), this); }
+            case "finalizeAggregation" -> { return StateCalls.finish(binder.bindAll(call.arguments()), this); }
+            case "runningAccumulate" -> { return StateCalls.running(binder.bindAll(call.arguments()), this); }
             case "arrayReduce" -> {
                 return arrays.reduce(call);
             }
@@ -160,8 +166,9 @@ final class CallBinder {
             analyzer.notePerQuery();
         }
         List<Argument> described = arguments.stream()
-                .map(a -> new Argument(a.type(), a instanceof Bound.Constant c ? c.value()
-                        : null))
+                .map(a -> new Argument(definition.has(Trait.SEES_DECLARED_TYPES) ? a.declaredType() : a.type(),
+                        a instanceof Bound.Constant c ? c.value()
+                                : null))
                 .toList();
         Resolved resolved;
         try {
@@ -233,9 +240,9 @@ final class CallBinder {
         scope.requireAggregatesAllowed(call);
         boolean star = call.arguments().size() == 1 && call.arguments().getFirst() instanceof Expression.Asterisk;
         List<Expression> written = star && canonical.startsWith("count") ? List.of() : call.arguments();
-        // Distinct tuples are distinct combinations, which need no tuple to be built.
+        // Distinct tuples are distinct combinations, which need no tuple to be built. The type of a state names the tuple.
         boolean combines = canonical.startsWith("uniq") || canonical.startsWith("countDistinct");
-        if (combines && written.size() == 1
+        if (combines && !canonical.contains("State") && written.size() == 1
                 && written.getFirst().withoutAlias() instanceof Expression.TupleExpression t) {
             written = t.elements();
         }
@@ -264,7 +271,12 @@ final class CallBinder {
     }
 
     private static AggregateFunction function(String name, List<Argument> constants, List<Bound> arguments) {
-        return AggregateRegistry.builtIn().bind(name, constants, arguments.stream().map(Bound::type).toList());
+        AggregateFunction function = AggregateRegistry.builtIn()
+                .bind(name, constants, arguments.stream().map(Bound::type).toList());
+        boolean keepsName = CHOOSING.contains(name) && function.type().equals(arguments.getFirst().type());
+        return keepsName
+                ? new AggregateFunction(arguments.getFirst().declaredType(), function.layout(), function.accumulator())
+                : function;
     }
 
     /** What stands in an aggregate function's first parentheses. */

@@ -108,7 +108,7 @@ final class ExpressionBinder {
 
     private Bound cast(Expression.Cast c) {
         Bound value = bind(c.value());
-        DataType type = DataTypes.parse(SqlText.type(c.type()));
+        DataType type = DataTypes.parseDeclared(SqlText.type(c.type()));
         Bound text = new Bound.Constant(StringType.STRING, ColumnShapes.string(type.text()));
         return calls.call("CAST", List.of(value, text));
     }

@@ -132,7 +132,8 @@ final class FromAnalyzer {
         for (int i = 0; i < planned.outputs().size(); i++) {
             Bound.Slot slot = planned.outputs().get(i);
             String name = planned.names().get(i);
-            columns.add(new NamedColumn(name, slot.type(), true, () -> new Bound.Slot(slot.id(), slot.type(), name)));
+            columns.add(new NamedColumn(name, slot.type(), true,
+                    () -> new Bound.Slot(slot.id(), slot.declaredType(), name)));
         }
         ScopeTable table = new ScopeTable("subquery", qualifiers, alias == null ? "" : alias, columns);
         return FromClause.of(table, (filter, limit) -> planned.node(),

@@ -186,7 +186,7 @@ final class SelectScope {
     Bound.Slot aggregate(String name, List<Bound> parameters, List<Bound> arguments, AggregateFunction function) {
         return aggregates
                 .computeIfAbsent(new AggregateKey(name, parameters, arguments), k -> new AggregateCall(function,
-                        arguments, analyzer.newSlot(function.type(), name)))
+                        arguments, analyzer.newSlot(function.declaredType(), name)))
                 .slot();
     }
 

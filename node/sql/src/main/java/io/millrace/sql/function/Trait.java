@@ -16,6 +16,8 @@ public enum Trait {
     MAY_THROW,
     /** Refuses Nullable arguments if its result cannot be NULL; other functions return an empty array or map for NULL. */
     KEEPS_NULLS,
+    /** Sees SimpleAggregateFunction in the types of its arguments; otherwise only the type of the values. */
+    SEES_DECLARED_TYPES,
     /** Found in any letter case. */
     ANY_CASE
 }

@@ -2,7 +2,7 @@ package io.millrace.sql.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.sql.aggregate.AggregateRegistry;
+import io.millrace.sql.aggregate.registry.AggregateRegistry;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
@@ -27,7 +27,9 @@ class AnyArgumentsTest {
             "toFixedString('ab', 3)", "CAST('a', 'Enum8(\\'a\\' = 1)')", "toNullable(5)", "toNullable('x')",
             "toLowCardinality('q')", "toLowCardinality(toNullable('z'))", "CAST(5, 'LowCardinality(Nullable(UInt8))')",
             "materialize('m')", "materialize(3)", "number", "toString(number)", "if(number = 1, NULL, number)",
-            "if(number = 1, NULL, 's')", "(1, 'a')", "(number, NULL)", "tuple()", "map()", "map('a', number)",
+            "if(number = 1, NULL, 's')", "(1, 'a')", "(number, NULL)", "tuple()",
+            "initializeAggregation('sumState', number)", "CAST(number, 'SimpleAggregateFunction(sum, UInt64)')",
+            "map()", "map('a', number)",
             "map(number, 1, 5, 2)", "map(toLowCardinality('a'), toLowCardinality('b'))", "map(1, NULL)",
             "[map('a', [1])]",
             "CAST((number, 2), 'Tuple(a UInt8, b UInt8)')", "([1], [number])", "[(number, 'a')]",
@@ -52,8 +54,9 @@ class AnyArgumentsTest {
     void aggregateFunctionsAnswerOrRefuse() {
         for (String name : AggregateRegistry.builtIn().names()) {
             callWithAnything(name, 4);
-            callWithAnything(name + "If", 1);
-            callWithAnything(name + "Array", 1);
+            for (String suffix : List.of("If", "Array", "State", "Merge", "ForEach", "Map")) {
+                callWithAnything(name + suffix, 1);
+            }
         }
         assertThat(faults).isEmpty();
     }

@@ -75,7 +75,7 @@ final class ServerFunctions implements FunctionFamily {
             DataType type = a.getFirst().type();
             boolean isPretty = c.setting("print_pretty_type_names").orElse("1").equals("1");
             return Kernels.constantString(isPretty ? type.prettyText(0) : type.text());
-        }, Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY);
+        }, Trait.SEES_DECLARED_TYPES, Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY);
         r.add("isConstant", (a, c) -> {
             Signatures.count("isConstant", a, 1);
             return Kernels.constantLong(Kernels.UINT8, a.getFirst().isConstant() ? 1 : 0);

@@ -33,6 +33,7 @@ import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.state.StateType;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
@@ -94,6 +95,9 @@ public final class ComparisonFunctions implements FunctionFamily {
         Signatures.count(name, a, 2);
         DataType left = a.get(0).type();
         DataType right = a.get(1).type();
+        if (StateType.isIn(left) || StateType.isIn(right)) {
+            throw Signatures.illegalPair(name, a);
+        }
         if (op != Op.NOT_EQUALS && (isForeign(a.get(0), right) || isForeign(a.get(1), left))) {
             return Kernels.constantLong(NumberType.UINT8, 0);
         }

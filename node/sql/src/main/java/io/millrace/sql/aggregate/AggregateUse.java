@@ -1,0 +1,133 @@
+package io.millrace.sql.aggregate;
+
+import io.millrace.values.column.Shape;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.BoolType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateTimeType;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/**
+ * An aggregate function's name with what it is given, and the checks of that.
+ *
+ * @param parameters the SQL literals in the first parentheses
+ */
+public record AggregateUse(String name, List<String> parameters, List<DataType> types) {
+    private static final Pattern INTEGER = Pattern.compile("-?\\d+");
+    private static final Pattern NUMBER = Pattern.compile("-?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d+)?");
+
+    public AggregateUse {
+        parameters = List.copyOf(parameters);
+        types = List.copyOf(types);
+    }
+
+    public AggregateUse withTypes(List<DataType> others) {
+        return new AggregateUse(name, parameters, others);
+    }
+
+    public AggregateUse withName(String other) {
+        return new AggregateUse(other, parameters, types);
+    }
+
+    /** A function whose states fit only the same name, parameters and argument types. */
+    public AggregateFunction function(DataType result, Supplier<Accumulator> accumulator) {
+        return new AggregateFunction(result, layout(), accumulator);
+    }
+
+    public String layout() {
+        return name + parameters + types.stream().map(t -> inLayout(t).text()).toList();
+    }
+
+    /** Without what only changes how a value is shown. */
+    private static DataType inLayout(DataType type) {
+        return switch (type) {
+            case DateTimeType t -> new DateTimeType(null);
+            case DateTime64Type t -> new DateTime64Type(t.scale(), null);
+            case BoolType t -> NumberType.UINT8;
+            default -> type.mapInnerTypes(AggregateUse::inLayout);
+        };
+    }
+
+    /** The type of the only argument. */
+    public DataType onlyType() {
+        requireArguments(1, 1);
+        return types.getFirst();
+    }
+
+    /** The types inside the arguments, which must all be arrays. */
+    public List<DataType> elementTypes() {
+        requireArguments(1, Integer.MAX_VALUE);
+        List<DataType> elements = new ArrayList<>();
+        for (DataType type : types) {
+            if (!(type instanceof ArrayType array)) {
+                throw illegal(type);
+            }
+            elements.add(array.element());
+        }
+        return elements;
+    }
+
+    public void requireArguments(int least, int most) {
+        requireCount("arguments", types.size(), least, most);
+    }
+
+    public void requireParameters(int least, int most) {
+        requireCount("parameters", parameters.size(), least, most);
+    }
+
+    private void requireCount(String what, int count, int least, int most) {
+        if (count < least || count > most) {
+            String expected = least == most ? Integer.toString(least)
+                    : count < least ? "at least " + least : "at most " + most;
+            throw new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH, "Incorrect number of " + what
+                    + " for aggregate function " + name + ": passed " + count + ", should be " + expected);
+        }
+    }
+
+    public UserException illegal(DataType type) {
+        return new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                "Illegal type " + type.text() + " of argument for aggregate function " + name);
+    }
+
+    public long integerParameter(int index) {
+        String text = parameters.get(index);
+        if (!INTEGER.matcher(text).matches() || new BigInteger(text).bitLength() >= Long.SIZE) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Parameter for aggregate function " + name + " should be an Int64, not " + text);
+        }
+        return Long.parseLong(text);
+    }
+
+    public long positiveParameter(int index, long ifAbsent) {
+        long value = index < parameters.size() ? integerParameter(index) : ifAbsent;
+        if (value <= 0) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Parameter for aggregate function " + name + " should be positive number");
+        }
+        return value;
+    }
+
+    public double numberParameter(int index) {
+        String text = parameters.get(index);
+        if (!NUMBER.matcher(text).matches()) {
+            throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE,
+                    "Parameter for aggregate function " + name + " should be a number, not " + text);
+        }
+        return Double.parseDouble(text);
+    }
+
+    /** Integers of any width, floats and decimals. */
+    public static boolean isNumeric(DataType type) {
+        return NumberRules.isNumber(type) || type instanceof DecimalType || type.shape() instanceof Shape.OfWideInteger;
+    }
+}

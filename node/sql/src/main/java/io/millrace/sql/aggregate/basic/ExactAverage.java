@@ -1,0 +1,83 @@
+package io.millrace.sql.aggregate.basic;
+
+import io.millrace.sql.aggregate.Accumulator;
+import io.millrace.sql.aggregate.state.ElementCodec;
+import io.millrace.sql.aggregate.state.StateInput;
+import io.millrace.values.column.Column;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.TimeType;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.math.RoundingMode;
+import java.util.Arrays;
+
+/** avg of all but floating-point numbers: the sum is exact, and only the result is rounded. */
+final class ExactAverage extends Accumulator {
+    private final DataType type;
+    private final ExactSums sums;
+    private final RowCounter counts = new RowCounter();
+
+    ExactAverage(DataType type) {
+        this.type = type;
+        this.sums = new ExactSums(type.shape().isSigned(),
+                Math.max(type.shape().widthBytes(), ElementCodec.isPlainNumber(type) ? 8 : 16));
+    }
+
+    @Override
+    protected void resize(int capacity) {
+        sums.resize(capacity);
+        counts.reserve(capacity);
+    }
+
+    @Override
+    protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
+        sums.add(arguments[0], groups, rowCount);
+        counts.add(arguments, groups, rowCount, groupCount);
+    }
+
+    @Override
+    public void merge(int group, Accumulator other, int otherGroup) {
+        ExactAverage that = (ExactAverage) other;
+        sums.merge(group, that.sums, otherGroup);
+        counts.merge(group, that.counts, otherGroup);
+    }
+
+    @Override
+    public void write(int group, ByteSink out) {
+        sums.write(group, out);
+        counts.write(group, out);
+    }
+
+    @Override
+    public void read(int group, StateInput in) {
+        sums.read(group, in);
+        counts.read(group, in);
+    }
+
+    @Override
+    protected Column finish(int groupCount) {
+        if (!TimeType.isTime(type)) {
+            double one = Math.pow(10, type.scale());
+            double[] out = new double[groupCount];
+            Arrays.setAll(out, g -> sums.sum(g).doubleValue() / one / counts.count(g));
+            return ColumnShapes.ofDoubles(NumberType.FLOAT64, out, groupCount);
+        }
+        long[] out = new long[groupCount];
+        // Of no rows: 1970.
+        Arrays.setAll(out, g -> counts.count(g) == 0 ? 0 : rounded(sums.sum(g), counts.count(g)));
+        return ColumnShapes.ofLongs(type, out, groupCount);
+    }
+
+    /** Halves go to the even neighbour, as in ClickHouse. */
+    private static long rounded(BigInteger sum, long count) {
+        return new BigDecimal(sum).divide(BigDecimal.valueOf(count), 0, RoundingMode.HALF_EVEN).longValue();
+    }
+
+    @Override
+    public long sizeBytes(int groupCount) {
+        return sums.sizeBytes() + counts.sizeBytes(groupCount);
+    }
+}

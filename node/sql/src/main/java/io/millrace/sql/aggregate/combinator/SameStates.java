@@ -1,0 +1,90 @@
+package io.millrace.sql.aggregate.combinator;
+
+import io.millrace.sql.aggregate.Accumulator;
+import io.millrace.sql.aggregate.AggregateFunction;
+import io.millrace.sql.aggregate.state.StateInput;
+import io.millrace.values.column.Column;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.type.ColumnShapes;
+import java.util.Arrays;
+
+/** Has the states of another accumulator, but is fed or finished in another way: -If, -Array, -Merge, -State. */
+final class SameStates extends Accumulator {
+    /** Passes rows on. */
+    interface Feed {
+        void add(Accumulator inner, Column[] arguments, int[] groups, int rowCount, int groupCount);
+    }
+
+    /** Makes the result. */
+    interface Finish {
+        Column of(Accumulator inner, int groupCount);
+    }
+
+    private final Accumulator inner;
+    private final Feed feed;
+    private final Finish finish;
+
+    SameStates(Accumulator inner, Feed feed, Finish finish) {
+        this.inner = inner;
+        this.feed = feed;
+        this.finish = finish;
+    }
+
+    static AggregateFunction fedBy(AggregateFunction nested, Feed feed) {
+        return new AggregateFunction(nested.declaredType(), nested.layout(),
+                () -> new SameStates(nested.newAccumulator(), feed, Accumulator::result));
+    }
+
+    /** Passes on the rows at which {@code wanted} is 1. */
+    static void addSome(Accumulator inner, Column[] arguments, int[] groups, byte[] wanted, int rowCount,
+            int groupCount) {
+        int[] count = new int[1];
+        int[] rows = ColumnShapes.selected(wanted, rowCount, count);
+        if (count[0] == rowCount) {
+            inner.add(arguments, groups, rowCount, groupCount);
+            return;
+        }
+        Column[] some = new Column[arguments.length];
+        Arrays.setAll(some, c -> arguments[c].gather(rows, count[0]));
+        int[] theirGroups = new int[count[0]];
+        for (int i = 0; i < theirGroups.length; i++) {
+            theirGroups[i] = groups[rows[i]];
+        }
+        inner.add(some, theirGroups, count[0], groupCount);
+    }
+
+    @Override
+    protected void resize(int capacity) {
+        inner.reserve(capacity);
+    }
+
+    @Override
+    protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
+        feed.add(inner, arguments, groups, rowCount, groupCount);
+    }
+
+    @Override
+    public void merge(int group, Accumulator other, int otherGroup) {
+        inner.merge(group, ((SameStates) other).inner, otherGroup);
+    }
+
+    @Override
+    public void write(int group, ByteSink out) {
+        inner.write(group, out);
+    }
+
+    @Override
+    public void read(int group, StateInput in) {
+        inner.read(group, in);
+    }
+
+    @Override
+    protected Column finish(int groupCount) {
+        return finish.of(inner, groupCount);
+    }
+
+    @Override
+    public long sizeBytes(int groupCount) {
+        return inner.sizeBytes(groupCount);
+    }
+}

@@ -1,0 +1,102 @@
+package io.millrace.sql.aggregate.quantile;
+
+import io.millrace.sql.aggregate.Accumulator;
+import io.millrace.sql.aggregate.state.StateInput;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.type.DataType;
+import java.util.Arrays;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+
+/** Quantiles of values that are kept as they are: all of them, or a sample. */
+final class Quantile extends Accumulator {
+    private final QuantileNumbers numbers;
+    private final DataType each;
+    private final QuantileLevels levels;
+    private final QuantileRule rule;
+    private final Supplier<KeptValues> newValues;
+    private KeptValues[] values = new KeptValues[0];
+    private long heldWords;
+
+    Quantile(QuantileNumbers numbers, DataType each, QuantileLevels levels, QuantileRule rule,
+            Supplier<KeptValues> newValues) {
+        this.numbers = numbers;
+        this.each = each;
+        this.levels = levels;
+        this.rule = rule;
+        this.newValues = newValues;
+    }
+
+    @Override
+    protected void resize(int capacity) {
+        values = Arrays.copyOf(values, capacity);
+    }
+
+    private KeptValues of(int group) {
+        if (values[group] == null) {
+            values[group] = newValues.get();
+        }
+        return values[group];
+    }
+
+    @Override
+    protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
+        long[] number = new long[numbers.wordCount()];
+        IntPredicate load = numbers.loader(arguments[0], number);
+        for (int row = 0; row < rowCount; row++) {
+            if (load.test(row)) {
+                KeptValues kept = of(groups[row]);
+                int before = kept.words.length;
+                kept.add(number, 0);
+                heldWords += kept.words.length - before;
+            }
+        }
+    }
+
+    @Override
+    public void merge(int group, Accumulator other, int otherGroup) {
+        KeptValues kept = of(group);
+        int before = kept.words.length;
+        kept.merge(((Quantile) other).of(otherGroup));
+        heldWords += kept.words.length - before;
+    }
+
+    @Override
+    public void write(int group, ByteSink out) {
+        of(group).write(out);
+    }
+
+    @Override
+    public void read(int group, StateInput in) {
+        KeptValues kept = of(group);
+        int before = kept.words.length;
+        kept.read(in);
+        heldWords += kept.words.length - before;
+    }
+
+    @Override
+    protected Column finish(int groupCount) {
+        ColumnBuilder out = each.newBuilder(groupCount);
+        for (int g = 0; g < groupCount; g++) {
+            long[] sorted = of(g).sort();
+            int count = of(g).count;
+            for (double level : levels.all()) {
+                if (count == 0) {
+                    QuantileNumbers.appendResult(Double.NaN, out);
+                } else if (rule.interpolates()) {
+                    QuantileNumbers.appendResult(rule.interpolate(i -> numbers.toDouble(sorted, i), count, level), out);
+                } else {
+                    numbers.append(sorted, rule.index(count, level), out);
+                }
+            }
+        }
+        return levels.result(out, groupCount);
+    }
+
+    @Override
+    public long sizeBytes(int groupCount) {
+        return 8 * heldWords + 64L * groupCount;
+    }
+}

@@ -1,0 +1,108 @@
+package io.millrace.sql.aggregate.quantile;
+
+import io.millrace.sql.aggregate.Accumulator;
+import io.millrace.sql.aggregate.state.ElementCodec;
+import io.millrace.sql.aggregate.state.GroupedCounts;
+import io.millrace.sql.aggregate.state.GroupedSet;
+import io.millrace.sql.aggregate.state.StateInput;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.RowComparator;
+import java.util.function.IntPredicate;
+
+/** Values that count as often as their weights say. All distinct values are kept. */
+final class WeightedQuantile extends Accumulator {
+    private final DataType type;
+    private final QuantileLevels levels;
+    private final GroupedSet set;
+    private final GroupedCounts weights = new GroupedCounts();
+
+    WeightedQuantile(DataType type, QuantileLevels levels) {
+        this.type = type;
+        this.levels = levels;
+        this.set = new GroupedSet(ElementCodec.rowBinary(type));
+    }
+
+    @Override
+    protected void resize(int capacity) {
+        set.resize(capacity);
+    }
+
+    @Override
+    protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
+        QuantileNumbers numbers = new QuantileNumbers(type);
+        IntPredicate counts = numbers.loader(arguments[0], new long[numbers.wordCount()]);
+        LongInput weight = LongInput.of(arguments[1], false);
+        for (int row = 0; row < rowCount; row++) {
+            if (counts.test(row)) {
+                weights.add(set.add(groups[row], arguments[0], row), weight.at(row));
+            }
+        }
+    }
+
+    @Override
+    public void merge(int group, Accumulator other, int otherGroup) {
+        WeightedQuantile that = (WeightedQuantile) other;
+        for (int entry : that.set.entries(otherGroup)) {
+            weights.add(set.add(group, that.set, entry), that.weights.of(entry));
+        }
+    }
+
+    @Override
+    public void write(int group, ByteSink out) {
+        out.putVarint(set.size(group));
+        for (int entry : set.entries(group)) {
+            set.writeElement(entry, out);
+            out.putLittleEndian(weights.of(entry), 8);
+        }
+    }
+
+    @Override
+    public void read(int group, StateInput in) {
+        for (int left = in.varintCount(9); left > 0; left--) {
+            weights.add(set.add(group, in), in.signed(8));
+        }
+    }
+
+    @Override
+    protected Column finish(int groupCount) {
+        Column values = set.copyValues();
+        RowComparator order = RowComparator.of(type, values, values);
+        ColumnBuilder out = type.newBuilder(groupCount);
+        for (int g = 0; g < groupCount; g++) {
+            int[] sorted = set.entries(g, order);
+            double total = 0;
+            for (int entry : sorted) {
+                total += (double) weights.of(entry);
+            }
+            for (double level : levels.all()) {
+                if (sorted.length == 0) {
+                    out.appendDefault();
+                } else {
+                    out.appendFrom(values, reaching(sorted, Math.ceil(total * level)));
+                }
+            }
+        }
+        return levels.result(out, groupCount);
+    }
+
+    /** The first entry up to which the weights reach the threshold. */
+    private int reaching(int[] sorted, double threshold) {
+        double sum = 0;
+        for (int entry : sorted) {
+            sum += (double) weights.of(entry);
+            if (sum >= threshold) {
+                return entry;
+            }
+        }
+        return sorted[sorted.length - 1];
+    }
+
+    @Override
+    public long sizeBytes(int groupCount) {
+        return set.sizeBytes() + weights.sizeBytes();
+    }
+}
