@@ -240,15 +240,9 @@ final class CallBinder {
         scope.requireAggregatesAllowed(call);
         boolean star = call.arguments().size() == 1 && call.arguments().getFirst() instanceof Expression.Asterisk;
         List<Expression> written = star && canonical.startsWith("count") ? List.of() : call.arguments();
-        // Distinct tuples are distinct combinations, which need no tuple to be built. The type of a state names the tuple.
-        boolean combines = canonical.startsWith("uniq") || canonical.startsWith("countDistinct");
-        if (combines && !canonical.contains("State") && written.size() == 1
-                && written.getFirst().withoutAlias() instanceof Expression.TupleExpression t) {
-            written = t.elements();
-        }
-        List<Expression> given = written;
+        
         List<Bound> arguments = scope.withoutAggregates("inside another aggregate function",
-                () -> binder.bindAll(given));
+                () -> binder.bindAll(written));
         List<Argument> constants = parameters(call.parameters());
         String name = canonical.equals("countDistinct") ? "uniqExact"
                 : canonical.equals("countDistinctIf") || canonical.equals("countIfDistinct") ? "uniqExactIf"
