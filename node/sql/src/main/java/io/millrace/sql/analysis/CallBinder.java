@@ -240,7 +240,7 @@ final class CallBinder {
         scope.requireAggregatesAllowed(call);
         boolean star = call.arguments().size() == 1 && call.arguments().getFirst() instanceof Expression.Asterisk;
         List<Expression> written = star && canonical.startsWith("count") ? List.of() : call.arguments();
-        
+
         List<Bound> arguments = scope.withoutAggregates("inside another aggregate function",
                 () -> binder.bindAll(written));
         List<Argument> constants = parameters(call.parameters());

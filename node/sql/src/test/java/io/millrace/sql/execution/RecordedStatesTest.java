@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -35,6 +36,16 @@ class RecordedStatesTest {
         assertThat(Blocks.text(Blocks.of(fields.getLast() + " SELECT toTypeName(" + fields.getFirst() + " AS x), ["
                 + result + "], hex(x) FROM numbers(2)"))).as(fields.getFirst())
                 .containsExactly(type + "|" + fields.get(2) + "|" + fields.get(fields.size() - 2));
+    }
+
+    @Test
+    void refusesNumbersThatAreNotInTheEnum() {
+        for (String function : List.of("min", "groupArray")) {
+            assertThatThrownBy(() -> Blocks
+                    .of("SELECT CAST(unhex('0105') AS AggregateFunction(" + function + ", Enum8('a' = 1)))"))
+                    .isInstanceOf(UserException.class)
+                    .hasMessageContaining("Cannot read a state");
+        }
     }
 
     @ParameterizedTest

@@ -6,7 +6,14 @@ import io.millrace.sql.aggregate.state.StateInput;
 import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.text.ReadContext;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.state.StateFormat;
+import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 
 /** Checks states by reading them into an accumulator: what passes here can be merged later, because the code is the same. */
@@ -25,6 +32,7 @@ record AccumulatorFormat(AggregateFunction function, int version) implements Sta
 
     @Override
     public Checker newChecker(int sentVersion) {
+        boolean showsEnums = TypeTraits.contains(function.type(), EnumType.class::isInstance);
         return new Checker() {
             private final StateInput in = new StateInput(sentVersion < version);
             private final ByteSink converted = new ByteSink(0);
@@ -42,6 +50,9 @@ record AccumulatorFormat(AggregateFunction function, int version) implements Sta
                 }
                 accumulator.reserve(++groupCount);
                 accumulator.read(groupCount - 1, in.over(bytes, from, endExclusive));
+                if (showsEnums) {
+                    checkValues(accumulator, in);
+                }
                 if (in.isOldVersion()) {
                     converted.clear();
                     accumulator.write(groupCount - 1, converted);
@@ -49,9 +60,22 @@ record AccumulatorFormat(AggregateFunction function, int version) implements Sta
                 } else {
                     Append.bytes(to, bytes, from, in.position() - from);
                 }
-                scratch = accumulator.sizeBytes(groupCount) < MAX_SCRATCH_BYTES ? accumulator : null;
+                scratch = !showsEnums && accumulator.sizeBytes(groupCount) < MAX_SCRATCH_BYTES ? accumulator : null;
                 return in.position();
             }
         };
+    }
+
+    /** Accumulators know only shapes. Whether a number is an element of its enum is checked here, on the result of the only group. */
+    private void checkValues(Accumulator accumulator, StateInput in) {
+        ByteSink result = new ByteSink(0);
+        DataType type = function.type();
+        FormatSettings settings = FormatSettings.defaults(ZoneOffset.UTC);
+        type.newWriter(settings).binary(accumulator.result(1), 0, result);
+        try {
+            type.newReader(new ReadContext(settings), type.newBuilder(1)).binary(result.array(), 0, result.length());
+        } catch (ParseFailure e) {
+            throw new ParseFailure(e.code(), String.valueOf(e.getMessage()), in.position());
+        }
     }
 }
