@@ -16,6 +16,7 @@ import io.millrace.values.type.number.NumberType;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** groupArray, groupUniqArray, uniq and its kin, topK. */
 public final class CollectingAggregates {
@@ -29,12 +30,29 @@ public final class CollectingAggregates {
                 define("groupArrayLast", CollectingAggregates::last, TAKES_PARAMETERS),
                 define("groupUniqArray", use -> collecting(use, UniqueValues::new), TAKES_PARAMETERS),
                 define("topK", CollectingAggregates::topK, TAKES_PARAMETERS),
-                define("uniqExact", use -> counting(use, () -> new UniqExact(use.types())), NEVER_NULL),
+                define("uniqExact", CollectingAggregates::uniqExact, NEVER_NULL),
                 define("uniq", use -> counting(use, () -> new Uniq(use.types(), Uniq.PRECISION, false)), NEVER_NULL),
                 define("uniqCombined", CollectingAggregates::likeUniq, NEVER_NULL, TAKES_PARAMETERS),
                 define("uniqCombined64", CollectingAggregates::likeUniq, NEVER_NULL, TAKES_PARAMETERS),
                 define("uniqHLL12", CollectingAggregates::likeUniq, NEVER_NULL),
                 define("uniqTheta", CollectingAggregates::likeUniq, NEVER_NULL));
+    }
+
+    /** Exact forms of the functions whose states estimate. */
+    public static List<AggregateDefinition> exactDefinitions() {
+        return Stream.concat(Stream.of("uniq", "uniqCombined", "uniqCombined64", "uniqHLL12", "uniqTheta")
+                .map(name -> define(name, CollectingAggregates::uniqExact, NEVER_NULL)),
+                Stream.of(define("topK", CollectingAggregates::exactTopK, TAKES_PARAMETERS))).toList();
+    }
+
+    private static AggregateFunction uniqExact(AggregateUse use) {
+        return counting(use, () -> new UniqExact(use.types()));
+    }
+
+    private static AggregateFunction exactTopK(AggregateUse use) {
+        DataType type = use.onlyType();
+        int most = (int) Math.min(Integer.MAX_VALUE, use.positiveParameter(0, 10));
+        return use.function(new ArrayType(type), () -> new TopK(type, most, Integer.MAX_VALUE));
     }
 
     private static AggregateFunction collecting(AggregateUse use, BiFunction<DataType, Long, Accumulator> accumulator) {

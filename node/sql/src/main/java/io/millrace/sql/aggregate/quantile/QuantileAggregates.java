@@ -54,6 +54,19 @@ public final class QuantileAggregates {
                 family("DD", 1, QuantileAggregates::relative)).flatMap(List::stream).toList();
     }
 
+    /** Exact forms of the functions whose states estimate. Timing and DD have none: their rounding is what a user asks for. */
+    public static List<AggregateDefinition> exactDefinitions() {
+        Kind exact = kept(QuantileRule.INTERPOLATED, KeptValues::new);
+        return Stream.of(
+                family("", 0, exact),
+                family("BFloat16", 0, exact),
+                family("TDigest", 0, kept(QuantileRule.INTERPOLATED, NumberType.FLOAT32, KeptValues::new)),
+                family("Deterministic", 0,
+                        (use, levels) -> exact.bind(use.withTypes(use.types().stream().limit(1).toList()), levels)))
+                .flatMap(List::stream)
+                .toList();
+    }
+
     /** @param ownCount parameters that stand before the levels */
     private static List<AggregateDefinition> family(String suffix, int ownCount, Kind kind) {
         Function<Boolean, AggregateSignature> signature = isArray -> use -> {
@@ -83,9 +96,13 @@ public final class QuantileAggregates {
     }
 
     private static Kind kept(QuantileRule rule, Function<QuantileNumbers, KeptValues> newValues) {
+        return kept(rule, NumberType.FLOAT64, newValues);
+    }
+
+    private static Kind kept(QuantileRule rule, NumberType ofNumbers, Function<QuantileNumbers, KeptValues> newValues) {
         return (use, levels) -> {
             DataType type = valueType(use, 1);
-            DataType each = rule.interpolates() ? between(type, NumberType.FLOAT64) : type;
+            DataType each = rule.interpolates() ? between(type, ofNumbers) : type;
             QuantileNumbers numbers = new QuantileNumbers(type);
             return use.function(levels.resultType(each),
                     () -> new Quantile(numbers, each, levels, rule, () -> newValues.apply(numbers)));

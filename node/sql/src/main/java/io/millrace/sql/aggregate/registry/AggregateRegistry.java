@@ -39,13 +39,17 @@ import org.jspecify.annotations.Nullable;
 public final class AggregateRegistry {
     private static final int MAX_NAME_LENGTH = 200;
     private static final Set<String> ALSO_OVER_ARRAYS = Set.of("sumMap", "minMap", "maxMap");
-    private static final AggregateRegistry BUILT_IN = new AggregateRegistry();
+    private static final AggregateRegistry BUILT_IN = new AggregateRegistry(false);
+    private static final AggregateRegistry PLAIN = new AggregateRegistry(true);
 
     private final Map<String, AggregateDefinition> byName = new HashMap<>();
     private final Map<String, AggregateDefinition> byAnyCase = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     private final StateFunctions states = new BuiltInStateFunctions();
+    /** Whether this one binds {@link PlainCalls}. */
+    private final boolean isPlain;
 
-    private AggregateRegistry() {
+    private AggregateRegistry(boolean isPlain) {
+        this.isPlain = isPlain;
         Stream.of(BasicAggregates.definitions(), StatisticAggregates.definitions(), CollectingAggregates.definitions(),
                 MappedArrayAggregates.definitions(this::bindUse), QuantileAggregates.definitions())
                 .flatMap(List::stream)
@@ -100,16 +104,18 @@ public final class AggregateRegistry {
     }
 
     /**
-     * Binds a function, NULL-skipping included.
+     * Binds a call, NULL-skipping included.
      *
      * @param parameters constants
      * @throws UserException what ClickHouse says of the arguments
      */
     public AggregateFunction bind(String name, List<Argument> parameters, List<DataType> types) {
-        return bind(new AggregateName(name, parameters.stream().map(AggregateRegistry::literal).toList()), types);
+        AggregateRegistry registry = PlainCalls.isPlain(name) ? PLAIN : this;
+        return registry.bind(new AggregateName(name, parameters.stream().map(AggregateRegistry::literal).toList()),
+                types);
     }
 
-    /** The same for a function as a type names it. */
+    /** Binds the function of a state type. Unlike a plain call, it may estimate. */
     public AggregateFunction bind(AggregateName function, List<DataType> types) {
         return bindUse(new AggregateUse(requireName(function.name()), function.parameters(), types));
     }
@@ -129,6 +135,10 @@ public final class AggregateRegistry {
         Combinator outer = outerCombinator(use.name());
         if (outer == Combinator.STATE || outer == Combinator.SIMPLE_STATE) {
             return bindDirectly(use);
+        }
+        if (isPlain && (outer == Combinator.OR_NULL || outer == Combinator.DISTINCT)
+                && outerCombinator(outer.innerName(use.name())) == Combinator.IF) {
+            return bindDirectly(use); // only -If knows whether any row is left
         }
         if (use.types().stream().noneMatch(DataType::isNullable)
                 || innermost(use.name()).has(AggregateDefinition.Property.SEES_NULLS)) {
@@ -150,7 +160,8 @@ public final class AggregateRegistry {
         if (use.types().stream().noneMatch(DataType::isNullable)) {
             return nested;
         }
-        if (use.types().contains(NothingType.NULL)) {
+        // A plain groupArray(NULL) stays an array, because a stored view may put it into one.
+        if (use.types().contains(NothingType.NULL) && (!isPlain || nested.type().canBeNullable())) {
             return NullSkipping.withOnlyNull(nested);
         }
         return nested.type().canBeNullable() ? NullSkipping.withNullResult(nested)
@@ -167,6 +178,9 @@ public final class AggregateRegistry {
             return outer.bind(use, this::bindUse, states);
         }
         AggregateDefinition definition = innermost(use.name());
+        if (isPlain) {
+            return PlainCalls.bind(definition, use);
+        }
         if (!use.parameters().isEmpty() && !definition.has(AggregateDefinition.Property.TAKES_PARAMETERS)) {
             throw new UserException(ErrorCode.AGGREGATE_FUNCTION_DOESNT_ALLOW_PARAMETERS,
                     "Aggregate function " + use.name() + " cannot have parameters");
