@@ -13,6 +13,7 @@ import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.string.SplitFunctions;
 import io.millrace.sql.json.JsonCursor;
 import io.millrace.sql.json.JsonReader;
+import io.millrace.values.column.Append;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
@@ -33,6 +34,7 @@ import io.millrace.values.type.ValueText;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.map.MapType;
+import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
@@ -62,7 +64,7 @@ public final class JsonFunctions implements FunctionFamily {
         typed(r, "JSONExtractInt", NumberType.INT64);
         typed(r, "JSONExtractUInt", NumberType.UINT64);
         typed(r, "JSONExtractFloat", NumberType.FLOAT64);
-        r.add("JSONExtractBool", (a, c) -> answer("JSONExtractBool", a, NumberType.UINT8, JsonFunctions::truth));
+        r.add("JSONExtractBool", (a, c) -> extract("JSONExtractBool", a, NumberType.UINT8, () -> truthReader(c)));
         r.add("JSONExtract", (a, c) -> {
             DataType type = namedType("JSONExtract", a);
             return extract("JSONExtract", a.subList(0, a.size() - 1), type, true, c);
@@ -168,29 +170,39 @@ public final class JsonFunctions implements FunctionFamily {
         }
     }
 
-    /** {@code true}, or an integer other than 0. */
-    private static long truth(JsonCursor cursor) {
-        if (JsonKind.of(cursor.kind()) != JsonKind.NUMBER) {
-            return cursor.kind() == 't' ? 1 : 0;
-        }
-        return Integers.isInteger(cursor.bytes(), cursor.valueFrom(), cursor.valueEnd())
-                && Integers.sum(cursor.bytes(), cursor.valueFrom(), cursor.valueEnd()) != 0 ? 1 : 0;
+    /** Every integer other than 0 is true. Other values are read as a Bool. */
+    private static BiPredicate<JsonCursor, ColumnBuilder> truthReader(FunctionContext c) {
+        JsonReader bools = new JsonReader(BoolType.BOOL, c.serverZone());
+        return (cursor, out) -> {
+            if (!Integers.isInteger(cursor.bytes(), cursor.valueFrom(), cursor.valueEnd())) {
+                return bools.tryRead(cursor, out);
+            }
+            Append.bits(out, Integers.sum(cursor.bytes(), cursor.valueFrom(), cursor.valueEnd()) == 0 ? 0 : 1);
+            return true;
+        };
     }
 
     private static Resolved extract(String name, List<Argument> a, DataType type, boolean takesBooleans,
             FunctionContext c) {
+        return extract(name, a, type, () -> {
+            JsonReader reader = new JsonReader(type, c.serverZone());
+            return (cursor, out) -> (takesBooleans || JsonKind.of(cursor.kind()) != JsonKind.BOOLEAN)
+                    && reader.tryRead(cursor, out);
+        });
+    }
+
+    private static Resolved extract(String name, List<Argument> a, DataType type,
+            Supplier<BiPredicate<JsonCursor, ColumnBuilder>> readers) {
         checkPath(name, a, 1);
         return new Resolved(type, (columns, n) -> {
             StringInput json = StringInput.of(columns[0]);
             Path path = new Path(a, columns, 1);
             JsonCursor cursor = new JsonCursor();
-            JsonReader reader = new JsonReader(type, c.serverZone());
+            BiPredicate<JsonCursor, ColumnBuilder> reader = readers.get();
             ColumnBuilder out = type.newBuilder(n);
             for (int i = 0; i < n; i++) {
-                if (cursor.open(json.bytes(), json.start(i), json.end(i)) && path.follow(cursor, i, 1)
-                        && (takesBooleans || JsonKind.of(cursor.kind()) != JsonKind.BOOLEAN)) {
-                    reader.read(cursor, out);
-                } else {
+                if (!cursor.open(json.bytes(), json.start(i), json.end(i)) || !path.follow(cursor, i, 1)
+                        || !reader.test(cursor, out)) {
                     out.appendDefault();
                 }
             }

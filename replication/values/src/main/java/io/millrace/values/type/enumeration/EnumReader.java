@@ -147,15 +147,13 @@ final class EnumReader extends ValueReader {
                 : field(context.field.csv(b, p, end));
     }
 
-    /** A string must be a name, never the number of an entry. */
+    /** The name or the number of an entry. The number may be quoted. */
     @Override
     public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
-        boolean isQuotedNumber = kind == JsonKind.STRING && Integers.isInteger(b, from, endExclusive)
-                && type.entryOf(new String(b, from, endExclusive - from, StandardCharsets.UTF_8)) == null;
         if (kind == JsonKind.NUMBER) {
             return Integers.isInteger(b, from, endExclusive) && number(b, from, endExclusive) == endExclusive;
         }
-        return kind == JsonKind.STRING && !isQuotedNumber && super.extract(kind, b, from, endExclusive);
+        return kind == JsonKind.STRING && super.extract(kind, b, from, endExclusive);
     }
 
     @Override

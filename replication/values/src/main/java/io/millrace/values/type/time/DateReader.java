@@ -178,10 +178,11 @@ final class DateReader extends ValueReader {
         return true;
     }
 
-    /** Only a string, and a time of day is not cut off. */
+    /** A number is read as YYYYMMDD. A time of day is not cut off. */
     @Override
     public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
-        return kind == JsonKind.STRING && endExclusive - from <= SHORTEST && super.extract(kind, b, from, endExclusive);
+        return (kind == JsonKind.STRING || kind == JsonKind.NUMBER) && endExclusive - from <= SHORTEST
+                && super.extract(kind, b, from, endExclusive);
     }
 
     @Override

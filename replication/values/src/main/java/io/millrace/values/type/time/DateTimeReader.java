@@ -126,15 +126,24 @@ final class DateTimeReader extends ValueReader {
         return precision < 0;
     }
 
-    /** An integer counts ticks; a number with a fraction counts seconds. */
+    /** A number with a fraction counts seconds. An integer counts ticks, unless it looks like a Unix time in another unit. */
     @Override
     public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
         if (kind != JsonKind.NUMBER) {
             return kind == JsonKind.STRING && super.extract(kind, b, from, endExclusive);
         }
         boolean isInteger = Integers.isInteger(b, from, endExclusive);
+        int digits = b[from] == '-' ? 0 : Integers.read(b, from, endExclusive, false) - from;
+        boolean isSeconds = digits == 9 || digits == 10;
         if (precision < 0 && (!isInteger || b[from] == '-')) {
+            return isSeconds && super.extract(kind, b, from, endExclusive);
+        }
+        if (digits > 19) {
             return false;
+        }
+        boolean isUnixTime = isSeconds || digits == 13 || digits == 16 || digits == 19;
+        if (isInteger && isUnixTime && precision >= 0 && digits != 10 + precision) {
+            return super.extract(kind, b, from, endExclusive);
         }
         if (isInteger) {
             number(b, from, endExclusive);
