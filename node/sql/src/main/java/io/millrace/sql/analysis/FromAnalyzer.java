@@ -13,6 +13,7 @@ import io.millrace.sql.table.BuiltInTables;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
@@ -147,10 +148,7 @@ final class FromAnalyzer {
         List<Bound> arrays = new ArrayList<>();
         List<Bound.Slot> slots = new ArrayList<>();
         for (Expression expression : a.arrays()) {
-            String alias = expression.alias();
-            String name = alias != null ? alias
-                    : expression instanceof Expression.Identifier i ? withoutTable(i) : SqlText.expression(expression);
-            unfold(expression.withoutAlias(), name, arrays, slots, overlay);
+            unfold(expression, arrays, slots, overlay);
         }
         return new FromClause(left.tables(), left.star(), left.using(), overlay, (filter, limit) -> {
             PlanNode input = left.build().apply(null, Long.MAX_VALUE);
@@ -169,15 +167,27 @@ final class FromAnalyzer {
         return String.join(".", name.parts().subList(length, name.parts().size()));
     }
 
-    private void unfold(Expression expression, String name, List<Bound> arrays, List<Bound.Slot> slots,
-            Map<String, Bound> overlay) {
+    /** After {@code ARRAY JOIN t.a} of plain values, {@code a} is still the array. Not so in ClickHouse, but stored views rely on it. */
+    private String unfoldedName(Expression written, DataType element) {
+        if (written instanceof Expression.Identifier i) {
+            return element instanceof TupleType ? withoutTable(i) : i.joined();
+        }
+        String alias = written.alias();
+        return alias != null ? alias : SqlText.expression(written);
+    }
+
+    private void unfold(Expression written, List<Bound> arrays, List<Bound.Slot> slots, Map<String, Bound> overlay) {
+        Expression expression = written.withoutAlias();
         // An alias that only renames the result (SELECT tag AS tags … ARRAY JOIN tags AS tag) hides no column here.
         Bound array = expression instanceof Expression.Identifier i
-                && Expression.Identifier.of(name).equals(scope.aliasOf(i.joined()))
-                        ? scope.aliases().without(i.joined(), () -> binder.bind(expression))
-                        : binder.bind(expression);
+                && Expression.Identifier.of(Objects.requireNonNullElse(written.alias(), i.joined()))
+                        .equals(scope.aliasOf(i.joined()))
+                                ? scope.aliases().without(i.joined(), () -> binder.bind(expression))
+                                : binder.bind(expression);
         array = binder.calls().unfoldable(array);
-        Bound.Slot slot = analyzer.newSlot(((ArrayType) array.type()).element(), name);
+        DataType type = ((ArrayType) array.type()).element();
+        String name = unfoldedName(written, type);
+        Bound.Slot slot = analyzer.newSlot(type, name);
         arrays.add(array);
         slots.add(slot);
         overlay.put(name, slot);

@@ -45,7 +45,10 @@ final class ResultNames {
             case Expression.Identifier i -> shortest(i);
             case Expression.Cast c -> new Expression.Cast(named(c.value()), c.type());
             case Expression.ArrayExpression a -> new Expression.ArrayExpression(expanded(a.elements()));
-            case Expression.TupleExpression t -> Expression.FunctionCall.of("tuple", expanded(t.elements()));
+            // Stored columns have names such as "cityHash64((*, 1))".
+            case Expression.TupleExpression t -> Expression.FunctionCall.of("tuple",
+                    t.elements().stream().filter(Matchers::isMatcher).allMatch(this::matchesTable) ? each(t.elements())
+                            : expanded(t.elements()));
             case Expression.Lambda l -> {
                 lambdaDepth++;
                 Expression body = named(l.body());

@@ -41,10 +41,11 @@ final class ExpressionNames {
 
     private static String call(FunctionCall call) {
         List<Expression> arguments = call.arguments();
-        if (call.parameters().isEmpty() && call.name().equals("tuple")) {
-            return "(" + list(arguments) + ")";
-        }
+        // ClickHouse names the empty tuple "()", but stored columns have "tuple()" in their names.
         if (call.parameters().isEmpty() && !arguments.isEmpty()) {
+            if (call.name().equals("tuple")) {
+                return "(" + list(arguments) + ")";
+            }
             if (call.name().equals("array")) {
                 return "[" + list(arguments) + "]";
             }

@@ -24,6 +24,7 @@ import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
@@ -234,7 +235,8 @@ public final class ConditionalFunctions implements FunctionFamily {
             return new Resolved(NothingType.NULL, (columns, n) -> Columns.defaults(NothingType.NULL, n));
         }
         Resolved test = FunctionBinder.bind("equals", a, context);
-        DataType type = nullable(a.getFirst().type());
+        // An array cannot be NULL and becomes empty. ClickHouse rejects it, but stored views may have it.
+        DataType type = a.getFirst().type() instanceof ArrayType array ? array : nullable(a.getFirst().type());
         Conversion widen = Casts.of(a.getFirst().type(), type, context.serverZone());
         return new Resolved(type, (columns, n) -> {
             byte[] same = LogicFunctions.truths(test.kernel().apply(columns, n), test.type(), n);

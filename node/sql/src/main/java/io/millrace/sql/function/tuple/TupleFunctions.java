@@ -16,6 +16,7 @@ import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleType;
@@ -82,6 +83,9 @@ public final class TupleFunctions implements FunctionFamily {
     private static Resolved element(List<Argument> a) {
         Signatures.count("tupleElement", a, 2, 3);
         DataType given = a.getFirst().type();
+        if (given.equals(NothingType.NULL)) {
+            return new Resolved(given, (columns, n) -> columns[0]);
+        }
         TupleType tuple = Subcolumn.tupleIn(given);
         if (tuple == null) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
