@@ -18,6 +18,7 @@ import io.millrace.server.catalog.CatalogMachine;
 import io.millrace.server.catalog.CatalogStep;
 import io.millrace.server.catalog.ColumnTypes;
 import io.millrace.server.catalog.Completion;
+import io.millrace.sql.analysis.CompositeSyntax;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
@@ -90,8 +91,8 @@ public final class DdlService {
         DdlStatement complete = new Completion(catalog, database, UUID::randomUUID, types(columnsOf))
                 .complete(statement);
         CatalogStep step = CatalogMachine.propose(catalog, complete);
-        host.check(catalog, step);
-        int formatLevel = level.require(complete, types(columnsOf));
+        Set<CompositeSyntax> syntax = CompositeSyntax.usedDuring(() -> host.check(catalog, step));
+        int formatLevel = level.require(complete, types(columnsOf), syntax);
         // step 2
         Deadline deadline = Deadline.after(ticker, timeout);
         long index = append(SqlText.format(complete), formatLevel, deadline);

@@ -6,6 +6,7 @@ import static io.millrace.server.ddl.LaterFeature.second;
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.server.catalog.ColumnTypes;
 import io.millrace.server.catalog.ViewSources;
+import io.millrace.sql.analysis.CompositeSyntax;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
@@ -43,13 +44,14 @@ final class LaterFeatures {
      * @param statement complete, so that inferred column types are written out
      * @param types tells the types of key expressions
      */
-    static Optional<LaterFeature> highest(DdlStatement statement, ColumnTypes types) {
+    static Optional<LaterFeature> highest(DdlStatement statement, ColumnTypes types, Set<CompositeSyntax> syntax) {
         Stream<LaterFeature> keys = switch (statement) {
             case DdlStatement.CreateTable s -> keys(s.definition(), s.storage(), types);
             case DdlStatement.CreateMaterializedView s -> keys(s.definition(), s.storage(), types);
             default -> Stream.empty();
         };
-        return Stream.of(clauses(statement), LaterNames.in(statement), keys)
+        return Stream
+                .of(clauses(statement), LaterNames.in(statement), keys, syntax.stream().flatMap(s -> newest(s.text())))
                 .flatMap(features -> features)
                 .reduce((first, next) -> next.formatLevel() > first.formatLevel() ? next : first);
     }

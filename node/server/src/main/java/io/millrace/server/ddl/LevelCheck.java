@@ -5,11 +5,13 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.NodeBehind;
 import io.millrace.server.catalog.ColumnTypes;
+import io.millrace.sql.analysis.CompositeSyntax;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Keeps statements out of the log that nodes of an older release cannot apply. Any thread. */
@@ -23,10 +25,11 @@ final class LevelCheck {
     /**
      * The format level that a statement needs; all nodes have it.
      *
+     * @param syntax what the analysis of its queries and expressions has found
      * @throws UserException SUPPORT_IS_DISABLED (344) naming the nodes that are behind
      */
-    int require(DdlStatement statement, ColumnTypes types) {
-        Optional<LaterFeature> feature = LaterFeatures.highest(statement, types);
+    int require(DdlStatement statement, ColumnTypes types, Set<CompositeSyntax> syntax) {
+        Optional<LaterFeature> feature = LaterFeatures.highest(statement, types, syntax);
         if (feature.isEmpty()) {
             return FormatLevel.FIRST;
         }

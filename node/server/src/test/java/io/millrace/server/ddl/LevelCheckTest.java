@@ -16,6 +16,7 @@ import io.millrace.server.catalog.Catalogs;
 import io.millrace.server.catalog.ColumnTypes;
 import io.millrace.server.catalog.Completion;
 import io.millrace.server.table.insert.TableFixture;
+import io.millrace.sql.analysis.CompositeSyntax;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,7 +69,7 @@ final class LevelCheckTest {
     private final LevelCheck check = new LevelCheck(new ClusterLevel(znodes, members));
 
     private int require(String statement) {
-        return check.require(Catalogs.parse(statement), TYPES);
+        return check.require(Catalogs.parse(statement), TYPES, Set.of());
     }
 
     private void register(String name, int formatLevel) {
@@ -101,6 +103,34 @@ final class LevelCheckTest {
                 e -> assertThat(e.code()).isEqualTo(ErrorCode.SUPPORT_IS_DISABLED))
                 .hasMessageStartingWith(feature)
                 .hasMessageContaining("n2 (release 0.1.0, format level 1)");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+        "SELECT (1, 2) + (3, 4) | arithmetic",
+        "SELECT x.null FROM (SELECT toNullable(1) AS x) | a subcolumn",
+        "SELECT a.size0 FROM (SELECT [1] AS a) | a subcolumn",
+        "SELECT t.* FROM (SELECT (1, 2) AS t) | a subcolumn",
+        "SELECT length(n) FROM (SELECT [1] AS `n.a`) | a Nested column",
+        "SELECT n.a FROM (SELECT [1] AS `n.a`) ARRAY JOIN n | a Nested column",
+        "SELECT (SELECT 1, 2).1 | a scalar subquery"})
+    void newSyntaxOverOldNamesWaitsForTheUpgrade(String query, String feature) {
+        register("n1", FormatLevel.SECOND);
+        assertThatThrownBy(() -> requireView(query)).hasMessageStartingWith(feature)
+                .hasMessageContaining("format level 2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT t.*, t.x, n.a, x.1 + 1 FROM (SELECT [1] AS `n.a`, (1, 2) AS x) AS t ARRAY JOIN n.a",
+        "SELECT z.1, z = (1, 2), z IN (SELECT 1, 2), concat(z, z), (SELECT 1) FROM numbers(1) ARRAY JOIN arrayZip([1], [2]) AS z"})
+    void oldUsesOfDotsAndTuplesNeedNoUpgrade(String query) {
+        register("n1", FormatLevel.SECOND);
+        assertThat(requireView(query)).isEqualTo(FormatLevel.FIRST);
+    }
+
+    private int requireView(String query) {
+        DdlStatement.CreateView view = (DdlStatement.CreateView) Catalogs.parse("CREATE VIEW v AS " + query);
+        return check.require(view, TYPES, CompositeSyntax.usedDuring(() -> TYPES.ofQuery(view.query())));
     }
 
     @Test
@@ -160,9 +190,9 @@ final class LevelCheckTest {
 
     private void assertNeedsLevelThree(DdlStatement statement, String feature) {
         register("n1", FormatLevel.CURRENT);
-        assertThat(check.require(statement, TYPES)).isEqualTo(3);
+        assertThat(check.require(statement, TYPES, Set.of())).isEqualTo(3);
         register("n2", FormatLevel.SECOND);
-        assertThatThrownBy(() -> check.require(statement, TYPES))
+        assertThatThrownBy(() -> check.require(statement, TYPES, Set.of()))
                 .isInstanceOfSatisfying(UserException.class,
                         e -> assertThat(e.code()).isEqualTo(ErrorCode.SUPPORT_IS_DISABLED))
                 .hasMessageStartingWith(feature + " can be used")

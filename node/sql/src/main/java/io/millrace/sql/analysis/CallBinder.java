@@ -162,6 +162,7 @@ final class CallBinder {
         if (TupleComparison.isOne(definition.name(), arguments)) {
             return new TupleComparison(this).bind(definition.name(), arguments.get(0), arguments.get(1));
         }
+        CompositeSyntax.noteCall(definition.name(), arguments);
         if (definition.has(Trait.PER_QUERY)) {
             analyzer.notePerQuery();
         }

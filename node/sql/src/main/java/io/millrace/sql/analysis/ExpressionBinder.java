@@ -171,6 +171,7 @@ final class ExpressionBinder {
         PlannedQuery planned = analyzer.plan(s.query(), scope);
         Column[] columns = analyzer.run(planned, 1);
         if (columns.length > 1) {
+            CompositeSyntax.ROW_SUBQUERY.note();
             return row(planned, columns);
         }
         DataType type = TypeTraits.asNullable(planned.outputs().getFirst().type());
