@@ -27,7 +27,7 @@ final class OutputFormatsGoldenTest {
             "Native");
 
     static List<Golden> outputs() {
-        return Stream.of("outputs.txt", "tuple-outputs.txt", "wide-and-ip-outputs.txt")
+        return Stream.of("outputs.txt", "tuple-outputs.txt", "wide-and-ip-outputs.txt", "dictionary-outputs.txt")
                 .flatMap(file -> Golden.load(file).stream())
                 .toList();
     }

@@ -2,15 +2,18 @@ package io.millrace.formats.output;
 
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.Shape;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ValueWriter;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
@@ -26,11 +29,15 @@ import java.util.List;
  * per column: name, type, [0: no custom serialization, from revision 54454], prefixes, values
  * </pre>
  *
- * <p>A LowCardinality is sent as its inner type, which every client understands.
+ * <p>A LowCardinality has its version as a prefix. Its values, unless there are none, are: flags, the number of entries, the entries,
+ * the number of rows, a code for each row. With {@code low_cardinality_allow_in_native_format = 0} it is sent as its inner type.
  */
 public final class NativeEncoder implements BlockEncoder {
     private static final int REVISION_WITH_CUSTOM_SERIALIZATION = 54_454;
     private static final int MAX_ROWS = 65_409;
+    private static final int DICTIONARY_VERSION = 1;
+    /** The block brings its own entries, which replace those of the block before. */
+    private static final int OWN_ENTRIES = 0x600;
 
     private final Schema schema;
     private final FormatSettings settings;
@@ -63,21 +70,30 @@ public final class NativeEncoder implements BlockEncoder {
         out.putVarint(block.rowCount());
         for (int i = 0; i < schema.size(); i++) {
             DataType type = schema.field(i).declaredType();
-            DataType sent = TypeTraits.contains(type, t -> t.shape() instanceof Shape.OfDictionary)
-                    ? TypeTraits.withoutLowCardinality(type)
-                    : type;
+            DataType sent = !settings.isOn(FormatSetting.LOW_CARDINALITY_ALLOW_IN_NATIVE_FORMAT)
+                    && TypeTraits.contains(type, t -> t.shape() instanceof Shape.OfDictionary)
+                            ? TypeTraits.withoutLowCardinality(type)
+                            : type;
             RowBinaryEncoder.string(schema.field(i).name(), out);
             RowBinaryEncoder.string(sent.text(), out);
             if (clientRevision >= REVISION_WITH_CUSTOM_SERIALIZATION) {
                 out.put(0);
             }
+            prefixes(sent.valueType(), out);
             Column c = block.column(i);
             values(sent.valueType(), c instanceof ConstColumn k ? k.copyFull() : c, out);
         }
     }
 
+    private static void prefixes(DataType type, ByteSink out) {
+        if (type.shape() instanceof Shape.OfDictionary) {
+            out.putLittleEndian(DICTIONARY_VERSION, 8);
+        }
+        type.innerTypes().forEach(inner -> prefixes(inner, out));
+    }
+
     private void values(DataType type, Column c, ByteSink out) {
-        if (c instanceof DictionaryColumn d) {
+        if (c instanceof DictionaryColumn d && !(type.shape() instanceof Shape.OfDictionary)) {
             values(type, d.copyFlat(), out);
             return;
         }
@@ -85,7 +101,7 @@ public final class NativeEncoder implements BlockEncoder {
         switch (type.shape()) {
             case Shape.OfInteger _,Shape.OfWideInteger _,Shape.OfFloat _,Shape.OfFixedBytes _,Shape.OfLongPair _,Shape.OfBytes _ ->
                 leaves(type, c, out);
-            case Shape.OfDictionary _ -> values(inner.getFirst(), c, out);
+            case Shape.OfDictionary _ -> dictionary(type, c, out);
             case Shape.OfNullable _ -> {
                 for (int r = 0; r < c.rowCount(); r++) {
                     out.put(c.isNull(r) ? 1 : 0);
@@ -108,6 +124,30 @@ public final class NativeEncoder implements BlockEncoder {
                     out.repeat("0", c.rowCount());
                 }
             }
+        }
+    }
+
+    /** The entries are NULL if the type has it, the default, and then the values in use, in order of appearance. */
+    private void dictionary(DataType type, Column c, ByteSink out) {
+        int rowCount = c.rowCount();
+        if (rowCount == 0) {
+            return;
+        }
+        DataType entryType = TypeTraits.plain(type);
+        ColumnBuilder builder = type.newBuilder(rowCount + 1);
+        builder.appendFrom(Columns.defaults(entryType, 1), 0);
+        for (int r = 0; r < rowCount; r++) {
+            builder.appendFrom(c, r);
+        }
+        DictionaryColumn sent = (DictionaryColumn) builder.build().slice(1, rowCount + 1);
+        int entryCount = sent.dictionary().rowCount();
+        int codeBytes = entryCount <= 0xFF ? 1 : entryCount <= 0xFFFF ? 2 : 4;
+        out.putLittleEndian(OWN_ENTRIES | Integer.numberOfTrailingZeros(codeBytes), 8);
+        out.putLittleEndian(entryCount, 8);
+        leaves(entryType, sent.dictionary(), out);
+        out.putLittleEndian(rowCount, 8);
+        for (int r = 0; r < rowCount; r++) {
+            out.putLittleEndian(sent.codeAt(r), codeBytes);
         }
     }
 

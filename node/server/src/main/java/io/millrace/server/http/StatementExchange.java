@@ -9,6 +9,7 @@ import io.millrace.server.query.QueryResult;
 import io.millrace.server.query.QueryService;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.type.Block;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
@@ -138,6 +139,12 @@ final class StatementExchange {
         SessionRegistry.Held session = sessions.hold(known.name(), parameters, database);
         held = session;
         known.user().settings().forEach(session.session().settings()::putIfAbsent);
+        if (exchange.header(HttpHeaderNames.USER_AGENT).contains("clickhouse-java-v2/")) {
+            // This client's Native reader does not know dictionaries: it returns empty rows, without an error.
+            session.session()
+                    .settings()
+                    .putIfAbsent(FormatSetting.LOW_CARDINALITY_ALLOW_IN_NATIVE_FORMAT.settingName(), "0");
+        }
         boolean readOnly = !exchange.method().equals(HttpMethod.POST) || known.user().isReadOnly();
         try (InputStream text = statementText(parameters.query(), body)) {
             exchange.running(headers.queryId());

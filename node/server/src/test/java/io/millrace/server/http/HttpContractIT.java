@@ -159,6 +159,15 @@ final class HttpContractIT {
     }
 
     @Test
+    void onlyTheJavaClientGetsNativeWithoutDictionaries() throws IOException {
+        byte[] statement = "SELECT 1".getBytes(StandardCharsets.UTF_8);
+        client.post("/", statement, "User-Agent: shop clickhouse-java-v2/0.11.2 (Linux)\r\n");
+        assertThat(lastRequest().session().settings()).containsEntry("low_cardinality_allow_in_native_format", "0");
+        client.post("/", statement, "User-Agent: curl/8\r\n");
+        assertThat(lastRequest().session().settings()).isEmpty();
+    }
+
+    @Test
     void refusesAnUnknownSettingByName() throws IOException {
         Answer answer = client.post("/?max_blok_size=10", "SELECT 1");
         assertThat(answer.status()).isEqualTo(404);
