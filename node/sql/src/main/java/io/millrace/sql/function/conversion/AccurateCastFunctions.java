@@ -39,9 +39,11 @@ import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.type.wide.WideIntegerType;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntToDoubleFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /** accurateCast and its kin: CAST that does not wrap, round or cut numbers. */
 public final class AccurateCastFunctions implements FunctionFamily {
@@ -61,16 +63,15 @@ public final class AccurateCastFunctions implements FunctionFamily {
     }
 
     /** Values of which some may have become NULL, as they did not fit. */
-    private static Conversion attempt(DataType from, NullableType to, ZoneId zone) {
+    private static Conversion attempt(DataType from, NullableType to, ZoneId zone, boolean isBestEffort) {
         if (StringType.isStringLike(from) && !(to.inner() instanceof EnumType)) {
-            return TextCasts.fromTextOrNull(to, zone, true, true);
+            return TextCasts.fromTextOrNull(to, zone, true, isBestEffort);
         }
         Conversion conversion = from instanceof TupleType ? strict(from, to.inner(), zone)
                 : Casts.of(from, to.inner(), zone);
         if (NumberRules.isNumber(from) && (to.inner() instanceof NumberType || to.inner() instanceof DateTimeType
                 || to.inner() == IpType.IPV4)) {
-            NumberType target = to.inner() instanceof NumberType n ? n : NumberType.UINT32;
-            return column -> ColumnShapes.withMask(conversion.apply(column), misfits(column, from, target));
+            return column -> fitting(conversion, column, from, to.inner());
         }
         Conversion orNull = column -> {
             try {
@@ -83,6 +84,19 @@ public final class AccurateCastFunctions implements FunctionFamily {
                 && (to.inner() instanceof NumberType || to.inner() instanceof DateTimeType)
                 || to.inner() instanceof WideIntegerType && NumberRules.isAnyNumber(from);
         return mayChange ? column -> nullIfChanged(from, column, to.inner(), orNull.apply(column)) : orNull;
+    }
+
+    /** Numbers that do not fit become NULL. The conversion does not see such floats, because it rejects NaN. */
+    private static Column fitting(Conversion conversion, Column column, DataType from, DataType to) {
+        byte[] misfits = misfits(column, from, to instanceof NumberType n ? n : NumberType.UINT32,
+                to instanceof DateTimeType);
+        if (!NumberRules.isFloating(from)) {
+            return ColumnShapes.withMask(conversion.apply(column), misfits);
+        }
+        DoubleInput in = DoubleInput.of(column, from);
+        double[] values = new double[misfits.length];
+        Arrays.setAll(values, row -> misfits[row] == 0 ? in.at(row) : 0);
+        return ColumnShapes.withMask(conversion.apply(ColumnShapes.ofDoubles(from, values, values.length)), misfits);
     }
 
     private static Column nullIfChanged(DataType from, Column given, DataType to, Column converted) {
@@ -110,7 +124,7 @@ public final class AccurateCastFunctions implements FunctionFamily {
         return out.build();
     }
 
-    private static byte[] misfits(Column column, DataType from, NumberType to) {
+    private static byte[] misfits(Column column, DataType from, NumberType to, boolean cutsFraction) {
         byte[] out = new byte[column.rowCount()];
         if (NumberRules.isFloating(from)) {
             DoubleInput in = DoubleInput.of(column, from);
@@ -119,7 +133,7 @@ public final class AccurateCastFunctions implements FunctionFamily {
             for (int i = 0; i < out.length; i++) {
                 double v = in.at(i);
                 boolean fits = to.isFloating() ? to.widthBytes() == 8 || Double.isNaN(v) || (float) v == v
-                        : v >= start && v < end && v == Math.rint(v);
+                        : v >= start && v < end && (cutsFraction || v == Math.rint(v));
                 out[i] = (byte) (fits ? 0 : 1);
             }
             return out;
@@ -174,7 +188,7 @@ public final class AccurateCastFunctions implements FunctionFamily {
                 || plain == StringType.STRING || plain instanceof EnumType || !plain.canBeNullable()) {
             return Casts.of(from, to, zone);
         }
-        Conversion attempt = attempt(TypeTraits.plain(from), new NullableType(plain), zone);
+        Conversion attempt = attempt(TypeTraits.plain(from), new NullableType(plain), zone, true);
         Conversion finish = Casts.of(from.isNullable() ? new NullableType(plain) : plain, to, zone);
         Conversion explain = Casts.of(TypeTraits.plain(from), plain, zone);
         return column -> {
@@ -222,12 +236,15 @@ public final class AccurateCastFunctions implements FunctionFamily {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Type " + to.text() + " is not supported for "
                     + name + " because it cannot be inside Nullable");
         }
-        NullableType type = new NullableType(to);
-        DataType from = a.getFirst().type();
+        return orNull(a.getFirst().type(), new NullableType(to), c.serverZone(), true);
+    }
+
+    /** @param isBestEffort whether a time may be written in any usual way */
+    static Resolved orNull(DataType from, NullableType type, ZoneId zone, boolean isBestEffort) {
         if (NothingType.isNothing(from)) {
             return new Resolved(type, (columns, n) -> Columns.defaults(type, n));
         }
-        Conversion attempt = attempt(TypeTraits.withoutNullable(from), type, c.serverZone());
+        Conversion attempt = attempt(TypeTraits.withoutNullable(from), type, zone, isBestEffort);
         return new Resolved(type, (columns, n) -> {
             Column full = Columns.full(columns[0]);
             byte[] nulls = ColumnShapes.nullMask(full);
@@ -240,18 +257,28 @@ public final class AccurateCastFunctions implements FunctionFamily {
         });
     }
 
-    /** The kernel reads only the first and the last column. */
-    static Resolved orDefault(List<Argument> a, FunctionContext c) {
+    private static Resolved orDefault(List<Argument> a, FunctionContext c) {
         Signatures.count("accurateCastOrDefault", a, 2, 3);
         Resolved attempt = orNull("accurateCastOrDefault", a, c);
         DataType to = TypeTraits.withoutNullable(attempt.type());
-        Conversion toDefault = a.size() == 3 ? Casts.of(a.get(2).type(), to, c.serverZone()) : null;
+        return withDefault(attempt, to, a.size() == 3 ? Casts.of(a.get(2).type(), to, c.serverZone()) : null);
+    }
+
+    /** Replaces the NULLs of {@code attempt} by the converted last argument, or by the type's zero if there is no conversion. */
+    static Resolved withDefault(Resolved attempt, DataType to, @Nullable Conversion toDefault) {
         return new Resolved(to, (columns, n) -> {
             Column tried = Columns.full(attempt.kernel().apply(columns, n));
-            Column other = toDefault == null ? Columns.defaults(to, n) : toDefault.apply(columns[columns.length - 1]);
+            Column values = to.isNullable() ? tried : ColumnShapes.withoutNulls(tried);
+            Column other = toDefault == null ? null : toDefault.apply(columns[columns.length - 1]);
             ColumnBuilder out = to.newBuilder(n);
             for (int i = 0; i < n; i++) {
-                out.appendFrom(tried.isNull(i) ? other : ColumnShapes.withoutNulls(tried), i);
+                if (!tried.isNull(i)) {
+                    out.appendFrom(values, i);
+                } else if (other != null) {
+                    out.appendFrom(other, i);
+                } else {
+                    TextCasts.appendZero(to, out);
+                }
             }
             return out.build();
         });

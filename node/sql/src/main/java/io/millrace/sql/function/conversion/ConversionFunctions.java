@@ -13,12 +13,12 @@ import io.millrace.values.cast.TextCasts;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
-import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.nothing.NothingType;
@@ -34,7 +34,7 @@ import io.millrace.values.type.uuid.UuidType;
 import io.millrace.values.type.wide.WideIntegerType;
 import java.time.DateTimeException;
 import java.time.ZoneId;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,15 +45,9 @@ public final class ConversionFunctions implements FunctionFamily {
 
     @Override
     public void register(FunctionRegistry.Registration r) {
-        for (DataType type : Stream.<DataType> concat(Stream.of(WideIntegerType.values()), Stream.of(IpType.values()))
-                .toList()) {
-            String name = "to" + type.text();
-            withOrZeroAndOrNull(r, name, (a, from) -> type, 1);
-            r.add(name + "OrDefault", (a, c) -> accurateOrDefault(name + "OrDefault", a, type, c), Trait.HANDLES_NULLS);
-        }
-        for (NumberType type : NumberType.values()) {
-            family(r, "to" + type.text(), (a, from) -> type, 1);
-        }
+        Stream.<DataType[]> of(NumberType.values(), WideIntegerType.values(), IpType.values())
+                .flatMap(Arrays::stream)
+                .forEach(type -> family(r, "to" + type.text(), (a, from) -> type, 1));
         family(r, "toDate", (a, from) -> DateType.DATE, 2);
         family(r, "toDate32", (a, from) -> DateType.DATE32, 2);
         family(r, "toDateTime", (a, from) -> dateTime("toDateTime", a, from), 3);
@@ -104,11 +98,6 @@ public final class ConversionFunctions implements FunctionFamily {
     }
 
     private static void family(FunctionRegistry.Registration r, String name, Target target, int most) {
-        withOrZeroAndOrNull(r, name, target, most);
-        r.add(name + "OrDefault", (a, c) -> orDefault(name + "OrDefault", a, target, most, c));
-    }
-
-    private static void withOrZeroAndOrNull(FunctionRegistry.Registration r, String name, Target target, int most) {
         Trait[] anyCase = name.equals("toUnixTimestamp") ? new Trait[] {Trait.MAY_THROW, Trait.ANY_CASE}
                 : new Trait[] {Trait.MAY_THROW};
         r.add(name, (a, c) -> {
@@ -121,17 +110,7 @@ public final class ConversionFunctions implements FunctionFamily {
         }, anyCase);
         r.add(name + "OrZero", (a, c) -> orZero(name + "OrZero", a, target, most, c));
         r.add(name + "OrNull", (a, c) -> orNull(name + "OrNull", a, target, most, c));
-    }
-
-    private static Resolved accurateOrDefault(String name, List<Argument> a, DataType to, FunctionContext c) {
-        Signatures.count(name, a, 1, 2);
-        if (a.size() == 2 && !a.getLast().type().equals(to)) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "The default value of function " + name + " must be "
-                    + to.text() + ", not " + a.getLast().type().text());
-        }
-        List<Argument> withType = new ArrayList<>(a);
-        withType.add(1, new Argument(StringType.STRING, ColumnShapes.string(to.text())));
-        return AccurateCastFunctions.orDefault(withType, c);
+        r.add(name + "OrDefault", (a, c) -> orDefault(name + "OrDefault", a, target, most, c), Trait.HANDLES_NULLS);
     }
 
     private static Resolved inZone(String name, List<Argument> a, DataType to, FunctionContext c) {
@@ -274,33 +253,24 @@ public final class ConversionFunctions implements FunctionFamily {
 
     private static Resolved orDefault(String name, List<Argument> a, Target target, int most, FunctionContext c) {
         Signatures.count(name, a, 1, most + 1);
-        // The default comes last, after what the type needs.
-        List<Argument> typing = a.size() > 1 && !name.startsWith("toDecimal") || a.size() > 2
-                ? a.subList(0, a.size() - 1)
-                : a;
-        DataType to = target.of(typing, a.getFirst().type());
-        boolean given = typing.size() < a.size();
-        if (given && !a.getLast().type().equals(to)) {
-            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
-                    "Default value type should be same as cast type. Expected "
-                            + to.text() + ". Actual " + a.getLast().type().text());
+        // The default comes last. In a type with parameters, an integer there is its scale and a string is its zone.
+        DataType last = TypeTraits.plain(a.getLast().type());
+        boolean hasDefault = a.size() > most || a.size() > 1
+                && (!takesParameters(name) || !NumberRules.isInteger(last) && !StringType.isStringLike(last));
+        DataType from = a.getFirst().type();
+        DataType to = target.of(hasDefault ? a.subList(0, a.size() - 1) : a, TypeTraits.plain(from));
+        if (hasDefault && !last.equals(to)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "The default value of function " + name + " must be " + to.text() + ", not " + last.text());
         }
-        Conversion attempt = StringType.isStringLike(a.getFirst().type())
-                ? TextCasts.fromTextOrNull(new NullableType(to), c.serverZone(), true, false)
-                : Casts.of(a.getFirst().type(), new NullableType(to), c.serverZone());
-        return new Resolved(to, (columns, n) -> {
-            var tried = Columns.full(attempt.apply(Columns.full(columns[0])));
-            var out = to.newBuilder(n);
-            for (int i = 0; i < n; i++) {
-                if (!tried.isNull(i)) {
-                    out.appendFrom(ColumnShapes.withoutNulls(tried), i);
-                } else if (given) {
-                    out.appendFrom(columns[columns.length - 1], i);
-                } else {
-                    TextCasts.appendZero(to, out);
-                }
-            }
-            return out.build();
-        });
+        // ClickHouse rejects a Nullable default. Stored views may have one.
+        boolean isDefaultNullable = hasDefault && a.getLast().type().isNullable();
+        return AccurateCastFunctions.withDefault(
+                AccurateCastFunctions.orNull(from, new NullableType(to), c.serverZone(), false),
+                isDefaultNullable ? new NullableType(to) : to, hasDefault ? column -> column : null);
+    }
+
+    private static boolean takesParameters(String name) {
+        return name.startsWith("toDecimal") || name.startsWith("toDateTime");
     }
 }
