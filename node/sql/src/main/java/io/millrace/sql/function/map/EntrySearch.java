@@ -1,6 +1,5 @@
 package io.millrace.sql.function.map;
 
-import io.millrace.values.allowance.Allowance;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
@@ -11,6 +10,7 @@ import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.RowComparator;
+import io.millrace.values.type.RowSort;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.string.StringType;
@@ -26,6 +26,9 @@ final class EntrySearch {
     private interface Equality {
         boolean holds(int entry, int row);
     }
+
+    /** From this many entries and rows on, it pays to sort a constant map. */
+    private static final int SORT_FROM = 64;
 
     private final MapSide side;
     private final DataType common;
@@ -52,13 +55,15 @@ final class EntrySearch {
     Found find(Column given, Column wanted) {
         ArrayColumn maps = ColumnShapes.compact(given instanceof ConstColumn c ? c.single() : given);
         int step = given instanceof ConstColumn ? 0 : 1;
-        Equality equality = equality(ofEntries.apply(side.columnIn(maps)),
-                ColumnShapes.withoutDictionary(ofWanted.apply(wanted)));
+        Column entries = ofEntries.apply(side.columnIn(maps));
+        Column sought = ColumnShapes.withoutDictionary(ofWanted.apply(wanted));
+        if (step == 0 && Math.min(entries.rowCount(), given.rowCount()) >= SORT_FROM) {
+            return new Found(maps, bisect(ColumnShapes.withoutDictionary(entries), sought));
+        }
+        Equality equality = equality(entries, sought);
         int[] places = new int[given.rowCount()];
         for (int row = 0; row < places.length; row++) {
-            if (step == 0 && row % 1024 == 0) {
-                Allowance.checkCurrent(); // a long constant map is read once for each row
-            }
+
             int entry = maps.startAt(row * step);
             int end = maps.endAt(row * step);
             while (entry < end && !equality.holds(entry, row)) {
@@ -67,6 +72,37 @@ final class EntrySearch {
             places[row] = entry < end ? entry : -1;
         }
         return new Found(maps, places);
+    }
+
+    /** The sort is stable, so the first of equal entries is found. */
+    private int[] bisect(Column entries, Column wanted) {
+        int[] sorted = RowSort.sort(entries.rowCount(), order(entries, entries));
+        RowComparator order = order(entries, wanted);
+        int[] places = new int[wanted.rowCount()];
+        for (int row = 0; row < places.length; row++) {
+            int low = 0;
+            int high = sorted.length - 1;
+            while (low < high) {
+                int middle = (low + high) >>> 1;
+                if (order.compare(sorted[middle], row) < 0) {
+                    low = middle + 1;
+                } else {
+                    high = middle;
+                }
+            }
+            places[row] = order.compare(sorted[low], row) == 0 ? sorted[low] : -1;
+        }
+        return places;
+    }
+
+    private RowComparator order(Column entries, Column wanted) {
+        if (!isText) {
+            return RowComparator.of(common, entries, wanted);
+        }
+        StringInput x = StringInput.of(entries);
+        StringInput y = StringInput.of(ColumnShapes.withoutNulls(wanted));
+        return (entry, row) -> wanted.isNull(row) ? -1
+                : Arrays.compareUnsigned(x.bytes(), x.start(entry), x.end(entry), y.bytes(), y.start(row), y.end(row));
     }
 
     private Equality equality(Column entries, Column wanted) {
