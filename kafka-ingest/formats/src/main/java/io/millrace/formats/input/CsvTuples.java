@@ -82,7 +82,7 @@ final class CsvTuples {
     /** The same for the line of types below the last names. */
     void joinTypes(List<String> types) {
         for (Joined run : joined) {
-            join(types, run.position(), run.column(), field -> field.type().text(), Comparator.naturalOrder());
+            join(types, run.position(), run.column(), field -> field.declaredType().text(), Comparator.naturalOrder());
         }
     }
 

@@ -3,12 +3,15 @@ package io.millrace.server.table.definition;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.TupleColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.state.SimpleStateType;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,11 +20,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Array columns {@code goods.name} and {@code goods.price} are one nested table {@code goods}: their arrays have one length in each
- * row. Immutable.
+ * row. So have the keys and values of a {@code SimpleAggregateFunction(sumMap, Tuple(…))}, or they could not be merged. Immutable.
  */
 final class NestedArrays {
     /** The columns of each nested table that has several. */
     private final List<List<ColumnDefinition>> tables;
+    /** The simple states that hold a map as a tuple of arrays. */
+    private final List<String> mappedArrays;
 
     NestedArrays(List<ColumnDefinition> columns) {
         Map<String, List<ColumnDefinition>> byTable = new LinkedHashMap<>();
@@ -32,6 +37,11 @@ final class NestedArrays {
             }
         }
         this.tables = byTable.values().stream().filter(nested -> nested.size() > 1).map(List::copyOf).toList();
+        this.mappedArrays = columns.stream()
+                .filter(c -> c.isStored() && c.type() instanceof TupleType
+                        && c.declaredType() instanceof SimpleStateType s && s.function().name().endsWith("Map"))
+                .map(ColumnDefinition::name)
+                .toList();
     }
 
     /**
@@ -60,8 +70,11 @@ final class NestedArrays {
         return null;
     }
 
-    /** @throws UserException SIZES_OF_ARRAYS_DONT_MATCH (190) */
+    /** @throws UserException SIZES_OF_ARRAYS_DONT_MATCH (190), or BAD_ARGUMENTS (36) for a simple state */
     void check(Block block) {
+        for (String name : mappedArrays) {
+            checkMapped(name, ((TupleColumn) Columns.full(block.column(name))).elements());
+        }
         for (List<ColumnDefinition> nested : tables) {
             String first = nested.getFirst().name();
             for (ColumnDefinition column : nested.subList(1, nested.size())) {
@@ -80,6 +93,20 @@ final class NestedArrays {
                                 + "' (Array columns) have different array sizes: " + a.lengthAt(row) + " and "
                                 + b.lengthAt(row)
                                 + " in row " + (row + 1));
+            }
+        }
+    }
+
+    private static void checkMapped(String name, List<Column> arrays) {
+        ArrayColumn keys = (ArrayColumn) Columns.full(arrays.getFirst());
+        for (Column array : arrays.subList(1, arrays.size())) {
+            ArrayColumn values = (ArrayColumn) Columns.full(array);
+            for (int row = 0; row < keys.rowCount(); row++) {
+                if (keys.lengthAt(row) != values.lengthAt(row)) {
+                    throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                            "The arrays of keys and values in column '" + name + "' have different sizes: "
+                                    + keys.lengthAt(row) + " and " + values.lengthAt(row) + " in row " + (row + 1));
+                }
             }
         }
     }
