@@ -28,6 +28,7 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
@@ -333,6 +334,16 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         } catch (UserException e) {
             return List.of(); // reason() tells why
         }
+    }
+
+    @Override
+    public List<String> similarTables(String database, String name) {
+        Stream<String> known = database.equals(SystemTables.DATABASE)
+                ? systemTableDefinitions().stream().map(TableDefinition::name)
+                : catalog.tables()
+                        .filter(t -> t.database().equals(database) && !t.isDetached())
+                        .map(t -> t.name().name());
+        return NearestNames.of(name, known.toList()).stream().map(near -> database + "." + near).toList();
     }
 
     @Override
