@@ -1,16 +1,13 @@
 package io.millrace.values.hash;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import static io.millrace.values.hash.HashWords.half;
+import static io.millrace.values.hash.HashWords.word;
 
 /**
  * CityHash of release 1.0.2, which ClickHouse uses; later releases give other values. After Geoff Pike and Jyrki Alakuijala's
  * description of the algorithm.
  */
 public final class CityHash {
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long K0 = 0xc3a5c85c97cb3127L;
     private static final long K1 = 0xb492b66fbe98f273L;
     private static final long K2 = 0x9ae16a3b2f90404fL;
@@ -18,14 +15,6 @@ public final class CityHash {
     private static final long MULTIPLIER = 0x9ddfea08eb382d69L;
 
     private CityHash() {}
-
-    private static long word(byte[] b, int at) {
-        return (long) LONGS.get(b, at);
-    }
-
-    private static long half(byte[] b, int at) {
-        return (int) INTS.get(b, at) & 0xFFFFFFFFL;
-    }
 
     private static long mix(long v) {
         return v ^ v >>> 47;

@@ -1,16 +1,13 @@
 package io.millrace.values.hash;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import static io.millrace.values.hash.HashWords.half;
+import static io.millrace.values.hash.HashWords.word;
 
 /**
  * FarmHash's two 64-bit hashes: the fingerprint, which never changes, and the faster hash of a processor with SSE4.1 below 512
  * bytes. They agree up to 32 bytes.
  */
 public final class FarmHash {
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long K0 = 0xc3a5c85c97cb3127L;
     private static final long K1 = 0xb492b66fbe98f273L;
     private static final long K2 = 0x9ae16a3b2f90404fL;
@@ -19,14 +16,6 @@ public final class FarmHash {
     private static final long SEED_TIMES_K2 = 0x01529cba0ca458ffL;
 
     private FarmHash() {}
-
-    private static long word(byte[] b, int at) {
-        return (long) LONGS.get(b, at);
-    }
-
-    private static long half(byte[] b, int at) {
-        return (int) INTS.get(b, at) & 0xFFFFFFFFL;
-    }
 
     private static long mix(long v) {
         return v ^ v >>> 47;

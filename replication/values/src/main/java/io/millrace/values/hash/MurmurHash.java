@@ -1,14 +1,10 @@
 package io.millrace.values.hash;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import static io.millrace.values.hash.HashWords.half;
+import static io.millrace.values.hash.HashWords.word;
 
 /** Austin Appleby's MurmurHash 2 and 3, with seed 0 unless one is given. */
 public final class MurmurHash {
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
-
     private MurmurHash() {}
 
     /** The bytes of an unfinished word. */
@@ -26,7 +22,7 @@ public final class MurmurHash {
         int at = from;
         int end = from + length;
         for (; at + 4 <= end; at += 4) {
-            int k = (int) INTS.get(b, at) * m;
+            int k = (int) half(b, at) * m;
             h = h * m ^ (k ^ k >>> 24) * m;
         }
         if (at < end) {
@@ -42,7 +38,7 @@ public final class MurmurHash {
         int at = from;
         int end = from + length;
         for (; at + 8 <= end; at += 8) {
-            long k = (long) LONGS.get(b, at) * m;
+            long k = word(b, at) * m;
             h = (h ^ (k ^ k >>> 47) * m) * m;
         }
         if (at < end) {
@@ -57,7 +53,7 @@ public final class MurmurHash {
         int at = from;
         int end = from + length;
         for (; at + 4 <= end; at += 4) {
-            h = Integer.rotateLeft(h ^ scramble((int) INTS.get(b, at)), 13) * 5 + 0xe6546b64;
+            h = Integer.rotateLeft(h ^ scramble((int) half(b, at)), 13) * 5 + 0xe6546b64;
         }
         if (at < end) {
             h ^= scramble((int) rest(b, at, end));
@@ -79,9 +75,9 @@ public final class MurmurHash {
         int at = from;
         int end = from + length;
         for (; at + 16 <= end; at += 16) {
-            first ^= scrambleFirst((long) LONGS.get(b, at));
+            first ^= scrambleFirst(word(b, at));
             first = (Long.rotateLeft(first, 27) + second) * 5 + 0x52dce729;
-            second ^= scrambleSecond((long) LONGS.get(b, at + 8));
+            second ^= scrambleSecond(word(b, at + 8));
             second = (Long.rotateLeft(second, 31) + first) * 5 + 0x38495ab5;
         }
         if (at + 8 < end) {

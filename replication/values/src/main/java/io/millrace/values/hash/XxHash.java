@@ -1,13 +1,10 @@
 package io.millrace.values.hash;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import static io.millrace.values.hash.HashWords.half;
+import static io.millrace.values.hash.HashWords.word;
 
 /** Yann Collet's xxHash of 32 and 64 bits, with seed 0. */
 public final class XxHash {
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
-    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final int P1 = 0x9E3779B1;
     private static final int P2 = 0x85EBCA77;
     private static final int P3 = 0xC2B2AE3D;
@@ -29,7 +26,7 @@ public final class XxHash {
             int[] lanes = {0x24234428, P2, 0, -P1}; // P1 + P2 first
             for (; at + 16 <= end; at += 16) {
                 for (int i = 0; i < 4; i++) {
-                    lanes[i] = Integer.rotateLeft(lanes[i] + (int) INTS.get(b, at + 4 * i) * P2, 13) * P1;
+                    lanes[i] = Integer.rotateLeft(lanes[i] + (int) half(b, at + 4 * i) * P2, 13) * P1;
                 }
             }
             h = Integer.rotateLeft(lanes[0], 1) + Integer.rotateLeft(lanes[1], 7) + Integer.rotateLeft(lanes[2], 12)
@@ -37,7 +34,7 @@ public final class XxHash {
         }
         h += length;
         for (; at + 4 <= end; at += 4) {
-            h = Integer.rotateLeft(h + (int) INTS.get(b, at) * P3, 17) * P4;
+            h = Integer.rotateLeft(h + (int) half(b, at) * P3, 17) * P4;
         }
         for (; at < end; at++) {
             h = Integer.rotateLeft(h + (b[at] & 0xFF) * P5, 11) * P1;
@@ -59,7 +56,7 @@ public final class XxHash {
             long[] lanes = {0x60ea27eeadc0b5d6L, Q2, 0, -Q1}; // Q1 + Q2 first
             for (; at + 32 <= end; at += 32) {
                 for (int i = 0; i < 4; i++) {
-                    lanes[i] = round(lanes[i], (long) LONGS.get(b, at + 8 * i));
+                    lanes[i] = round(lanes[i], word(b, at + 8 * i));
                 }
             }
             h = Long.rotateLeft(lanes[0], 1) + Long.rotateLeft(lanes[1], 7) + Long.rotateLeft(lanes[2], 12)
@@ -70,10 +67,10 @@ public final class XxHash {
         }
         h += length;
         for (; at + 8 <= end; at += 8) {
-            h = Long.rotateLeft(h ^ round(0, (long) LONGS.get(b, at)), 27) * Q1 + Q4;
+            h = Long.rotateLeft(h ^ round(0, word(b, at)), 27) * Q1 + Q4;
         }
         if (at + 4 <= end) {
-            h = Long.rotateLeft(h ^ ((int) INTS.get(b, at) & 0xFFFFFFFFL) * Q1, 23) * Q2 + Q3;
+            h = Long.rotateLeft(h ^ half(b, at) * Q1, 23) * Q2 + Q3;
             at += 4;
         }
         for (; at < end; at++) {

@@ -1,7 +1,6 @@
 package io.millrace.values.text;
 
 import io.millrace.values.error.ErrorCode;
-import java.util.Arrays;
 
 /**
  * Reads strings as tab-separated files, SQL literals and CSV write them; the bytes they mean are then
@@ -12,9 +11,8 @@ public final class FieldText {
     private final boolean singleQuotes;
     private final boolean doubleQuotes;
     private final boolean trim;
-    private byte[] scratch = new byte[256];
-    private int written;
-    public byte[] source = scratch;
+    private final ByteSink scratch = new ByteSink(256);
+    public byte[] source = scratch.array();
     public int from;
     public int length;
 
@@ -43,18 +41,18 @@ public final class FieldText {
         if (q >= end || b[q] != '\\') {
             return slice(b, p, q);
         }
-        written = 0;
+        scratch.clear();
         int copied = p;
         while (q < end && b[q] != '\t' && b[q] != '\n') {
             if (b[q] == '\\') {
-                put(b, copied, q - copied);
+                scratch.put(b, copied, q - copied);
                 copied = escape(b, q + 1, end);
                 q = copied;
             } else {
                 q++;
             }
         }
-        put(b, copied, q - copied);
+        scratch.put(b, copied, q - copied);
         fromScratch();
         return q;
     }
@@ -76,7 +74,7 @@ public final class FieldText {
                             + (p < end ? ", got '" + (char) (b[p] & 0xFF) + "'" : ", got EOF"),
                     p);
         }
-        written = 0;
+        scratch.clear();
         int q = p + 1;
         int copied = q;
         while (true) {
@@ -86,9 +84,9 @@ public final class FieldText {
             }
             byte c = b[q];
             if (c == '\'') {
-                put(b, copied, q - copied);
+                scratch.put(b, copied, q - copied);
                 if (q + 1 < end && b[q + 1] == '\'') {
-                    put('\'');
+                    scratch.put('\'');
                     q += 2;
                     copied = q;
                     continue;
@@ -97,7 +95,7 @@ public final class FieldText {
                 return q + 1;
             }
             if (c == '\\') {
-                put(b, copied, q - copied);
+                scratch.put(b, copied, q - copied);
                 copied = escape(b, q + 1, end);
                 q = copied;
             } else {
@@ -115,7 +113,7 @@ public final class FieldText {
         if (!isCsvQuote(quote)) {
             return csvBare(b, p, end);
         }
-        written = 0;
+        scratch.clear();
         int q = p + 1;
         int copied = q;
         while (q < end) {
@@ -123,9 +121,9 @@ public final class FieldText {
                 q++;
                 continue;
             }
-            put(b, copied, q - copied);
+            scratch.put(b, copied, q - copied);
             if (q + 1 < end && b[q + 1] == quote) {
-                put(quote);
+                scratch.put(quote);
                 q += 2;
                 copied = q;
                 continue;
@@ -134,7 +132,7 @@ public final class FieldText {
             return q + 1;
         }
         // As in ClickHouse a quote that is never closed ends with the input.
-        put(b, copied, q - copied);
+        scratch.put(b, copied, q - copied);
         fromScratch();
         return q;
     }
@@ -161,9 +159,9 @@ public final class FieldText {
     }
 
     private void fromScratch() {
-        source = scratch;
+        source = scratch.array();
         from = 0;
-        length = written;
+        length = scratch.length();
     }
 
     /** {@code p} is after the backslash. */
@@ -174,15 +172,15 @@ public final class FieldText {
         }
         byte c = b[p];
         switch (c) {
-            case 'a' -> put(7);
-            case 'b' -> put('\b');
-            case 'e' -> put(0x1B);
-            case 'f' -> put('\f');
-            case 'n' -> put('\n');
-            case 'r' -> put('\r');
-            case 't' -> put('\t');
-            case 'v' -> put(0x0B);
-            case '0' -> put(0);
+            case 'a' -> scratch.put(7);
+            case 'b' -> scratch.put('\b');
+            case 'e' -> scratch.put(0x1B);
+            case 'f' -> scratch.put('\f');
+            case 'n' -> scratch.put('\n');
+            case 'r' -> scratch.put('\r');
+            case 't' -> scratch.put('\t');
+            case 'v' -> scratch.put(0x0B);
+            case '0' -> scratch.put(0);
             case 'N' -> {
                 // What stands for NULL elsewhere is an empty string here.
             }
@@ -191,34 +189,19 @@ public final class FieldText {
                     throw new ParseFailure(ErrorCode.CANNOT_PARSE_ESCAPE_SEQUENCE,
                             "Cannot parse escape sequence: expected two hexadecimal digits after \\x", p);
                 }
-                put((Character.digit(b[p + 1], 16) << 4) + Character.digit(b[p + 2], 16));
+                scratch.put((Character.digit(b[p + 1], 16) << 4) + Character.digit(b[p + 2], 16));
                 return p + 3;
             }
-            case '\\', '`', '"', '\'', '/' -> put(c);
+            case '\\', '`', '"', '\'', '/' -> scratch.put(c);
             default -> {
                 // The backslash stays, as in '100\%', so that patterns need no doubling; before a control character it goes.
                 if (c < 0 || c >= 0x20 && c != 0x7F) {
-                    put('\\');
+                    scratch.put('\\');
                 }
-                put(c);
+                scratch.put(c);
             }
         }
         return p + 1;
-    }
-
-    private void put(int c) {
-        if (written == scratch.length) {
-            scratch = Arrays.copyOf(scratch, written * 2);
-        }
-        scratch[written++] = (byte) c;
-    }
-
-    private void put(byte[] b, int start, int count) {
-        if (scratch.length - written < count) {
-            scratch = Arrays.copyOf(scratch, Math.max(scratch.length * 2, Math.addExact(written, count)));
-        }
-        System.arraycopy(b, start, scratch, written, count);
-        written += count;
     }
 
     /** The end of {@code word} at {@code p}, or -1. */

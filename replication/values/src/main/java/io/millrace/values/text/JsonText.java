@@ -1,7 +1,6 @@
 package io.millrace.values.text;
 
 import io.millrace.values.error.ErrorCode;
-import java.util.Arrays;
 
 /** Reads a JSON string; the bytes it means are then {@code source[from, from + length)}. Owned by one thread. */
 public final class JsonText {
@@ -9,9 +8,8 @@ public final class JsonText {
             + " input_format_json_throw_on_bad_escape_sequence to save bad escape sequences as is";
 
     private final boolean strict;
-    private byte[] scratch = new byte[256];
-    private int written;
-    public byte[] source = scratch;
+    private final ByteSink scratch = new ByteSink(256);
+    public byte[] source = scratch.array();
     public int from;
     public int length;
 
@@ -35,18 +33,18 @@ public final class JsonText {
     }
 
     private int readEscaped(byte[] b, int start, int firstEscape, int end) {
-        written = 0;
+        scratch.clear();
         int copied = start;
         int q = firstEscape;
         while (true) {
             if (q >= end) {
                 throw JsonScan.noClosingQuote(q);
             }
-            put(b, copied, q - copied);
+            scratch.put(b, copied, q - copied);
             if (b[q] == '"') {
-                source = scratch;
+                source = scratch.array();
                 from = 0;
-                length = written;
+                length = scratch.length();
                 return q + 1;
             }
             copied = escape(b, q + 1, end);
@@ -62,15 +60,15 @@ public final class JsonText {
         }
         byte c = b[p];
         switch (c) {
-            case 'b' -> put('\b');
-            case 'f' -> put('\f');
-            case 'n' -> put('\n');
-            case 'r' -> put('\r');
-            case 't' -> put('\t');
+            case 'b' -> scratch.put('\b');
+            case 'f' -> scratch.put('\f');
+            case 'n' -> scratch.put('\n');
+            case 'r' -> scratch.put('\r');
+            case 't' -> scratch.put('\t');
             case 'u' -> {
                 return unicode(b, p + 1, end);
             }
-            default -> put(c);
+            default -> scratch.put(c);
         }
         return p + 1;
     }
@@ -81,19 +79,19 @@ public final class JsonText {
         }
         int unit = hex4(b, p);
         if (unit < 0x80) {
-            put(unit);
+            scratch.put(unit);
             return p + 4;
         }
         if (unit < 0x800) {
-            put(0xC0 | unit >> 6);
-            put(0x80 | unit & 0x3F);
+            scratch.put(0xC0 | unit >> 6);
+            scratch.put(0x80 | unit & 0x3F);
             return p + 4;
         }
         if (unit < 0xD800 || unit > 0xDBFF) {
             // A lone low half is kept, as the three bytes it would be.
-            put(0xE0 | unit >> 12);
-            put(0x80 | unit >> 6 & 0x3F);
-            put(0x80 | unit & 0x3F);
+            scratch.put(0xE0 | unit >> 12);
+            scratch.put(0x80 | unit >> 6 & 0x3F);
+            scratch.put(0x80 | unit & 0x3F);
             return p + 4;
         }
         int q = p + 4;
@@ -109,10 +107,10 @@ public final class JsonText {
             return bad(b, p - 2, q + 6, end, "Incorrect surrogate pair of unicode escape sequences in JSON.");
         }
         int point = 0x10000 + (unit - 0xD800 << 10) + (low - 0xDC00);
-        put(0xF0 | point >> 18);
-        put(0x80 | point >> 12 & 0x3F);
-        put(0x80 | point >> 6 & 0x3F);
-        put(0x80 | point & 0x3F);
+        scratch.put(0xF0 | point >> 18);
+        scratch.put(0x80 | point >> 12 & 0x3F);
+        scratch.put(0x80 | point >> 6 & 0x3F);
+        scratch.put(0x80 | point & 0x3F);
         return q + 6;
     }
 
@@ -121,7 +119,7 @@ public final class JsonText {
             throw new ParseFailure(ErrorCode.CANNOT_PARSE_ESCAPE_SEQUENCE, message + ADVICE,
                     Math.min(sequenceEnd, end));
         }
-        put(b, sequenceFrom, sequenceEnd - sequenceFrom);
+        scratch.put(b, sequenceFrom, sequenceEnd - sequenceFrom);
         return sequenceEnd;
     }
 
@@ -133,20 +131,5 @@ public final class JsonText {
             unit = (unit << 4) + (digit < 0 ? 0xFF : digit) & 0xFFFF;
         }
         return unit;
-    }
-
-    private void put(int c) {
-        if (written == scratch.length) {
-            scratch = Arrays.copyOf(scratch, written * 2);
-        }
-        scratch[written++] = (byte) c;
-    }
-
-    private void put(byte[] b, int start, int count) {
-        if (scratch.length - written < count) {
-            scratch = Arrays.copyOf(scratch, Math.max(scratch.length * 2, Math.addExact(written, count)));
-        }
-        System.arraycopy(b, start, scratch, written, count);
-        written += count;
     }
 }

@@ -214,19 +214,10 @@ public final class ArrayFunctions implements FunctionFamily {
     }
 
     public static Resolved concat(String name, List<Argument> a, FunctionContext c) {
-        Signatures.count(name, a, 1, Integer.MAX_VALUE);
-        for (int i = 0; i < a.size(); i++) {
-            Signatures.element(name, a, i);
-        }
-        DataType type = Supertype.of(a.stream().map(Argument::type).toList());
-        Conversion[] conversions = a.stream()
-                .map(x -> Casts.of(x.type(), type, c.serverZone()))
-                .toArray(Conversion[]::new);
+        CommonArrays common = new CommonArrays(name, a, c);
+        ArrayType type = common.type();
         return new Resolved(type, (columns, n) -> {
-            ArrayColumn[] arrays = new ArrayColumn[columns.length];
-            for (int i = 0; i < arrays.length; i++) {
-                arrays[i] = ColumnShapes.compact(conversions[i].apply(columns[i]));
-            }
+            ArrayColumn[] arrays = common.convert(columns);
             ArrayColumnBuilder out = (ArrayColumnBuilder) type.newBuilder(n);
             for (int row = 0; row < n; row++) {
                 for (ArrayColumn array : arrays) {

@@ -135,19 +135,10 @@ public final class ArraySetFunctions implements FunctionFamily {
     }
 
     private static Resolved intersect(List<Argument> a, FunctionContext c) {
-        Signatures.count("arrayIntersect", a, 1, Integer.MAX_VALUE);
-        for (int i = 0; i < a.size(); i++) {
-            Signatures.element("arrayIntersect", a, i);
-        }
-        ArrayType type = (ArrayType) Supertype.of(a.stream().map(Argument::type).toList());
-        Conversion[] conversions = a.stream()
-                .map(x -> Casts.of(x.type(), type, c.serverZone()))
-                .toArray(Conversion[]::new);
+        CommonArrays common = new CommonArrays("arrayIntersect", a, c);
+        ArrayType type = common.type();
         return new Resolved(type, (columns, n) -> {
-            ArrayColumn[] arrays = new ArrayColumn[columns.length];
-            for (int i = 0; i < arrays.length; i++) {
-                arrays[i] = ColumnShapes.compact(conversions[i].apply(columns[i]));
-            }
+            ArrayColumn[] arrays = common.convert(columns);
             ArrayColumnBuilder out = (ArrayColumnBuilder) type.newBuilder(n);
             for (int row = 0; row < n; row++) {
                 KeyIndex index = new KeyIndex(List.of(type.element()));
