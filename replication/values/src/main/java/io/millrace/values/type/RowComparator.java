@@ -1,6 +1,7 @@
 package io.millrace.values.type;
 
 import io.millrace.values.column.ArrayColumn;
+import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
@@ -12,6 +13,7 @@ import io.millrace.values.column.IntColumn;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.Shape;
+import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
 import java.util.ArrayList;
@@ -100,6 +102,12 @@ public interface RowComparator {
             return (i, j) -> Long.compare(l.valueAt(i) ^ flip, r.valueAt(j) ^ flip);
         }
         if (left instanceof IntColumn l && right instanceof IntColumn r) {
+            return (i, j) -> Long.compare(l.valueAt(i) ^ flip, r.valueAt(j) ^ flip);
+        }
+        if (left instanceof ShortColumn l && right instanceof ShortColumn r) {
+            return (i, j) -> Long.compare(l.valueAt(i) ^ flip, r.valueAt(j) ^ flip);
+        }
+        if (left instanceof ByteColumn l && right instanceof ByteColumn r) {
             return (i, j) -> Long.compare(l.valueAt(i) ^ flip, r.valueAt(j) ^ flip);
         }
         return (i, j) -> Long.compare(Cells.integer(left, i, isSigned) ^ flip,

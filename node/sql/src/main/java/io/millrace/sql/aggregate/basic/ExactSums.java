@@ -40,6 +40,16 @@ final class ExactSums {
             return;
         }
         LongInput in = LongInput.of(column, isSigned);
+        if (wordCount == 2) { // the usual avg: the carry needs no loop
+            long signMask = isSigned ? -1 : 0;
+            for (int i = 0; i < rowCount; i++) {
+                int at = groups[i] * 2;
+                long value = in.at(i);
+                long carry = addAt(at, value) + ((value >> 63) & signMask);
+                words[at + 1] += carry;
+            }
+            return;
+        }
         for (int i = 0; i < rowCount; i++) {
             addWord(groups[i], 0, in.at(i), isSigned);
         }

@@ -52,6 +52,14 @@ final class IntegerFold extends Accumulator {
             return;
         }
         LongInput in = LongInput.of(arguments[0], type);
+        if (groupCount == 1) {
+            long word = words[0];
+            for (int i = 0; i < rowCount; i++) {
+                word = operator.applyAsLong(word, in.at(i));
+            }
+            words[0] = word;
+            return;
+        }
         for (int i = 0; i < rowCount; i++) {
             fold(groups[i], in.at(i));
         }
