@@ -105,12 +105,29 @@ final class Memberships {
             return List.of(right);
         }
         int depth = tupleDepth(values.getFirst().type()) + (values.size() > 1 ? 1 : 0);
-        boolean isList = depth == 0 || !elements.isEmpty() && elements.stream()
+        boolean isList = depth == 0 || !isOneMember(values, elements) && elements.stream()
                 .map(e -> binder.bind(e).type())
                 .filter(type -> !NothingType.isNothing(type))
                 .limit(1)
                 .allMatch(type -> tupleDepth(type) >= depth);
         return isList ? elements : List.of(right);
+    }
+
+    /** In {@code (a, (b, c)) IN (NULL, (2, 3))} the NULL is an element of the only member. */
+    private boolean isOneMember(List<Bound> values, List<Expression> elements) {
+        if (values.size() == 1 || elements.size() != values.size()
+                || !NothingType.isNothing(binder.bind(elements.getFirst()).type())) {
+            return false;
+        }
+        return IntStream.range(1, values.size())
+                .allMatch(i -> nesting(binder.bind(elements.get(i)).type()) == nesting(values.get(i).type()));
+    }
+
+    /** The levels of tuples along the deepest element. */
+    private static int nesting(DataType type) {
+        return TypeTraits.plain(type) instanceof TupleType tuple
+                ? 1 + tuple.elements().stream().mapToInt(Memberships::nesting).max().orElse(0)
+                : 0;
     }
 
     private static int tupleDepth(DataType type) {

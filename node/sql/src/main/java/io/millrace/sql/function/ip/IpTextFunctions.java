@@ -100,6 +100,15 @@ public final class IpTextFunctions implements FunctionFamily {
         });
     }
 
+    /** A cast takes any number of leading zeros, IPv4StringToNum only three digits in all. */
+    private static boolean hasShortOctets(byte[] text, int from, int endExclusive) {
+        int digits = 0;
+        for (int p = from; p < endExclusive && digits <= 3; p++) {
+            digits = text[p] == '.' ? 0 : digits + 1;
+        }
+        return digits <= 3;
+    }
+
     private static Resolved parse(String name, List<Argument> a, IpType kind, DataType type, boolean isStrict) {
         Signatures.count(name, a, 1);
         Signatures.string(name, a, 0);
@@ -107,6 +116,7 @@ public final class IpTextFunctions implements FunctionFamily {
             return new Resolved(type, (columns,
                     n) -> type.isNullable() ? ColumnShapes.withMask(Columns.full(columns[0]), null) : columns[0]);
         }
+        boolean endsAtZero = kind == IpType.IPV6 || a.getFirst().type() != StringType.STRING;
         return new Resolved(type, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             IpAddress address = new IpAddress();
@@ -114,7 +124,8 @@ public final class IpTextFunctions implements FunctionFamily {
             byte[] failed = new byte[n];
             for (int row = 0; row < n; row++) {
                 int after = address.parse(kind, in.bytes(), in.start(row), in.end(row));
-                if (after == in.end(row) || after >= 0 && in.bytes()[after] == 0) {
+                boolean isWhole = after == in.end(row) || endsAtZero && after >= 0 && in.bytes()[after] == 0;
+                if (isWhole && (kind == IpType.IPV6 || hasShortOctets(in.bytes(), in.start(row), after))) {
                     address.appendTo(kind, out);
                 } else if (isStrict) {
                     throw new UserException(kind.parseError(),

@@ -151,7 +151,13 @@ final class EnumReader extends ValueReader {
     @Override
     public boolean extract(JsonKind kind, byte[] b, int from, int endExclusive) {
         if (kind == JsonKind.NUMBER) {
-            return Integers.isInteger(b, from, endExclusive) && number(b, from, endExclusive) == endExclusive;
+            int end = Integers.read(b, from, endExclusive, true);
+            for (int p = end; p < endExclusive; p++) {
+                if (b[p] != '.' && b[p] != '0') {
+                    return false; // 2.0 is an entry's number, 2.5 is not
+                }
+            }
+            return Integers.isInteger(b, from, end) && number(b, from, end) == end;
         }
         return kind == JsonKind.STRING && super.extract(kind, b, from, endExclusive);
     }
