@@ -6,7 +6,11 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Sorts rows and writes them as one part. */
@@ -28,19 +32,43 @@ public final class PartWriter {
     public static PartManifest write(PartSpec spec, Block block, SortKey key, int @Nullable [] rows, int rowCount,
             ChunkSink sink, PartScratch scratch) {
         int[] order = order(key, rows, rowCount);
-        PartAssembler part = new PartAssembler(spec, rowCount, sink, scratch);
-        for (TableColumn column : part.columnsInFileOrder()) {
+        Map<Integer, ManifestColumn> written = new HashMap<>();
+        for (TableColumn column : spec.layout()
+                .columns()
+                .stream()
+                .sorted(Comparator.comparingInt(TableColumn::id))
+                .toList()) {
             Column values = values(spec, block, column);
-            part.beginColumn(column);
+            ColumnChunks chunks = new ColumnChunks(spec.layout(), column, PartLayout.granuleCount(rowCount));
             for (int from = 0; from < rowCount; from += PartLayout.GRANULE_ROWS) {
                 int count = Math.min(PartLayout.GRANULE_ROWS, rowCount - from);
-                part.addGranule(column, order == null
-                        ? GranuleRows.orConstant(values.slice(from, from + count))
-                        : scratch.rows().gather(values, order, from, count));
+                Column granule = order == null ? GranuleRows.orConstant(values.slice(from, from + count))
+                        : scratch.rows().gather(values, order, from, count);
+                ByteWriter chunk = chunks.encode(granule, scratch);
+                sink.put(PartLayout.key(spec.partId(), column.id(), from / PartLayout.GRANULE_ROWS), chunk.bytes(),
+                        chunk.length());
             }
-            part.endColumn(column);
+            written.put(column.id(), chunks.finish());
         }
-        return part.finish(key.names(), key.types(), marks(key, order, rowCount));
+        List<ManifestColumn> columns = spec.layout()
+                .columns()
+                .stream()
+                .map(c -> Objects.requireNonNull(written.get(c.id())))
+                .toList();
+        return writeManifest(spec, rowCount, columns, key, marks(key, order, rowCount), sink);
+    }
+
+    /** The columns are in the table's order. */
+    static PartManifest writeManifest(PartSpec spec, long rowCount, List<ManifestColumn> columns, SortKey key,
+            List<Column> marks, ChunkSink sink) {
+        ContentHash content = new ContentHash();
+        columns.forEach(column -> content.add(column.type(), column.checksum()));
+        PartManifest manifest = new PartManifest(spec.partId(), spec.tableId(), spec.tablePartition(),
+                spec.layout().schemaVersion(), spec.level(), rowCount, columns, key.names(), key.types(), marks,
+                content.finish(rowCount), spec.sourceRanges());
+        byte[] bytes = ManifestCodec.encode(manifest);
+        sink.put(PartLayout.key(spec.partId(), PartLayout.MANIFEST_COLUMN_ID, 0), bytes, bytes.length);
+        return manifest;
     }
 
     private static int @Nullable [] order(SortKey key, int @Nullable [] rows, int rowCount) {
@@ -57,7 +85,7 @@ public final class PartWriter {
         return order;
     }
 
-    private static Column values(PartSpec spec, Block block, TableColumn column) {
+    static Column values(PartSpec spec, Block block, TableColumn column) {
         int position = block.schema().indexOf(column.name());
         if (position < 0 || !block.schema().field(position).type().equals(column.type())) {
             throw new IllegalArgumentException("part=" + spec.partId() + ": the block must have column " + column.name()

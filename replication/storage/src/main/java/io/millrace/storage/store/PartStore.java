@@ -24,6 +24,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -146,12 +147,7 @@ public final class PartStore implements AutoCloseable {
 
     /** Where a part's bytes are to be received, after those that came before; one fetch of a part at a time. Close it. */
     public IncomingFile receive(PartId part) {
-        enter();
-        try {
-            return medium.receive(part);
-        } finally {
-            exit();
-        }
+        return inside(() -> medium.receive(part));
     }
 
     /** Removes what was received of a part that is not wanted any more. */
@@ -259,12 +255,7 @@ public final class PartStore implements AutoCloseable {
 
     /** Whether the damaged file of a part is kept. */
     public boolean isQuarantined(PartId part) {
-        enter();
-        try {
-            return medium.exists(PartDirectory.QUARANTINE, part);
-        } finally {
-            exit();
-        }
+        return inside(() -> medium.exists(PartDirectory.QUARANTINE, part));
     }
 
     /** That file, where there is one in a file system. */
@@ -411,6 +402,16 @@ public final class PartStore implements AutoCloseable {
 
     void exit() {
         gate.exit();
+    }
+
+    /** Runs one short operation on the medium. */
+    <T> T inside(Supplier<T> operation) {
+        enter();
+        try {
+            return operation.get();
+        } finally {
+            exit();
+        }
     }
 
     void reach(String failpoint) {

@@ -67,11 +67,16 @@ public final class Preparation implements AutoCloseable {
             store.reach(PrepareFailpoints.WRITE_AFTER);
             return fact;
         } catch (RuntimeException e) {
-            deleteQuietly(spec.partId());
+            deleteQuietly(store, spec.partId());
             throw e;
         } finally {
             store.exit();
         }
+    }
+
+    /** Starts a part whose rows come in order, granule by granule. Once finished it is ingested with the others. */
+    public StreamedPart stream(PartSpec spec) {
+        return new StreamedPart(store, spec, (manifest, fact) -> written.add(new Written(manifest, fact)));
     }
 
     /**
@@ -104,7 +109,7 @@ public final class Preparation implements AutoCloseable {
         return parts;
     }
 
-    private void deleteQuietly(PartId part) {
+    private static void deleteQuietly(PartStore store, PartId part) {
         try {
             store.medium().delete(PartDirectory.TMP, part);
         } catch (RetriableException e) {
@@ -116,16 +121,13 @@ public final class Preparation implements AutoCloseable {
     @Override
     public void close() {
         if (!isDone) {
-            removeWritten();
+            written.forEach(each -> removeUnfinished(store, each.fact().partId()));
             isDone = true;
         }
         store.giveBack(scratch);
     }
 
-    private void removeWritten() {
-        if (written.isEmpty()) {
-            return;
-        }
+    static void removeUnfinished(PartStore store, PartId part) {
         try {
             store.enter();
         } catch (RetriableException e) {
@@ -133,7 +135,7 @@ public final class Preparation implements AutoCloseable {
             return;
         }
         try {
-            written.forEach(each -> deleteQuietly(each.fact().partId()));
+            deleteQuietly(store, part);
         } finally {
             store.exit();
         }

@@ -119,7 +119,7 @@ class GranuleRowsTest {
         assertThat(plainValues(actual)).isEqualTo(plainValues(expected));
         assertThat(encoded(actual)).isEqualTo(encoded(expected));
         assertThat(hash(actual)).isEqualTo(hash(expected));
-        assertThat(PartAssembler.sizeBytes(actual)).isEqualTo(expected.sizeBytes());
+        assertThat(ColumnChunks.sizeBytes(actual)).isEqualTo(expected.sizeBytes());
         if (!type.text().startsWith("Array")) {
             assertThat(bounds(type, actual)).isEqualTo(bounds(type, expected));
         }

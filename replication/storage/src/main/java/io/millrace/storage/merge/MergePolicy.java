@@ -1,0 +1,144 @@
+package io.millrace.storage.merge;
+
+import io.millrace.storage.table.VisiblePart;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Chooses the parts to merge. A pure function of its arguments.
+ *
+ * <p>The <i>growth</i> of a merge is the size of all its sources divided by the size of the largest. With growth g a row is written
+ * about log(total / insert) / log(g) times. Fresh parts must reach a high growth. The bar falls as parts get older and as the
+ * partition fills. Of the merges that pass it, the one that writes the fewest bytes for each part it removes is chosen.
+ *
+ * <p>A <i>run</i> is a list of parts of one partition that are neighbours in block order and free to be merged.
+ *
+ * @param maxResultBytes what the node can afford now; the table's settings may allow less
+ * @param maxMemoryBytes for one merge
+ */
+public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxMemoryBytes) {
+    private static final double FRESH_GROWTH = 8;
+    private static final double LEAST_GROWTH = 1.5;
+    /** Added to the size of every part, so that tiny parts count as equal. */
+    private static final long PART_OVERHEAD_BYTES = 16 << 10;
+    /** What publishing and fetching a result costs, as bytes written. */
+    private static final long MERGE_OVERHEAD_BYTES = 1 << 20;
+    /** The bar falls between a quarter of this number of parts and all of it. */
+    private static final int CROWDED_PARTS = 80;
+    /** The bar falls between these ages for a merge of up to 1 MiB. Larger merges wait longer, by the root of their size. */
+    private static final long FRESH_MS = 60_000;
+    private static final long SETTLED_MS = 600_000;
+    /** In a longer run only some parts are tried as the first source. */
+    private static final int MAX_STARTS = 500;
+
+    /** See {@link #select(List, Function, int, long)}. */
+    public List<VisiblePart> select(List<List<VisiblePart>> runs, int partCount, long nowMs) {
+        return select(runs, MergeCandidate::of, partCount, nowMs);
+    }
+
+    /**
+     * The sources of the best background merge in one partition; empty when none is worth doing now.
+     *
+     * @param partCount all parts of the partition, also those that are in no run
+     */
+    public <P> List<P> select(List<List<P>> runs, Function<P, MergeCandidate> describe, int partCount, long nowMs) {
+        double crowding = crowding(partCount);
+        List<P> best = List.of();
+        double leastCost = Double.MAX_VALUE;
+        for (List<P> run : runs) {
+            List<MergeCandidate> parts = run.stream().map(describe).toList();
+            for (int from = 0; from < parts.size() - 1; from += 1 + parts.size() / MAX_STARTS) {
+                Choice choice = bestPrefix(parts.subList(from, parts.size()), crowding, nowMs);
+                if (choice.cost() < leastCost) {
+                    leastCost = choice.cost();
+                    best = run.subList(from, from + choice.count());
+                }
+            }
+        }
+        return List.copyOf(best);
+    }
+
+    private record Choice(int count, double cost) {}
+
+    private Choice bestPrefix(List<MergeCandidate> parts, double crowding, long nowMs) {
+        int most = fittingCount(parts, settings.maxSourceCount());
+        Choice best = new Choice(0, Double.MAX_VALUE);
+        MergeWindow window = new MergeWindow();
+        for (int i = 0; i < most; i++) {
+            window.add(parts.get(i));
+            if (window.fileBytes() > Math.min(maxResultBytes, settings.maxResultBytes())) {
+                break;
+            }
+            if (i > 0) {
+                boolean isFull = window.count() == most && most < parts.size();
+                double cost = (double) (window.fileBytes() + MERGE_OVERHEAD_BYTES) / i;
+                if (cost < best.cost() && growth(window) >= bar(window, isFull, crowding, nowMs)) {
+                    best = new Choice(window.count(), cost);
+                }
+            }
+        }
+        return best;
+    }
+
+    private int fittingCount(List<MergeCandidate> parts, int maxCount) {
+        MergeWindow window = new MergeWindow();
+        for (MergeCandidate part : parts) {
+            window.add(part);
+            if (window.count() > maxCount || window.memoryBytes() > maxMemoryBytes) {
+                return window.count() - 1;
+            }
+        }
+        return parts.size();
+    }
+
+    private static double growth(MergeWindow window) {
+        return (double) (window.fileBytes() + window.count() * PART_OVERHEAD_BYTES)
+                / (window.largestFileBytes() + PART_OVERHEAD_BYTES);
+    }
+
+    /** A full merge can take no more sources, so waiting would not make it better. */
+    private double bar(MergeWindow window, boolean isFull, double crowding, long nowMs) {
+        long ageMs = nowMs - window.newestMs();
+        if ((settings.forceAfterMs() > 0 && ageMs >= settings.forceAfterMs()) || (isFull && crowding >= 1)) {
+            return 1;
+        }
+        double patience = Math.sqrt(Math.max(1, window.fileBytes() / (double) (1 << 20)));
+        double settling = Math.clamp((ageMs / patience - FRESH_MS) / (SETTLED_MS - FRESH_MS), 0, 1);
+        double highest = isFull ? Math.clamp(window.count() * 0.6, LEAST_GROWTH, FRESH_GROWTH) : FRESH_GROWTH;
+        return highest - (highest - LEAST_GROWTH) * Math.max(crowding, settling);
+    }
+
+    /** From 0 to 1. It is 1 before inserts are held back, however low the table sets those limits. */
+    private double crowding(int partCount) {
+        int crowded = CROWDED_PARTS;
+        for (int limit : new int[] {settings.partsToDelayInsert(), settings.partsToThrowInsert()}) {
+            crowded = limit > 0 ? Math.min(crowded, limit) : crowded;
+        }
+        return Math.clamp((partCount - crowded * 0.25) / (crowded * 0.75), 0, 1);
+    }
+
+    /**
+     * For OPTIMIZE: cuts a run into groups that can each be merged at once, whatever their growth and size. Repeat with the results
+     * until one group is left. A part that fits into memory with no neighbour is a group by itself.
+     */
+    public List<List<VisiblePart>> groups(List<VisiblePart> run) {
+        List<MergeCandidate> parts = run.stream().map(MergeCandidate::of).toList();
+        int maxCount = Math.max(settings.maxSourceCount(), MergeSettings.DEFAULT.maxSourceCount());
+        List<List<VisiblePart>> groups = new ArrayList<>();
+        int from = 0;
+        while (from < run.size()) {
+            int end = from + Math.max(1, fittingCount(parts.subList(from, parts.size()), maxCount));
+            groups.add(List.copyOf(run.subList(from, end)));
+            from = end;
+        }
+        return groups;
+    }
+
+    /** An estimate of the memory that merging these parts takes. */
+    public static long memoryBytes(List<VisiblePart> sources) {
+        MergeWindow window = new MergeWindow();
+        sources.forEach(part -> window.add(MergeCandidate.of(part)));
+        return window.memoryBytes();
+    }
+}

@@ -1,0 +1,18 @@
+package io.millrace.storage.merge;
+
+import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.table.VisiblePart;
+
+/** How the parts of a table are merged, at one version of its schema. Safe for use by many threads. */
+public interface MergeRecipe {
+    /** The layout of the result. No source may have a newer schema version: its new columns would be lost. */
+    TableLayout layout();
+
+    /** All rows of a part, with the columns of the layout in its order. The caller holds a reference to the part. */
+    SortedRows read(VisiblePart part);
+
+    /** Asked once for each merge. */
+    MergeRule rule();
+
+    MergeSettings settings();
+}

@@ -1,0 +1,178 @@
+package io.millrace.storage.merge;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.part.PartSpec;
+import io.millrace.storage.store.PartStore;
+import io.millrace.storage.store.Preparation;
+import io.millrace.storage.store.StoredPart;
+import io.millrace.storage.store.StreamedPart;
+import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.allowance.Allowance;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Makes one prepared part of several parts. Used once, by one thread, which does all the work. */
+public final class PartMerger {
+    /** A piece may be a view that keeps a whole block in memory, so more than these are copied into one. */
+    private static final int MAX_PIECES = 16;
+
+    private final MergeRecipe recipe;
+    private final Allowance allowance;
+    private final MergeProgress progress;
+    private final Runnable checkpoint;
+    /** The rows of the next granule of the result. */
+    private final List<KeyedBlock> pending = new ArrayList<>();
+    private int pendingRows;
+    private long pendingBytes;
+    private long heldBytes;
+
+    /**
+     * @param allowance  is asked for the memory as the merge goes; cancelling it ends the merge
+     * @param checkpoint runs between granules, outside of the store; it may pause the merge, or end it by throwing
+     */
+    public PartMerger(MergeRecipe recipe, Allowance allowance, MergeProgress progress, Runnable checkpoint) {
+        this.recipe = recipe;
+        this.allowance = allowance;
+        this.progress = progress;
+        this.checkpoint = checkpoint;
+    }
+
+    /**
+     * Merges and records the result as prepared under {@code token}. Its fact has its level and block numbers. A failure leaves
+     * nothing behind.
+     *
+     * @param sources neighbours in block order, at least one; the caller holds a reference to each
+     * @return one reference to the result; empty when the rule left no row
+     * @throws RetriableException  when the disk is full or fails, the store closes, or a source is newer than the recipe
+     * @throws CorruptionException when a source is damaged
+     * @throws UserException       when the allowance is exceeded or cancelled, or an expression of the table fails
+     */
+    public Optional<StoredPart> merge(PartStore store, String token, PartId resultId, List<VisiblePart> sources) {
+        try (Preparation preparation = store.begin(token)) {
+            write(preparation, resultId, sources);
+            return preparation.ingest().stream().findFirst();
+        }
+    }
+
+    /** As {@link #merge}, but only writes the file: the caller ingests the preparation. */
+    public Optional<PartFact> write(Preparation preparation, PartId resultId, List<VisiblePart> sources) {
+        try (StreamedPart result = preparation.stream(specOf(resultId, sources))) {
+            return allowance.during(() -> copy(sources, result));
+        } finally {
+            hold(-heldBytes);
+        }
+    }
+
+    private PartSpec specOf(PartId resultId, List<VisiblePart> sources) {
+        int level = 0;
+        List<SourceRange> ranges = new ArrayList<>();
+        for (VisiblePart source : sources) {
+            if (source.fact().schemaVersion() > recipe.layout().schemaVersion()) {
+                throw new RetriableException("part " + source.name() + " has schema version "
+                        + source.fact().schemaVersion() + ", this node still has " + recipe.layout().schemaVersion());
+            }
+            level = Math.max(level, source.fact().level() + 1);
+            ranges.addAll(source.fact().sourceRanges());
+        }
+        PartManifest first = sources.getFirst().manifest();
+        return new PartSpec(resultId, first.tableId(), first.tablePartition(), recipe.layout(), level,
+                JoinedRanges.of(ranges));
+    }
+
+    private Optional<PartFact> copy(List<VisiblePart> sources, StreamedPart result) {
+        SortedRows rows = recipe.rule()
+                .apply(MergedRows
+                        .of(sources.stream().<SortedRows> map(part -> new CountedRows(recipe.read(part))).toList()));
+        for (KeyedBlock block = rows.next(); block != null; block = rows.next()) {
+            append(block, result);
+        }
+        flush(result);
+        if (result.rowCount() == 0) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                result.finish(sources.getFirst().fact().minBlock(), sources.getLast().fact().maxBlock(), this::check));
+    }
+
+    private void append(KeyedBlock block, StreamedPart result) {
+        int from = 0;
+        while (from < block.rowCount()) {
+            int end = Math.min(block.rowCount(), from + PartLayout.GRANULE_ROWS - pendingRows);
+            KeyedBlock piece = block.slice(from, end);
+            pending.add(piece);
+            pendingRows += end - from;
+            resizePending(pendingBytes + piece.block().sizeBytes());
+            if (pendingRows == PartLayout.GRANULE_ROWS) {
+                flush(result);
+            } else if (pending.size() == MAX_PIECES) {
+                joinPending();
+            }
+            from = end;
+        }
+    }
+
+    private KeyedBlock joinPending() {
+        check();
+        KeyedBlock joined = KeyedBlock.concat(pending);
+        pending.clear();
+        pending.add(joined);
+        resizePending(joined.block().sizeBytes());
+        return joined;
+    }
+
+    private void flush(StreamedPart result) {
+        if (pendingRows == 0) {
+            return;
+        }
+        KeyedBlock granule = joinPending();
+        result.addGranule(granule.block(), granule.key());
+        progress.wrote(pendingRows, pendingBytes);
+        pending.clear();
+        pendingRows = 0;
+        resizePending(0);
+    }
+
+    private void resizePending(long sizeBytes) {
+        hold(sizeBytes - pendingBytes);
+        pendingBytes = sizeBytes;
+    }
+
+    private void hold(long moreBytes) {
+        allowance.hold(moreBytes);
+        heldBytes += moreBytes;
+        progress.holds(heldBytes);
+    }
+
+    private void check() {
+        checkpoint.run();
+        allowance.nextBatch();
+    }
+
+    /** A source whose latest block counts as held. */
+    private final class CountedRows implements SortedRows {
+        private final SortedRows source;
+        private long blockBytes;
+
+        CountedRows(SortedRows source) {
+            this.source = source;
+        }
+
+        @Override
+        public @Nullable KeyedBlock next() {
+            check();
+            KeyedBlock next = source.next();
+            long sizeBytes = next == null ? 0 : next.block().sizeBytes();
+            hold(sizeBytes - blockBytes);
+            blockBytes = sizeBytes;
+            progress.read(next == null ? 0 : next.rowCount(), sizeBytes);
+            return next;
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.millrace.storage.part;
+
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.type.Block;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Encodes a part granule by granule, from sorted rows whose number is not known ahead. Owned by one thread; one part each. */
+public final class GranuleWriter {
+    /** Takes the chunks, which do not come in the order of the file. */
+    @FunctionalInterface
+    public interface Chunks {
+        /** The next chunk of a column; {@code bytes[0, length)} must be copied. */
+        void add(int columnId, byte[] bytes, int length);
+    }
+
+    private final PartSpec spec;
+    private final PartScratch scratch = new PartScratch();
+    private final List<ColumnChunks> columns;
+    private final List<ColumnBuilder> marks = new ArrayList<>();
+    private SortKey lastKey = SortKey.NONE;
+    private long rowCount;
+
+    public GranuleWriter(PartSpec spec) {
+        this.spec = spec;
+        this.columns = spec.layout()
+                .columns()
+                .stream()
+                .map(column -> new ColumnChunks(spec.layout(), column, 1))
+                .toList();
+    }
+
+    public long rowCount() {
+        return rowCount;
+    }
+
+    /** Adds {@value PartLayout#GRANULE_ROWS} rows; the last granule may have fewer. */
+    public void add(Block granule, SortKey key, Chunks to) {
+        if (rowCount % PartLayout.GRANULE_ROWS != 0 || granule.rowCount() == 0
+                || granule.rowCount() > PartLayout.GRANULE_ROWS) {
+            throw new IllegalArgumentException(
+                    "part=" + spec.partId() + ": a granule of " + granule.rowCount() + " rows after " + rowCount);
+        }
+        for (int i = 0; i < columns.size(); i++) {
+            TableColumn column = spec.layout().columns().get(i);
+            ByteWriter chunk = columns.get(i).encode(PartWriter.values(spec, granule, column), scratch);
+            to.add(column.id(), chunk.bytes(), chunk.length());
+        }
+        if (rowCount == 0) {
+            key.types().forEach(type -> marks.add(type.newBuilder(2)));
+        }
+        mark(key);
+        lastKey = key.gather(new int[] {granule.rowCount() - 1}, 1);
+        rowCount += granule.rowCount();
+    }
+
+    private void mark(SortKey key) {
+        for (int i = 0; i < key.size(); i++) {
+            marks.get(i).appendFrom(key.columns().get(i), 0);
+        }
+    }
+
+    /** Writes the manifest. The sink must have got all chunks before. */
+    public PartManifest finish(ChunkSink sink) {
+        mark(lastKey);
+        return PartWriter.writeManifest(spec, rowCount, columns.stream().map(ColumnChunks::finish).toList(), lastKey,
+                marks.stream().map(ColumnBuilder::build).toList(), sink);
+    }
+}

@@ -1,0 +1,89 @@
+package io.millrace.storage.store;
+
+import io.millrace.coordination.log.PartFact;
+import io.millrace.storage.medium.PartOutput;
+import io.millrace.storage.part.ChunkSink;
+import io.millrace.storage.part.GranuleWriter;
+import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.part.PartSpec;
+import io.millrace.storage.part.SortKey;
+import io.millrace.values.type.Block;
+import java.util.function.BiConsumer;
+
+/**
+ * A part that is written from a stream of sorted granules. It enters the store for one write at a time, so the store can close
+ * in between; the next write then fails. Owned by one thread; close it.
+ */
+public final class StreamedPart implements AutoCloseable {
+    private final PartStore store;
+    private final PartSpec spec;
+    private final BiConsumer<PartManifest, PartFact> onWritten;
+    private final GranuleWriter writer;
+    private final ChunkSpool spool;
+    private boolean hasUnfinishedFile;
+
+    StreamedPart(PartStore store, PartSpec spec, BiConsumer<PartManifest, PartFact> onWritten) {
+        this.store = store;
+        this.spec = spec;
+        this.onWritten = onWritten;
+        this.writer = new GranuleWriter(spec);
+        this.spool = new ChunkSpool(store, spec.partId());
+    }
+
+    /**
+     * See {@link GranuleWriter#add}.
+     *
+     * @throws RetriableException when the disk is full or fails, or the store is closed
+     */
+    public void addGranule(Block granule, SortKey key) {
+        writer.add(granule, key, spool);
+    }
+
+    public long rowCount() {
+        return writer.rowCount();
+    }
+
+    /**
+     * Writes the part's file, synced, and hands it to the preparation. // step 1
+     *
+     * @param checkpoint runs before each chunk, outside of the store; may throw
+     * @throws RetriableException when the disk is full or fails, or the store is closed
+     */
+    public PartFact finish(long minBlock, long maxBlock, Runnable checkpoint) {
+        store.reach(PrepareFailpoints.WRITE_BEFORE);
+        hasUnfinishedFile = true;
+        PartManifest manifest;
+        PartOutput.Finished file;
+        try (PartOutput output = store.inside(() -> store.medium().create(spec.partId()))) {
+            ChunkSink sink = (key, value, length) -> {
+                checkpoint.run();
+                store.enter();
+                try {
+                    output.put(key, value, length);
+                } finally {
+                    store.exit();
+                }
+            };
+            spool.copyTo(sink);
+            spool.close();
+            manifest = writer.finish(sink);
+            file = store.inside(output::finish);
+        }
+        PartFact fact = new PartFact(spec.partId(), spec.tablePartition(), manifest.rowCount(), file.sizeBytes(),
+                manifest.contentChecksum(), file.checksum(), spec.level(), minBlock, maxBlock, manifest.schemaVersion(),
+                manifest.sourceRanges());
+        onWritten.accept(manifest, fact);
+        hasUnfinishedFile = false;
+        store.reach(PrepareFailpoints.WRITE_AFTER);
+        return fact;
+    }
+
+    @Override
+    public void close() {
+        spool.close();
+        if (hasUnfinishedFile) {
+            hasUnfinishedFile = false;
+            Preparation.removeUnfinished(store, spec.partId());
+        }
+    }
+}
