@@ -148,7 +148,7 @@ final class Answers {
                 .setState(switch (part.state()) {
                     case PREPARED -> PartState.PART_STATE_PREPARED;
                     case KNOWN -> PartState.PART_STATE_KNOWN;
-                    case LOCAL -> PartState.PART_STATE_LOCAL;
+                    case LOCAL, STAND_IN -> PartState.PART_STATE_LOCAL;
                 })
                 .setContentChecksum(fact.contentChecksum().toString())
                 .setFileChecksum(fact.fileChecksum())

@@ -9,7 +9,6 @@ import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.transfer.TableState;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * What a replica has applied: part set and progress, durable and changed together. The replica's owner thread
@@ -21,8 +20,8 @@ final class AppliedState {
     private final TableStorage storage;
     private final MetaSpace space;
     private final Bell changed;
-    /** Odd while part set and progress change, so that a reader of both can tell. */
-    private final AtomicLong changes = new AtomicLong();
+    /** The part set's change count that {@link #progress} belongs to. Written after it. */
+    private volatile long changeCount;
     private volatile Progress progress;
 
     /** @param changed rung after each change */
@@ -32,6 +31,7 @@ final class AppliedState {
         this.changed = changed;
         byte[] stored = space.get(key());
         this.progress = stored == null ? Progress.NOTHING : Progress.decode(stored);
+        this.changeCount = storage.index().changeCount();
     }
 
     Progress progress() {
@@ -50,13 +50,9 @@ final class AppliedState {
 
     /** One synced batch; then the new snapshot is visible. */
     void commit(PartSetChange change, Progress next) {
-        changes.incrementAndGet();
-        try {
-            change.put(space, key(), next.encode()).commit();
-            progress = next;
-        } finally {
-            changes.incrementAndGet();
-        }
+        change.put(space, key(), next.encode()).commit();
+        progress = next;
+        changeCount = storage.index().changeCount();
         changed.ring();
     }
 
@@ -67,13 +63,11 @@ final class AppliedState {
 
     /** Part set and progress of one moment; empty while they change. */
     Optional<TableState> snapshot() {
-        long before = changes.get();
+        long before = changeCount;
         Progress at = progress;
-        if ((before & 1) == 1) {
-            return Optional.empty();
-        }
+
         List<PartRecord> parts = storage.partSet();
-        if (changes.get() != before) {
+        if (storage.index().changeCount() != before) {
             return Optional.empty();
         }
         return Optional

@@ -7,12 +7,11 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.table.PartSetChange;
 import io.millrace.storage.table.TableStorage;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** What a run of log entries does to a table's part set, gathered to be made durable at once. Used once, by the replica's owner. */
@@ -37,10 +36,7 @@ final class EntryApplication {
         LogEntry entry = indexed.entry().at(indexed.index());
         switch (entry) {
             case LogEntry.PartsAdded e -> e.parts().forEach(part -> add(part, e.replica(), indexed.loggedAtMs()));
-            case LogEntry.PartsReplaced e -> {
-                removeAll(e.sources());
-                add(e.result(), e.replica(), indexed.loggedAtMs());
-            }
+            case LogEntry.PartsReplaced e -> replace(e, indexed.loggedAtMs());
             case LogEntry.PartsDropped e -> removeAll(e.parts());
             case LogEntry.PartLost e -> removeAll(List.of(e.part()));
             case LogEntry.SchemaChanged e -> {
@@ -52,28 +48,46 @@ final class EntryApplication {
 
     private void add(PartFact part, String origin, long loggedAtMs) {
         change.add(part, origin);
+        countIn(part, origin, loggedAtMs);
+    }
+
+    private void countIn(PartFact part, String origin, long loggedAtMs) {
         added.put(part.partId(), new Added(part, origin, loggedAtMs));
         progress = progress.plus(part);
     }
 
+    /** Ignores a replacement of parts that are not in the set. It can only be a late merge of an earlier table at this path. */
+    private void replace(LogEntry.PartsReplaced entry, long loggedAtMs) {
+        List<PartFact> sources = entry.sources().stream().flatMap(id -> find(id).stream()).toList();
+        if (sources.size() == entry.sources().size()) {
+            change.replace(entry.sources(), entry.result(), entry.replica());
+            sources.forEach(this::countOut);
+            countIn(entry.result(), entry.replica(), loggedAtMs);
+        }
+    }
+
     private void removeAll(List<PartId> parts) {
-        Set<PartId> wanted = new HashSet<>(parts);
-        List<PartFact> facts = new ArrayList<>();
         for (PartId id : parts) {
-            Added inBatch = added.remove(id);
-            if (inBatch != null) {
-                facts.add(inBatch.fact());
-                wanted.remove(id);
-            }
+            find(id).ifPresent(part -> {
+                change.remove(id);
+                countOut(part);
+            });
         }
-        // What an earlier entry of this run has removed is still in the set; it must not be counted off twice.
-        wanted.removeAll(removed);
-        storage.partSet().stream().map(PartRecord::fact).filter(f -> wanted.contains(f.partId())).forEach(facts::add);
-        for (PartFact fact : facts) {
-            change.remove(fact.partId());
-            removed.add(fact.partId());
-            progress = progress.minus(fact);
+    }
+
+    private void countOut(PartFact part) {
+        added.remove(part.partId());
+        removed.add(part.partId());
+        progress = progress.minus(part);
+    }
+
+    /** A part of the set as the entries so far leave it. */
+    private Optional<PartFact> find(PartId id) {
+        Added inBatch = added.get(id);
+        if (inBatch != null) {
+            return Optional.of(inBatch.fact());
         }
+        return removed.contains(id) ? Optional.empty() : storage.index().find(id).map(PartRecord::fact);
     }
 
     PartSetChange change() {

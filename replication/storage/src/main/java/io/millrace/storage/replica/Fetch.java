@@ -1,6 +1,7 @@
 package io.millrace.storage.replica;
 
 import io.millrace.coordination.log.PartFact;
+import java.util.Comparator;
 
 /**
  * One part to be fetched. Changed by one fetcher thread at a time, which holds it; read by any thread for people.
@@ -9,6 +10,11 @@ public final class Fetch {
     /** A node that has just started says that it has nothing, before it has opened its tables. */
     private static final int ABSENCES_OF_LOST = 3;
 
+    /** The time of the next try changes only while a thread holds the fetch. */
+    static final Comparator<Fetch> BY_NEXT_TRY = (a, b) -> a.nextTryNs == b.nextTryNs ? Long.compare(a.number, b.number)
+            : Long.signum(a.nextTryNs - b.nextTryNs);
+
+    private final long number;
     private final TableReplica table;
     private final PartFact part;
     private final String origin;
@@ -20,9 +26,11 @@ public final class Fetch {
     private volatile long nextTryNs;
     private boolean isLookedAt;
     private volatile int absences;
+    private volatile boolean isUnavailable;
 
     /** @param loggedAtMs when the part came into the log, by ZooKeeper's clock; negative if it was fetched or known before */
-    Fetch(TableReplica table, PartFact part, String origin, long loggedAtMs, long nowNs) {
+    Fetch(TableReplica table, PartFact part, String origin, long loggedAtMs, long nowNs, long number) {
+        this.number = number;
         this.table = table;
         this.part = part;
         this.origin = origin;
@@ -72,6 +80,20 @@ public final class Fetch {
      */
     public boolean isLost() {
         return absences >= ABSENCES_OF_LOST;
+    }
+
+    /** Whether queries see all rows of the part already, in its stand-ins. */
+    public boolean isCovered() {
+        return !table.storage().index().wholeCover(part.partId()).isEmpty();
+    }
+
+    /** Whether every live replica said at the last try that it does not have the part. */
+    boolean isUnavailable() {
+        return isUnavailable;
+    }
+
+    void answered(boolean isOnNoLiveReplica) {
+        isUnavailable = isOnNoLiveReplica;
     }
 
     /** The first time only: whether what is kept of a damaged file is still to be looked at. */

@@ -20,7 +20,9 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +42,9 @@ final class FetchQueue implements AutoCloseable {
     private final ReplicaContext context;
     private final Peers peers;
     private final Map<PartId, Fetch> queue = new LinkedHashMap<>();
+    /** Those that no thread holds, by the time of their next try. */
+    private final NavigableSet<Fetch> waiting = new TreeSet<>(Fetch.BY_NEXT_TRY);
+    private long addedCount;
     private final List<Task> threads = new ArrayList<>();
     private final Bell work;
     private volatile boolean isClosed;
@@ -56,7 +61,10 @@ final class FetchQueue implements AutoCloseable {
     /** {@code loggedAtMs}: see {@link Fetch}. */
     void add(TableReplica table, PartFact part, String origin, long loggedAtMs) {
         synchronized (this) {
-            queue.putIfAbsent(part.partId(), new Fetch(table, part, origin, loggedAtMs, context.ticker().nanoTime()));
+            Fetch fetch = new Fetch(table, part, origin, loggedAtMs, context.ticker().nanoTime(), addedCount++);
+            if (queue.putIfAbsent(part.partId(), fetch) == null) {
+                waiting.add(fetch);
+            }
         }
         work.ring();
     }
@@ -70,7 +78,7 @@ final class FetchQueue implements AutoCloseable {
                 return;
             }
             queue.remove(part);
-            isIdle = fetch.state() == FetchState.QUEUED && fetch.tries() > 0;
+            isIdle = waiting.remove(fetch) && fetch.tries() > 0;
         }
         if (isIdle) {
             discardReceived(part);
@@ -91,7 +99,7 @@ final class FetchQueue implements AutoCloseable {
         List<Fetch> idle = new ArrayList<>();
         synchronized (this) {
             for (Fetch fetch : queue.values()) {
-                if (fetch.table() == table && fetch.state() == FetchState.QUEUED && fetch.tries() > 0) {
+                if (fetch.table() == table && waiting.remove(fetch) && fetch.tries() > 0) {
                     idle.add(fetch);
                 }
             }
@@ -100,6 +108,14 @@ final class FetchQueue implements AutoCloseable {
         if (isDropped) {
             idle.forEach(fetch -> discardReceived(fetch.part().partId()));
         }
+    }
+
+    synchronized Optional<Fetch> find(PartId part) {
+        return Optional.ofNullable(queue.get(part));
+    }
+
+    Peers peers() {
+        return peers;
     }
 
     /** All fetches, oldest first. */
@@ -131,8 +147,10 @@ final class FetchQueue implements AutoCloseable {
             Duration pause = IDLE;
             synchronized (this) {
                 long nowNs = context.ticker().nanoTime();
-                for (Fetch fetch : queue.values()) {
+                if (!waiting.isEmpty()) {
+                    Fetch fetch = waiting.first();
                     if (fetch.isDue(nowNs)) {
+                        waiting.remove(fetch);
                         fetch.become(FetchState.FETCHING);
                         return fetch;
                     }
@@ -165,6 +183,9 @@ final class FetchQueue implements AutoCloseable {
         boolean isWanted;
         synchronized (this) {
             isWanted = queue.get(fetch.part().partId()) == fetch;
+            if (isWanted) {
+                waiting.add(fetch);
+            }
         }
         if (!isWanted) {
             // Dropped while it was under way: whoever took it out of the queue has left its file to us.
@@ -206,7 +227,8 @@ final class FetchQueue implements AutoCloseable {
     private String whyNobodyGaveIt(Fetch fetch, Answers answers) {
         String why = answers.errors.isEmpty() ? "no live replica to ask"
                 : "no live replica gave a good copy: " + String.join("; ", answers.errors);
-        if (answers.isSomeoneUncertain) {
+        fetch.answered(!answers.isSomeoneUncertain);
+        if (answers.isSomeoneUncertain || fetch.isCovered()) {
             fetch.mayBeSomewhere();
             return why;
         }
@@ -224,7 +246,7 @@ final class FetchQueue implements AutoCloseable {
         if (isNews) {
             context.meters().lost.increment();
             LOG.error(
-                    "Part {} ({}) of {} is {}. Query results do not include these rows. Fetching"
+                    "Part {} ({}) of {} is {}. Query results do not include these rows, except those of source parts that are still here. Fetching"
                             + " is retried while the table exists. To restore the part, put a valid copy"
                             + " into store/quarantine/{}.sst of a node and restart that node",
                     fetch.part().name(), fetch.part().partId(), fetch.table().path(), lost,

@@ -47,6 +47,11 @@ public final class PreparedParts implements AutoCloseable {
             target.table().discard(ids());
         }
 
+        void loggedAt(long logIndex) {
+            ids().forEach(part -> target.table().storage().loggedAt(part, logIndex));
+            judgeAt(logIndex);
+        }
+
         /** The log names them at this index or below, or never will. */
         void judgeAt(long logIndex) {
             target.table().judgeAt(logIndex, ids());
@@ -125,7 +130,7 @@ public final class PreparedParts implements AutoCloseable {
                 discardDuplicates(wanted, c.targets());
                 for (int i = 0; i < wanted.size(); i++) {
                     if (c.targets().get(i) instanceof TargetResult.Logged logged) {
-                        wanted.get(i).judgeAt(logged.logIndex());
+                        wanted.get(i).loggedAt(logged.logIndex());
                     }
                 }
                 context.failpoints().reach(ReplicaFailpoints.BEFORE_VISIBLE);

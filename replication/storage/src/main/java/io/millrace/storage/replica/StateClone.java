@@ -54,14 +54,13 @@ final class StateClone {
             return new Outcome.NotNow("the peer's state at " + peer.appliedIndex() + " has hash " + next.stateHash()
                     + ", it says " + peer.stateHash());
         }
-        PartSetChange change = state.change();
+        PartSetChange change = state.change().reset(List.copyOf(wanted.values()), peer.appliedIndex(), table.replica());
         List<PartId> gone = state.partSet()
                 .stream()
                 .map(PartRecord::partId)
                 .filter(mine -> !wanted.containsKey(mine))
                 .toList();
-        gone.forEach(change::remove);
-        wanted.values().forEach(part -> change.add(part.fact(), part.origin()));
+
         failpoints.reach(ReplicaFailpoints.BEFORE_CLONE);
         state.commit(change, next); // step 2
         failpoints.reach(ReplicaFailpoints.AFTER_CLONE);

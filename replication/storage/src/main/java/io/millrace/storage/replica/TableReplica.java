@@ -126,6 +126,11 @@ public final class TableReplica {
         return log;
     }
 
+    /** For merges and drops. */
+    public ReplicaChanges changes() {
+        return new ReplicaChanges(this, context, fetches, undecided);
+    }
+
     public ReplicaSummary view() {
         Progress now = state.progress();
         ReplicaPhase at = phase;

@@ -117,7 +117,7 @@ final class UndecidedParts {
     }
 
     /** An index that every entry so far is at or below, be it there or truncated. */
-    private long endOfLog() {
+    long endOfLog() {
         long last = log.lastIndex().orElse(TableLog.START);
         return Math.max(last, log.firstKeptIndex() - 1);
     }

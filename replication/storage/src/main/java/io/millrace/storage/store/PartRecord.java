@@ -15,11 +15,38 @@ import java.util.zip.CRC32C;
  *
  * @param token       of the insert that prepared the part; empty when it did not start here
  * @param origin      the replica that has the file first; empty while prepared
- * @param changedAtMs when the state last changed, by the wall clock; for people only
+ * @param changedAtMs when the state last changed, by the wall clock; no guarantee rests on it
+ * @param lineage     the sum of a hash of each inserted part that went into this one; the same on every replica
  */
-public record PartRecord(UUID tableId, PartFact fact, PartState state, String token, String origin, long changedAtMs) {
+public record PartRecord(UUID tableId, PartFact fact, PartState state, String token, String origin, long changedAtMs,
+        long lineage) {
     private static final int MAGIC = 0x5252504D; // "MPRR"
-    private static final int VERSION = 1;
+    /** Written whenever it can hold the record, because older releases read no other. */
+    private static final int FIRST_VERSION = 1;
+    /** Adds the lineage and the state STAND_IN. */
+    private static final int VERSION = 2;
+
+    /** Of a part that was not made of others. */
+    public PartRecord(UUID tableId, PartFact fact, PartState state, String token, String origin, long changedAtMs) {
+        this(tableId, fact, state, token, origin, changedAtMs, lineageOf(fact.partId()));
+    }
+
+    /** The lineage of an inserted part. Sums of it are stored, so it must never change. */
+    public static long lineageOf(PartId part) {
+        long bits = part.high() * 0x9E3779B97F4A7C15L + part.low() + 1;
+        for (int round = 0; round < 3; round++) {
+            bits = (bits ^ bits >>> 32) * 0xBF58476D1CE4E5B9L;
+        }
+        return bits;
+    }
+
+    public PartRecord withState(PartState next, long nowMs) {
+        return new PartRecord(tableId, fact, next, token, origin, nowMs, lineage);
+    }
+
+    public PartRecord withLineage(long next) {
+        return new PartRecord(tableId, fact, state, token, origin, changedAtMs, next);
+    }
 
     public PartId partId() {
         return fact.partId();
@@ -29,7 +56,8 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
     public byte[] encode() {
         ByteWriter out = new ByteWriter(256);
         out.i32(MAGIC);
-        out.u16(VERSION);
+        boolean isFirstVersion = state != PartState.STAND_IN && lineage == lineageOf(partId());
+        out.u16(isFirstVersion ? FIRST_VERSION : VERSION);
         out.i64(tableId.getMostSignificantBits());
         out.i64(tableId.getLeastSignificantBits());
         out.u8(state.code());
@@ -49,6 +77,9 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
         out.i64(fact.maxBlock());
         out.i32(fact.schemaVersion());
         ManifestCodec.sourceRanges(fact.sourceRanges(), out);
+        if (!isFirstVersion) {
+            out.i64(lineage);
+        }
         CRC32C crc = new CRC32C();
         crc.update(out.bytes(), 0, out.length());
         out.i32((int) crc.getValue());
@@ -69,9 +100,9 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
         ByteReader in = new ByteReader(bytes, 0, bytes.length - 4);
         int magic = in.i32();
         int version = in.u16();
-        if (magic != MAGIC || version != VERSION) {
+        if (magic != MAGIC || version < FIRST_VERSION || version > VERSION) {
             throw new CorruptionException("part record: magic=" + Integer.toHexString(magic) + " version=" + version
-                    + ", this program reads version " + VERSION);
+                    + ", this program reads up to version " + VERSION);
         }
         UUID tableId = new UUID(in.i64(), in.i64());
         PartState state = PartState.of(in.u8());
@@ -87,7 +118,8 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
         } catch (IllegalArgumentException e) {
             throw new CorruptionException("part record is invalid: " + e.getMessage(), e);
         }
+        long lineage = version == FIRST_VERSION ? lineageOf(fact.partId()) : in.i64();
         in.expectEnd();
-        return new PartRecord(tableId, fact, state, token, origin, changedAtMs);
+        return new PartRecord(tableId, fact, state, token, origin, changedAtMs, lineage);
     }
 }

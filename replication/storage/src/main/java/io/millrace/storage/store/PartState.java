@@ -9,7 +9,9 @@ public enum PartState {
     /** The log names the part; the bytes are elsewhere. */
     KNOWN(2),
     /** The log names the part and the bytes are here. */
-    LOCAL(3);
+    LOCAL(3),
+    /** The log has replaced the part. Its bytes are here, and queries read them until the replacement is local. */
+    STAND_IN(4);
 
     private final int code;
 
@@ -34,7 +36,7 @@ public enum PartState {
     /** Whether the part's file must be here. */
     public boolean hasBytes() {
         return switch (this) {
-            case PREPARED, LOCAL -> true;
+            case PREPARED, LOCAL, STAND_IN -> true;
             case KNOWN -> false;
         };
     }

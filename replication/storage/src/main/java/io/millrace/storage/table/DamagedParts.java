@@ -1,10 +1,9 @@
 package io.millrace.storage.table;
 
 import io.millrace.coordination.log.PartId;
+import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartStore;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -35,21 +34,12 @@ public final class DamagedParts {
         foundCount.incrementAndGet();
     }
 
-    /** The part set is about to be {@code next}. */
-    void changed(List<PartSetChange.Op> ops, Map<PartId, TableStorage.Member> next) {
-        for (PartSetChange.Op op : ops) {
-            switch (op) {
-                case PartSetChange.Lose lose -> {
-                    TableStorage.Member member = next.get(lose.part().partId());
-                    if (member != null && member.stored() == null) {
-                        found(lose.part().partId());
-                    }
-                }
-                case PartSetChange.Arrive arrive -> parts.remove(arrive.part().partId());
-                case PartSetChange.Remove remove -> parts.remove(remove.part());
-                case PartSetChange.Add _ -> {
-                }
-            }
+    void changed(PartCover.Difference difference) {
+        PartRecord after = difference.after();
+        if (after == null || after.state().hasBytes()) {
+            parts.remove(difference.part());
+        } else if (difference.before() != null && difference.before().state().hasBytes()) {
+            found(difference.part());
         }
     }
 

@@ -3,6 +3,7 @@ package io.millrace.storage.table;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.store.MetaSpace;
+import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.StoreBatch;
 import io.millrace.storage.store.StoredPart;
 import java.util.ArrayList;
@@ -16,6 +17,10 @@ public final class PartSetChange {
     sealed interface Op {}
 
     record Add(PartFact fact, String origin) implements Op {}
+
+    record Replace(List<PartId> sources, PartFact result, String origin) implements Op {}
+
+    record Reset(List<PartRecord> partSet, long logIndex, String replica) implements Op {}
 
     record Arrive(StoredPart part) implements Op {}
 
@@ -55,13 +60,25 @@ public final class PartSetChange {
         return this;
     }
 
-    /** The log drops or replaces this part. Readers that have it may finish. A part that is not in the set is ignored. */
+    /** The log replaces these parts of the set. Queries read the sources that are here until the result is local. */
+    public PartSetChange replace(List<PartId> sources, PartFact result, String origin) {
+        ops.add(new Replace(List.copyOf(sources), result, origin));
+        return this;
+    }
+
+    /** Takes the part set of a later log index. {@code replica} is this node's. */
+    public PartSetChange reset(List<PartRecord> partSet, long logIndex, String replica) {
+        ops.add(new Reset(List.copyOf(partSet), logIndex, replica));
+        return this;
+    }
+
+    /** The log drops this part; its stand-ins go too. Readers that have it may finish. A part that is not in the set is ignored. */
     public PartSetChange remove(PartId part) {
         ops.add(new Remove(part));
         return this;
     }
 
-    /** A local part is damaged: it is known from now on. A part that is not in the set, or has been replaced, is ignored. */
+    /** A local part is damaged: it is known from now on. A damaged stand-in is removed. Other parts are ignored. */
     public PartSetChange lose(StoredPart part) {
         ops.add(new Lose(part));
         return this;

@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,9 +40,6 @@ public final class TableStorage implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TableStorage.class);
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    /** A part of the set: with bytes it is local, without it is known. */
-    record Member(PartRecord record, @Nullable StoredPart stored) {}
-
     private final PartStore store;
     private final UUID tableId;
     private final InstantSource clock;
@@ -49,12 +47,10 @@ public final class TableStorage implements AutoCloseable {
     private volatile TableLayout layout;
     private final Map<PartId, Prepared> prepared = new ConcurrentHashMap<>();
     private final AtomicBoolean isChanging = new AtomicBoolean();
-    /** Replaced as a whole by the changing thread. */
-    private volatile Map<PartId, Member> members = Map.of();
-    private volatile PartSet visible = new PartSet(List.of());
-    private volatile int knownPartCount;
+    private final PartCover cover = new PartCover();
+    private final PartIndex index = new PartIndex();
+    private volatile Consumer<String> listener = _ -> {};
     private final DamagedParts damaged;
-    private volatile boolean isClosed;
 
     private record Prepared(StoredPart stored, PartRecord record) {}
 
@@ -88,54 +84,39 @@ public final class TableStorage implements AutoCloseable {
     }
 
     private void load() {
-        Map<PartId, Member> found = new HashMap<>();
         try {
-            store.records(tableId).forEach(record -> load(record, found));
+            store.records(tableId).forEach(this::load);
         } catch (RuntimeException e) {
-            // Whoever tries again must not find parts that seem to be in use.
-            releaseAll(found);
+            close(); // whoever tries again must not find parts that seem to be in use
             throw e;
         }
-        swap(found);
     }
 
-    private void load(PartRecord record, Map<PartId, Member> found) {
+    private void load(PartRecord record) {
         StoredPart stored = record.state().hasBytes() ? store.openPart(record).orElse(null) : null;
-        switch (record.state()) {
-            case PREPARED -> {
-                if (stored != null) {
-                    prepared.put(record.partId(), new Prepared(stored, record));
-                } else {
-                    store.commit(new StoreBatch().removePart(tableId, record.partId()));
-                }
-            }
-            case KNOWN -> {
-                found.put(record.partId(), new Member(record, null));
-                damaged.opened(record.partId());
-            }
-            case LOCAL -> {
-                if (stored != null) {
-                    found.put(record.partId(), new Member(record, stored));
-                } else {
-                    LOG.warn("table {} part {}: bytes are lost or damaged here, to be fetched again", tableId,
-                            record.fact().name());
-                    PartRecord known = withState(record, PartState.KNOWN);
-                    store.commit(new StoreBatch().putPart(known));
-                    found.put(record.partId(), new Member(known, null));
-                    damaged.found(record.partId());
-                }
-            }
+        if (stored != null && record.state() == PartState.PREPARED) {
+            prepared.put(record.partId(), new Prepared(stored, record));
+        } else if (stored != null) {
+            restore(record, stored);
+        } else if (record.state() == PartState.KNOWN) {
+            restore(record, null);
+            damaged.opened(record.partId());
+        } else if (record.state() == PartState.LOCAL) {
+            LOG.warn("table {} part {}: bytes are lost or damaged here, to be fetched again", tableId,
+                    record.fact().name());
+            PartRecord known = record.withState(PartState.KNOWN, clock.millis());
+            store.commit(new StoreBatch().putPart(known));
+            restore(known, null);
+            damaged.found(record.partId());
+        } else {
+            store.commit(new StoreBatch().removePart(tableId, record.partId()));
         }
     }
 
-    private void releaseAll(Map<PartId, Member> opened) {
-        opened.values().forEach(member -> {
-            if (member.stored() != null) {
-                member.stored().release();
-            }
-        });
-        prepared.values().forEach(each -> each.stored().release());
-        prepared.clear();
+    private void restore(PartRecord record, @Nullable StoredPart stored) {
+        cover.add(record);
+        cover.accept();
+        index.change(List.of(), List.of(PartIndex.Member.of(record, stored)));
     }
 
     public UUID tableId() {
@@ -221,10 +202,17 @@ public final class TableStorage implements AutoCloseable {
         return facts;
     }
 
-    private void adopt(StoredPart part, String token) {
+    /** Takes over the reference to a part of this table that {@link Preparation#ingest} has recorded as prepared. */
+    public void adopt(StoredPart part, String token) {
         prepared.put(part.partId(),
                 new Prepared(part, new PartRecord(tableId, part.fact(), PartState.PREPARED, token, "", clock
                         .millis())));
+    }
+
+    /** The log adds this prepared part at this index. With its block number it can become a stand-in if a clone skips the entry. */
+    public void loggedAt(PartId part, long logIndex) {
+        prepared.computeIfPresent(part, (_, here) -> new Prepared(here.stored(), new PartRecord(tableId,
+                here.record().fact().at(logIndex), PartState.PREPARED, here.record().token(), "", clock.millis())));
     }
 
     /** What is prepared now: in flight, or, after a start, left for the log to decide about. */
@@ -271,109 +259,119 @@ public final class TableStorage implements AutoCloseable {
             throw new IllegalStateException("table " + tableId + ": two threads change the part set");
         }
         try {
-            Map<PartId, Member> next = new HashMap<>(members);
             List<StoredPart> gone = new ArrayList<>();
-            List<PartId> adopted = new ArrayList<>();
-            List<PartId> known = new ArrayList<>();
-            for (PartSetChange.Op op : ops) {
-                switch (op) {
-                    case PartSetChange.Add add -> add(add, next, adopted, batch);
-                    case PartSetChange.Arrive arrive -> arrive(arrive.part(), next, gone, batch);
-                    case PartSetChange.Remove remove -> remove(remove.part(), next, gone, known, batch);
-                    case PartSetChange.Lose lose -> lose(lose.part(), next, gone, batch);
+            Map<PartId, StoredPart> came = new HashMap<>();
+            ops.forEach(op -> apply(op, came, gone));
+            List<PartCover.Difference> differences = cover.differences();
+            for (PartCover.Difference each : differences) {
+                if (each.after() == null) {
+                    batch.removePart(tableId, each.part());
+                } else {
+                    batch.putPart(each.after());
                 }
             }
             store.commit(batch);
-            adopted.forEach(prepared::remove);
-            damaged.changed(ops, next);
-            swap(next);
+            cover.accept();
+            came.keySet().forEach(prepared::remove);
+            show(differences, came, gone);
             gone.forEach(StoredPart::doom);
             gone.forEach(StoredPart::release);
-            known.forEach(store::discardQuarantined);
+            differences.forEach(this::changed);
         } finally {
+            cover.rollBack();
             isChanging.set(false);
         }
     }
 
-    private void add(PartSetChange.Add add, Map<PartId, Member> next, List<PartId> adopted, StoreBatch batch) {
-        PartId id = add.fact().partId();
-        if (next.containsKey(id)) {
-            return;
-        }
-        Prepared here = prepared.get(id);
-        PartRecord record = new PartRecord(tableId, add.fact(), here == null ? PartState.KNOWN : PartState.LOCAL,
-                here == null
-                        ? ""
-                        : here.record().token(),
-                add.origin(), clock.millis());
-        if (here != null) {
-            adopted.add(id);
-        }
-        next.put(id, new Member(record, here == null ? null : here.stored()));
-        batch.putPart(record);
-    }
-
-    private void arrive(StoredPart part, Map<PartId, Member> next, List<StoredPart> gone, StoreBatch batch) {
-        Member member = next.get(part.partId());
-        if (member == null || member.stored() != null) {
-            gone.add(part);
-            return;
-        }
-        PartRecord record = withState(member.record(), PartState.LOCAL);
-        next.put(part.partId(), new Member(record, part));
-        batch.putPart(record);
-    }
-
-    private void lose(StoredPart part, Map<PartId, Member> next, List<StoredPart> gone, StoreBatch batch) {
-        Member member = next.get(part.partId());
-        if (member != null && member.stored() == part) {
-            PartRecord record = withState(member.record(), PartState.KNOWN);
-            next.put(part.partId(), new Member(record, null));
-            batch.putPart(record);
-            gone.add(part);
-        }
-    }
-
-    private void remove(PartId part, Map<PartId, Member> next, List<StoredPart> gone, List<PartId> known,
-            StoreBatch batch) {
-        Member member = next.remove(part);
-        if (member != null) {
-            batch.removePart(tableId, part);
-            if (member.stored() != null) {
-                gone.add(member.stored());
-            } else {
-                known.add(part);
+    /** Collects the bytes that are new to the part set in {@code came}, and those that nobody wants in {@code gone}. */
+    private void apply(PartSetChange.Op op, Map<PartId, StoredPart> came, List<StoredPart> gone) {
+        switch (op) {
+            case PartSetChange.Add add -> cover.add(admit(add.fact(), add.origin(), came));
+            case PartSetChange.Replace replace ->
+                cover.replace(replace.sources(), admit(replace.result(), replace.origin(), came));
+            case PartSetChange.Reset reset -> reset(reset, came);
+            case PartSetChange.Remove remove -> cover.remove(remove.part());
+            case PartSetChange.Arrive(StoredPart part) -> {
+                if (cover.arrive(part.partId(), clock.millis())) {
+                    came.put(part.partId(), part);
+                } else {
+                    gone.add(part);
+                }
+            }
+            case PartSetChange.Lose(StoredPart part) -> {
+                if (index.stored(part.partId()) == part) {
+                    cover.lose(part.partId(), clock.millis());
+                }
             }
         }
     }
 
-    private PartRecord withState(PartRecord record, PartState state) {
-        return new PartRecord(record.tableId(), record.fact(), state, record.token(), record.origin(), clock.millis());
+    private void reset(PartSetChange.Reset reset, Map<PartId, StoredPart> came) {
+        for (PartRecord part : prepared()) {
+            PartFact fact = part.fact();
+            if (fact.level() == 0 && fact.minBlock() != PartFact.OWN_LOG_INDEX && fact.minBlock() <= reset.logIndex()) {
+                cover.add(admit(fact, reset.replica(), came));
+            }
+        }
+        cover.reset(reset.partSet()
+                .stream()
+                .map(part -> admit(part.fact(), part.origin(), came).withLineage(part.lineage()))
+                .toList());
     }
 
-    private void swap(Map<PartId, Member> next) {
-        PartSet before = visible;
-        knownPartCount = (int) next.values().stream().filter(member -> member.stored() == null).count();
-        visible = PartSet.of(next.values());
-        members = next;
-        before.release();
+    /** The record of a part that the log names: local if it was prepared here. */
+    private PartRecord admit(PartFact fact, String origin, Map<PartId, StoredPart> came) {
+        Prepared here = prepared.get(fact.partId());
+        if (here == null) {
+            return new PartRecord(tableId, fact, PartState.KNOWN, "", origin, clock.millis());
+        }
+        came.put(fact.partId(), here.stored());
+        return new PartRecord(tableId, fact, PartState.LOCAL, here.record().token(), origin, clock.millis());
+    }
+
+    private void show(List<PartCover.Difference> differences, Map<PartId, StoredPart> came, List<StoredPart> gone) {
+        List<PartIndex.Member> members = new ArrayList<>();
+        for (PartCover.Difference each : differences) {
+            StoredPart stored = came.containsKey(each.part()) ? came.get(each.part()) : index.stored(each.part());
+            PartRecord after = each.after();
+            if (stored != null && (after == null || !after.state().hasBytes())) {
+                gone.add(stored);
+                stored = null;
+            }
+            if (after != null) {
+                members.add(PartIndex.Member.of(after, stored));
+            }
+            damaged.changed(each);
+        }
+        index.change(differences.stream().map(PartCover.Difference::part).toList(), members);
+    }
+
+    private void changed(PartCover.Difference difference) {
+        PartRecord part = difference.after() == null ? difference.before() : difference.after();
+        if (part != null) {
+            listener.accept(part.fact().tablePartition());
+            if (difference.after() == null && part.state() == PartState.KNOWN) {
+                store.discardQuarantined(part.partId());
+            }
+        }
     }
 
     // ---- anybody ----
 
+    /** Sets the one listener that is told each table partition whose parts have changed. It must not block. */
+    public void onChange(Consumer<String> partitionListener) {
+        listener = partitionListener;
+    }
+
+    public PartIndex index() {
+        return index;
+    }
+
     /** The visible parts now; close it when done. */
     public PartSnapshot snapshot() {
-        while (true) {
-            PartSet seen = visible;
-            if (seen.tryRetain()) {
-                return new PartSnapshot(seen);
-            }
-            if (isClosed) {
-                throw new RetriableException("table " + tableId
-                        + " is being dropped or the node is stopping");
-            }
-            Thread.onSpinWait();
-        }
+        return index.snapshot()
+                .orElseThrow(
+                        () -> new RetriableException("table " + tableId + " is being dropped or the node is stopping"));
     }
 
     /** What was here and is to be fetched again. */
@@ -383,19 +381,17 @@ public final class TableStorage implements AutoCloseable {
 
     /** Every part of the set, local or known: the table's state, as a clone copies it. */
     public List<PartRecord> partSet() {
-        return members.values().stream().map(Member::record).toList();
+        return index.partSet();
     }
 
     /** Parts of the set that queries do not see here, since their bytes are elsewhere or damaged. */
     public int knownPartCount() {
-        return knownPartCount;
+        return index.knownPartCount();
     }
 
     /** Rows that queries see. */
     public long rowCount() {
-        try (PartSnapshot snapshot = snapshot()) {
-            return snapshot.rowCount();
-        }
+        return index.rowCount();
     }
 
     /**
@@ -405,7 +401,7 @@ public final class TableStorage implements AutoCloseable {
     public void drop() {
         discard(List.copyOf(prepared.keySet()));
         PartSetChange change = change();
-        members.keySet().forEach(change::remove);
+        partSet().forEach(part -> change.remove(part.partId()));
         change.commit();
         close();
     }
@@ -413,12 +409,12 @@ public final class TableStorage implements AutoCloseable {
     /** Gives up the references to all parts; the store keeps them. */
     @Override
     public void close() {
-        if (isClosed) {
-            return;
+        index.close();
+        for (PartId part : List.copyOf(prepared.keySet())) {
+            Prepared here = prepared.remove(part);
+            if (here != null) {
+                here.stored().release();
+            }
         }
-        isClosed = true;
-        visible.release();
-        releaseAll(members);
-        members = Map.of();
     }
 }

@@ -44,6 +44,9 @@ class StoreFormatIT {
                 List.of(
                         new SourceRange("id", "topic", 11, 12, 13)));
         PartRecord record = new PartRecord(TABLE, fact, PartState.LOCAL, "token", "origin", 14);
+        PartRecord standIn = record.withState(PartState.STAND_IN, 15).withLineage(record.lineage() + 16);
+        GoldenFile.check("part-record-2.bin", standIn.encode());
+        assertThat(PartRecord.decode(GoldenFile.read("part-record-2.bin"))).isEqualTo(standIn);
         GoldenFile.check("part-record-1.bin", record.encode());
         assertThat(PartRecord.decode(GoldenFile.read("part-record-1.bin"))).isEqualTo(record);
     }

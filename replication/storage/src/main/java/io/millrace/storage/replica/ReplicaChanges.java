@@ -1,0 +1,89 @@
+package io.millrace.storage.replica;
+
+import io.millrace.coordination.log.PartId;
+import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.store.PartState;
+import io.millrace.storage.transfer.RefusedException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What merges and drops need of a replica. For any thread; each call blocks its own. */
+public final class ReplicaChanges {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaChanges.class);
+
+    private final TableReplica replica;
+    private final ReplicaContext context;
+    private final FetchQueue fetches;
+    private final UndecidedParts undecided;
+
+    ReplicaChanges(TableReplica replica, ReplicaContext context, FetchQueue fetches, UndecidedParts undecided) {
+        this.replica = replica;
+        this.context = context;
+        this.fetches = fetches;
+        this.undecided = undecided;
+    }
+
+    /** An index that every entry so far is at or below. */
+    public long endOfLog() {
+        return undecided.endOfLog();
+    }
+
+    /** Removes prepared parts that the log certainly does not name, now or later. */
+    public void discard(List<PartId> parts) {
+        replica.discard(parts);
+    }
+
+    /** The log names these prepared parts at this index. */
+    public void logged(long logIndex, List<PartId> parts) {
+        replica.judgeAt(logIndex, parts);
+    }
+
+    /** The commit of these prepared parts has an unknown outcome and is not tried again. */
+    public void settleLater(List<PartId> parts) {
+        replica.settleLater(parts);
+    }
+
+    /** Whether the part has been missing for this long, and no live replica has it. */
+    public boolean isUnavailable(PartId part, Duration atLeast) {
+        return fetches.find(part)
+                .filter(fetch -> fetch.isUnavailable()
+                        && context.ticker().nanoTime() - fetch.queuedAtNs() >= atLeast.toNanos())
+                .isPresent();
+    }
+
+    /** The other live replicas. The answer may be a second old. */
+    public List<String> livePeers() {
+        return fetches.peers().of(replica).stream().map(Peers.Peer::replica).toList();
+    }
+
+    /** Asks another replica which parts it has. Empty if it does not answer. */
+    public Set<PartId> localPartsOf(String other) {
+        Optional<Peers.Peer> peer = fetches.peers()
+                .of(replica)
+                .stream()
+                .filter(each -> each.replica().equals(other))
+                .findFirst();
+        if (peer.isEmpty()) {
+            return Set.of();
+        }
+        try {
+            return context.transfers()
+                    .fetchState(peer.get().address(), replica.tableId())
+                    .parts()
+                    .stream()
+                    .map(PartRecord::decode)
+                    .filter(part -> part.state() == PartState.LOCAL)
+                    .map(PartRecord::partId)
+                    .collect(Collectors.toSet());
+        } catch (RefusedException | IOException e) {
+            LOG.debug("Replica {} cannot list its parts of {}: {}", other, replica.path(), e.getMessage());
+            return Set.of();
+        }
+    }
+}

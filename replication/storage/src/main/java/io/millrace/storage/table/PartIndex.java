@@ -1,0 +1,207 @@
+package io.millrace.storage.table;
+
+import io.millrace.coordination.log.PartId;
+import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.store.PartState;
+import io.millrace.storage.store.StoredPart;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The committed parts of one table, for any thread. The monitor guards memory only. A change costs as much as it changes: the list
+ * of visible parts is made when a query asks for it.
+ */
+public final class PartIndex {
+    /** A record, and what queries read if its bytes are here. */
+    record Member(PartRecord record, @Nullable VisiblePart visible) {
+        static Member of(PartRecord record, @Nullable StoredPart stored) {
+            return new Member(record, stored == null ? null
+                    : new VisiblePart(stored, record.fact(), record.origin(), record.changedAtMs()));
+        }
+    }
+
+    private final Map<PartId, Member> members = new HashMap<>();
+    private final NavigableMap<PartPosition, PartRecord> partSet = new TreeMap<>();
+    private final NavigableMap<PartPosition, VisiblePart> visible = new TreeMap<>();
+    private final NavigableMap<PartPosition, PartRecord> standIns = new TreeMap<>();
+    private final Map<String, Integer> partsByPartition = new TreeMap<>();
+    /** For each number of parts, how many table partitions have it. */
+    private final NavigableMap<Integer, Integer> partitionsByParts = new TreeMap<>();
+    private @Nullable PartSet shown;
+    private long rowCount;
+    private long changeCount;
+    private boolean isClosed;
+
+    PartIndex() {}
+
+    /** Removes, then adds, in one step. The caller holds references to all these parts. */
+    void change(Collection<PartId> removed, Collection<Member> added) {
+        PartSet outdated;
+        synchronized (this) {
+            removed.forEach(this::remove);
+            added.forEach(this::add);
+            changeCount++;
+            outdated = shown;
+            shown = null;
+        }
+        if (outdated != null) {
+            outdated.release();
+        }
+    }
+
+    private void add(Member member) {
+        PartRecord record = member.record();
+        PartPosition position = PartPosition.of(record.fact());
+        members.put(record.partId(), member);
+        if (record.state() == PartState.STAND_IN) {
+            standIns.put(position, record);
+        } else {
+            partSet.put(position, record);
+            count(position.partition(), 1);
+        }
+        if (member.visible() != null) {
+            visible.put(position, member.visible());
+            rowCount += record.fact().rowCount();
+        }
+    }
+
+    private void remove(PartId part) {
+        Member member = members.remove(part);
+        if (member == null) {
+            return;
+        }
+        PartPosition position = PartPosition.of(member.record().fact());
+        standIns.remove(position);
+        if (partSet.remove(position) != null) {
+            count(position.partition(), -1);
+        }
+        if (visible.remove(position) != null) {
+            rowCount -= member.record().fact().rowCount();
+        }
+    }
+
+    private void count(String partition, int step) {
+        int after = addTo(partsByPartition, partition, step);
+        if (after != step) {
+            addTo(partitionsByParts, after - step, -1);
+        }
+        if (after != 0) {
+            addTo(partitionsByParts, after, 1);
+        }
+    }
+
+    private static <K> int addTo(Map<K, Integer> counts, K key, int step) {
+        int count = counts.merge(key, step, Integer::sum);
+        if (count == 0) {
+            counts.remove(key);
+        }
+        return count;
+    }
+
+    /** Empty when the table is closed. */
+    synchronized Optional<PartSnapshot> snapshot() {
+        if (isClosed) {
+            return Optional.empty();
+        }
+        if (shown == null) {
+            shown = new PartSet(visible.values());
+        }
+        shown.retain();
+        return Optional.of(new PartSnapshot(shown));
+    }
+
+    /** A snapshot of only these parts, in this order; close it. Empty unless all are visible. */
+    public synchronized Optional<PartSnapshot> snapshotOf(List<PartId> parts) {
+        List<VisiblePart> found = new ArrayList<>();
+        for (PartId part : parts) {
+            Member member = members.get(part);
+            if (member == null || member.visible() == null) {
+                return Optional.empty();
+            }
+            found.add(member.visible());
+        }
+        return Optional.of(new PartSnapshot(new PartSet(found)));
+    }
+
+    synchronized @Nullable StoredPart stored(PartId part) {
+        Member member = members.get(part);
+        return member == null || member.visible() == null ? null : member.visible().stored();
+    }
+
+    /** A part of the set, local or known. */
+    public synchronized Optional<PartRecord> find(PartId part) {
+        return Optional.ofNullable(members.get(part))
+                .map(Member::record)
+                .filter(record -> record.state() != PartState.STAND_IN);
+    }
+
+    synchronized List<PartRecord> partSet() {
+        return List.copyOf(partSet.values());
+    }
+
+    /** The table partitions that have parts in the set, in order. */
+    public synchronized List<String> partitions() {
+        return List.copyOf(partsByPartition.keySet());
+    }
+
+    /** The parts of the set in one table partition, in block order. */
+    public List<PartRecord> inPartition(String partition) {
+        return between(partition, 0, Long.MAX_VALUE);
+    }
+
+    /** The parts of the set that begin in these blocks, in block order. */
+    public synchronized List<PartRecord> between(String partition, long fromBlock, long endBlockExclusive) {
+        return List.copyOf(PartPosition.between(partSet, partition, fromBlock, endBlockExclusive));
+    }
+
+    /** The stand-ins of a known part in block order, if they cover it wholly. Empty otherwise. */
+    public synchronized List<PartRecord> wholeCover(PartId id) {
+        PartRecord part = find(id).orElse(null);
+        if (part == null) {
+            return List.of();
+        }
+        Collection<PartRecord> cover = PartPosition.within(standIns, part.fact());
+        return PartCover.isWhole(part, cover) ? List.copyOf(cover) : List.of();
+    }
+
+    /** The number of parts of the set in the table partition that has most. Cheap enough to ask before each insert. */
+    public synchronized int mostPartsInPartition() {
+        return partitionsByParts.isEmpty() ? 0 : partitionsByParts.lastKey();
+    }
+
+    /** Rises with every change. */
+    public synchronized long changeCount() {
+        return changeCount;
+    }
+
+    synchronized int knownPartCount() {
+        return members.size() - visible.size();
+    }
+
+    synchronized long rowCount() {
+        return rowCount;
+    }
+
+    /** Forgets all parts and releases the table's references to them. */
+    void close() {
+        List<PartId> all;
+        List<VisiblePart> held;
+        synchronized (this) {
+            if (isClosed) {
+                return;
+            }
+            isClosed = true;
+            all = List.copyOf(members.keySet());
+            held = List.copyOf(visible.values());
+        }
+        change(all, List.of());
+        held.forEach(part -> part.stored().release());
+    }
+}
