@@ -162,7 +162,11 @@ storageClause
     | COMMENT STRING # storageComment
     ;
 
-ttlElement: expression (DELETE | TO identifier STRING)? (WHERE aliasedExpression)?;
+ttlElement
+    : expression (ttlGrouping | RECOMPRESS CODEC LPAREN expressionList RPAREN | (DELETE | TO identifier (IF EXISTS)? STRING)? (WHERE aliasedExpression)?)
+    ;
+
+ttlGrouping: GROUP BY expression (COMMA expression)* (SET assignment (COMMA assignment)*)?;
 
 engine: anyIdentifier (LPAREN expressionList? RPAREN)?;
 
@@ -183,6 +187,7 @@ alterAction
     | RENAME COLUMN? ifExists? columnName TO columnName # renameColumn
     | COMMENT COLUMN? ifExists? columnName STRING # commentColumn
     | (MODIFY | ALTER) COLUMN? ifExists? columnName REMOVE columnProperty # removeColumnProperty
+    | MODIFY TTL ttlElement (COMMA ttlElement)* # modifyTtl // before modifyColumn, which would read a column named TTL
     | MODIFY COLUMN? ifExists? columnDefinition columnPlace? # modifyColumn
     | ALTER COLUMN? ifExists? columnName TYPE typeName columnClause* columnPlace? # alterColumnType
     | MODIFY SETTING settingList # modifySetting
@@ -190,7 +195,9 @@ alterAction
     | MODIFY QUERY selectUnion # modifyQuery
     | MODIFY COMMENT STRING # modifyComment
     | MODIFY ORDER BY aliasedExpression # modifyOrderBy
-    | MODIFY TTL ttlElement (COMMA ttlElement)* # modifyTtl
+    | REMOVE TTL # removeTtl
+    | MATERIALIZE TTL (IN PARTITION partition)? # materializeTtl
+    | DROP PART STRING # dropPart
     | DROP PARTITION partition # dropPartition
     | DETACH PARTITION partition # detachPartition
     | ATTACH PARTITION partition # attachPartition
@@ -391,8 +398,8 @@ typeWord
     | COLUMNS | CONSTRAINT | CREATE | CUBE | DATABASE | DATABASES | DATE | DEDUPLICATE | DEFINER | DELAY
     | DELETE | DESCRIBE | DETACH | DROP | EMPTY | ENGINE | ESTIMATE | EVERY | EXCHANGE | EXISTS | EXPLAIN
     | EXTRACT | FIELDS | FOR | FUNCTION | GRANULARITY | ID | IF | INDEX | INSERT | INTERVAL | KEY | KILL
-    | LAST | LEADING | MUTATION | NAMED | NO | OPTIMIZE | OUTER | OVERRIDABLE | PARTITION | PERMANENTLY
-    | PIPELINE | PLAN | POPULATE | PRECISION | PROJECTION | QUERY | REFRESH | RENAME | ROLLUP | SECURITY | SETTING | SHOW
+    | LAST | LEADING | MATERIALIZE | MUTATION | NAMED | NO | OPTIMIZE | OUTER | OVERRIDABLE | PART | PARTITION | PERMANENTLY
+    | PIPELINE | PLAN | POPULATE | PRECISION | PROJECTION | QUERY | RECOMPRESS | REFRESH | RENAME | ROLLUP | SECURITY | SETTING | SHOW
     | SIGNED | SQL | SUBSTRING | SYNC | SYNTAX | SYSTEM | TABLE | TABLES | TEMPORARY | TEST | TIMESTAMP | TO
     | TOTALS | TRAILING | TRIM | TRUNCATE | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
     ;
@@ -410,9 +417,9 @@ freeWord
     | CODEC | COLLECTION | COLUMN | COLUMNS | COMMENT | CONSTRAINT | CREATE | CUBE | DATABASE | DATABASES
     | DATE | DEDUPLICATE | DEFAULT | DEFINER | DELAY | DELETE | DESCRIBE | DETACH | DROP | EMPTY | ENGINE
     | EPHEMERAL | ESTIMATE | EVERY | EXCHANGE | EXISTS | EXPLAIN | EXTRACT | FIELDS | FIRST | FOR | FUNCTION
-    | GRANULARITY | ID | IF | INDEX | INSERT | INTERVAL | KEY | KILL | LAST | LEADING | MATERIALIZED | MODIFY
-    | MUTATION | NAMED | NO | OPTIMIZE | OUTER | OVERRIDABLE | PARTITION | PERMANENTLY | PIPELINE | PLAN
-    | POPULATE | PRECISION | PRIMARY | PROJECTION | QUERY | REFRESH | REMOVE | RENAME | RESET | ROLLUP | SECURITY | SETTING
+    | GRANULARITY | ID | IF | INDEX | INSERT | INTERVAL | KEY | KILL | LAST | LEADING | MATERIALIZE | MATERIALIZED | MODIFY
+    | MUTATION | NAMED | NO | OPTIMIZE | OUTER | OVERRIDABLE | PART | PARTITION | PERMANENTLY | PIPELINE | PLAN
+    | POPULATE | PRECISION | PRIMARY | PROJECTION | QUERY | RECOMPRESS | REFRESH | REMOVE | RENAME | RESET | ROLLUP | SECURITY | SETTING
     | SHOW | SIGNED | SQL | SUBSTRING | SYNC | SYNTAX | SYSTEM | TABLE | TABLES | TEMPORARY | TEST | TIMESTAMP
     | TO | TOTALS | TRAILING | TRIM | TRUNCATE | TTL | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
     ;

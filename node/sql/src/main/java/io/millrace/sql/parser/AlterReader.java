@@ -11,7 +11,9 @@ import io.millrace.sql.grammar.SqlParserGrammar.CommentColumnContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DeleteRowsContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DetachPartitionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropColumnContext;
+import io.millrace.sql.grammar.SqlParserGrammar.DropPartContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropPartitionContext;
+import io.millrace.sql.grammar.SqlParserGrammar.MaterializeTtlContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifyColumnContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifyCommentContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifyOrderByContext;
@@ -20,11 +22,11 @@ import io.millrace.sql.grammar.SqlParserGrammar.ModifySettingContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifyTtlContext;
 import io.millrace.sql.grammar.SqlParserGrammar.PartitionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.RemoveColumnPropertyContext;
+import io.millrace.sql.grammar.SqlParserGrammar.RemoveTtlContext;
 import io.millrace.sql.grammar.SqlParserGrammar.RenameColumnContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ResetSettingContext;
 import io.millrace.sql.grammar.SqlParserGrammar.UpdateRowsContext;
 import io.millrace.sql.syntax.AlterAction;
-import io.millrace.sql.syntax.AlterAction.Assignment;
 import io.millrace.sql.syntax.AlterAction.ColumnProperty;
 import io.millrace.sql.syntax.AlterAction.Place;
 import io.millrace.sql.syntax.DdlStatement.PartitionChoice;
@@ -79,17 +81,16 @@ final class AlterReader {
             case ModifyOrderByContext modify ->
                 new AlterAction.ModifyOrderBy(tree.expressions().aliased(modify.aliasedExpression()));
             case ModifyTtlContext modify -> new AlterAction.ModifyTtl(definitions.ttl(modify.ttlElement()));
-            case DropPartitionContext drop -> new AlterAction.DropPartition(partition(drop.partition()));
+            case RemoveTtlContext _ -> new AlterAction.RemoveTtl();
+case MaterializeTtlContext materialize -> new AlterAction.MaterializeTtl(partitionOrNull(materialize.partition()));
+case DropPartContext drop -> new AlterAction.DropPart(DdlReader.text(drop.STRING()));
+case DropPartitionContext drop -> new AlterAction.DropPartition(partition(drop.partition()));
             case DetachPartitionContext detach -> new AlterAction.DetachPartition(partition(detach.partition()));
             case AttachPartitionContext attach -> new AlterAction.AttachPartition(partition(attach.partition()));
             case DeleteRowsContext delete -> new AlterAction.DeleteRows(partitionOrNull(delete.partition()),
                     tree.expressions().aliased(delete.aliasedExpression()));
             case UpdateRowsContext update -> new AlterAction.UpdateRows(
-                    update.assignment()
-                            .stream()
-                            .map(assignment -> new Assignment(TreeReader.columnName(assignment.columnName()),
-                                    tree.expressions().read(assignment.expression())))
-                            .toList(),
+                    definitions.assignments(update.assignment()),
                     partitionOrNull(update.partition()), tree.expressions().aliased(update.aliasedExpression()));
             default -> throw LiteralReader.unknown(action);
         };

@@ -1,6 +1,7 @@
 package io.millrace.sql.parser;
 
 import io.millrace.sql.grammar.SqlParserGrammar.AliasedExpressionContext;
+import io.millrace.sql.grammar.SqlParserGrammar.AssignmentContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ColumnClauseContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ColumnCodecContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ColumnCommentContext;
@@ -30,6 +31,8 @@ import io.millrace.sql.grammar.SqlParserGrammar.TableElementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TableElementsContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TtlClauseContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TtlElementContext;
+import io.millrace.sql.grammar.SqlParserGrammar.TtlGroupingContext;
+import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
 import io.millrace.sql.syntax.DdlStatement.ConstraintDefinition;
@@ -281,11 +284,18 @@ final class DefinitionReader {
         return contexts.stream().map(this::ttl).toList();
     }
 
-    private TtlElement ttl(TtlElementContext context) {
+    List<AlterAction.Assignment> assignments(List<AssignmentContext> contexts) {
+return contexts.stream().map(each -> new AlterAction.Assignment(TreeReader.columnName(each.columnName()), tree.expressions().read(each.expression()))).toList();
+}
+
+private TtlElement ttl(TtlElementContext context) {
+if (context.RECOMPRESS() != null) { throw SyntaxErrors.notSupported("TTL … RECOMPRESS"); }
+TtlGroupingContext grouping = context.ttlGrouping();
         TtlDestination destination = context.TO() == null ? null
                 : new TtlDestination(TreeReader.identifier(context.identifier()).toUpperCase(Locale.ROOT),
                         DdlReader.text(context.STRING()));
-        return new TtlElement(tree.expressions().read(context.expression()), destination,
-                tree.expressions().orNull(context.aliasedExpression()));
+        return new TtlElement(tree.expressions().read(context.expression()), destination, tree.expressions().orNull(context.aliasedExpression()),
+grouping == null ? List.of() : grouping.expression().stream().map(key -> tree.expressions().read(key)).toList(),
+grouping == null ? List.of() : assignments(grouping.assignment()));
     }
 }

@@ -53,6 +53,13 @@ public sealed interface AlterAction {
         }
     }
 
+    record RemoveTtl() implements AlterAction {}
+
+    /** @param partition null: in all */
+    record MaterializeTtl(@Nullable PartitionChoice partition) implements AlterAction {}
+
+    record DropPart(String name) implements AlterAction {}
+
     record DropPartition(PartitionChoice partition) implements AlterAction {}
 
     record DetachPartition(PartitionChoice partition) implements AlterAction {}

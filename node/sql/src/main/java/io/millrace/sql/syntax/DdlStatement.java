@@ -223,7 +223,9 @@ public sealed interface DdlStatement extends Statement {
      *
      * @param destination where rows are moved ({@code DISK 'x'}); null if they are deleted
      */
-    record TtlElement(Expression expression, @Nullable TtlDestination destination, @Nullable Expression where) {}
+    record TtlElement(Expression expression, @Nullable TtlDestination destination, @Nullable Expression where, List<Expression> groupBy, List<AlterAction.Assignment> assignments) {
+public TtlElement { groupBy = List.copyOf(groupBy); assignments = List.copyOf(assignments); }
+}
 
     record TtlDestination(String kind, String name) {}
 

@@ -312,7 +312,8 @@ final class DdlText {
     }
 
     void ttl(List<TtlElement> elements) {
-        out.lines("TTL", elements, element -> {
+        out.text("TTL ");
+out.joined(elements, element -> {
             expressions.element(element.expression());
             if (element.destination() != null) {
                 out.text(" TO ")
@@ -321,9 +322,14 @@ final class DdlText {
                         .text(SqlText.string(element.destination().name()));
             }
             if (element.where() != null) {
-                out.text(element.destination() == null ? " DELETE WHERE " : " WHERE ");
-                expressions.element(element.where());
-            }
+                out.text(" WHERE "); expressions.element(element.where()); }
+out.text(element.groupBy().isEmpty() ? "" : " GROUP BY ");
+out.joined(element.groupBy(), expressions::element);
+out.text(element.assignments().isEmpty() ? "" : " SET ");
+out.joined(element.assignments(), assignment -> {
+out.text(SqlText.columnName(assignment.column())).text(" = ");
+expressions.element(assignment.value());
+});
         });
     }
 
