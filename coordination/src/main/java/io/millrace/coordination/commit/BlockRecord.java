@@ -3,21 +3,52 @@ package io.millrace.coordination.commit;
 import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.ValueFormat;
 import io.millrace.coordination.log.BlockHash;
+import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.znode.Znode;
+import java.util.List;
 
-/** The value of {@code <table>/blocks/<hash>}. */
-record BlockRecord(String token) {
+/**
+ * The value of {@code <table>/blocks/<hash>}. Older releases write and read only the token.
+ *
+ * @param partitions the table partitions that the block went into; empty if not known
+ * @param dropped    the table partitions where its rows were dropped since
+ * @param firstTxn   the transaction that inserted the block; kept only with {@code dropped}, since that rewrites the znode
+ */
+record BlockRecord(String token, List<String> partitions, List<String> dropped, long firstTxn) {
+
     private static final ValueFormat FORMAT = new ValueFormat("block", 1);
+
+    static BlockRecord of(LogEntry.PartsAdded entry) {
+        return new BlockRecord(entry.token(), entry.parts().stream().map(PartFact::tablePartition).toList(), List.of(),
+                0);
+    }
 
     static String path(TablePath table, BlockHash hash) {
         return table.blocks() + "/" + hash;
     }
 
+    /** The block's place in the window. */
+    static long insertedTxn(Znode znode, String where) {
+        return znode.version() == 0 ? znode.writtenTxn() : decode(znode.text(), where).firstTxn();
+    }
+
     String encode() {
-        return FORMAT.encode(new Fields().with("token", token));
+        Fields fields = new Fields().with("token", token);
+        if (!partitions.isEmpty()) {
+            fields.withStrings("partitions", partitions);
+        }
+        if (!dropped.isEmpty()) {
+            fields.withStrings("dropped", dropped).with("firstTxn", firstTxn);
+        }
+        return FORMAT.encode(fields);
     }
 
     static BlockRecord decode(String text, String where) {
-        return new BlockRecord(FORMAT.decode(text, where).string("token"));
+        Fields fields = FORMAT.decode(text, where);
+        return new BlockRecord(fields.string("token"),
+                fields.has("partitions") ? fields.strings("partitions") : List.of(),
+                fields.has("dropped") ? fields.strings("dropped") : List.of(), fields.longValue("firstTxn", 0));
     }
 }

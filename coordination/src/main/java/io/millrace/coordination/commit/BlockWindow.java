@@ -95,7 +95,7 @@ public final class BlockWindow {
             List<Optional<Znode>> read = znodes.readAll(batch.stream().map(this::path).toList());
             for (int i = 0; i < batch.size(); i++) {
                 String name = batch.get(i);
-                read.get(i).ifPresent(znode -> writtenTxns.put(name, znode.writtenTxn()));
+                read.get(i).ifPresent(znode -> writtenTxns.put(name, BlockRecord.insertedTxn(znode, path(name))));
             }
         }
     }
@@ -111,7 +111,7 @@ public final class BlockWindow {
             List<Optional<Znode>> read = znodes.readAll(batch.stream().map(this::path).toList());
             for (int i = 0; i < batch.size(); i++) {
                 String name = batch.get(i);
-                Long now = read.get(i).map(Znode::writtenTxn).orElse(null);
+                Long now = read.get(i).map(znode -> BlockRecord.insertedTxn(znode, path(name))).orElse(null);
                 if (now != null && now.equals(writtenTxns.get(name))) {
                     out.add(name);
                 } else if (now != null) {
@@ -126,9 +126,8 @@ public final class BlockWindow {
 
     private int delete(ZnodeOp sameLife, List<String> names) {
         List<ZnodeOp> ops = new ArrayList<>(List.of(sameLife));
-        // Version 0: a hash is written once; one that was deleted and comes anew just now has it too, and would lose its
-        // place in the window.
-        names.forEach(name -> ops.add(new ZnodeOp.Delete(path(name), 0)));
+        // A hash that was deleted and comes anew just now loses its place in the window: no version tells it from the old one.
+        names.forEach(name -> ops.add(new ZnodeOp.Delete(path(name), Znodes.ANY_VERSION)));
         try {
             znodes.multi(ops);
             return names.size();

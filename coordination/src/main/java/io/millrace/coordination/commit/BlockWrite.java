@@ -84,7 +84,7 @@ final class BlockWrite implements FencedWrite<List<Long>> {
             add(new Role.Head(target), new ZnodeOp.Check(table.log(), head.version()));
             if (target.hash().isPresent()) {
                 add(new Role.Block(i, target), new ZnodeOp.Create(BlockRecord.path(table, target.hash().get()),
-                        new BlockRecord(commit.token()).encode(), CreateMode.PERSISTENT));
+                        BlockRecord.of(target.entry()).encode(), CreateMode.PERSISTENT));
             }
             add(new Role.Entry(target), new ZnodeOp.Create(
                     head.value().directory(table) + "/" + LogIndexes.ENTRY_PREFIX, LogEntryCodec.encode(target.entry()),

@@ -311,11 +311,11 @@ public final class Committer {
                 // It has left the window since, or this server does not see it yet: try again.
                 return Optional.empty();
             }
-            String token = BlockRecord.decode(existing.get().text(), path).token();
-            if (token.equals(commit.token())) {
+            BlockRecord found = BlockRecord.decode(existing.get().text(), path);
+            if (found.token().equals(commit.token())) {
                 return Optional.of(appliedBefore());
             }
-            results.set(block.targetIndex(), new TargetResult.AlreadyThere(token));
+            results.set(block.targetIndex(), new TargetResult.AlreadyThere(found.token(), found.dropped()));
             return Optional.empty();
         }
 
@@ -327,9 +327,10 @@ public final class Committer {
                 if (results.get(i) == null && target.hash().isPresent()) {
                     String path = BlockRecord.path(target.table(), target.hash().get());
                     int at = i;
-                    readSettled(path).map(block -> BlockRecord.decode(block.text(), path).token())
-                            .filter(token -> !token.equals(commit.token()))
-                            .ifPresent(token -> results.set(at, new TargetResult.AlreadyThere(token)));
+                    readSettled(path).map(block -> BlockRecord.decode(block.text(), path))
+                            .filter(found -> !found.token().equals(commit.token()))
+                            .ifPresent(found -> results.set(at,
+                                    new TargetResult.AlreadyThere(found.token(), found.dropped())));
                 }
             }
             return committed(fence.settle(write()::find, deadline)

@@ -7,7 +7,8 @@
  *
  * <h2>Layout</h2>
  * <pre>
- * &lt;table&gt;/blocks/&lt;hash&gt;   persistent   block/1: token. The dedup window, oldest first by transaction number
+ * &lt;table&gt;/blocks/&lt;hash&gt;   persistent   block/1: token; optional: partitions, dropped, firstTxn.
+ *                                      The dedup window, oldest first by the transaction that inserted the block
  * </pre>
  * and the ledgers, log heads, log entries, structure and schema of the packages of those names.
  *
@@ -39,8 +40,9 @@
  *
  * <h2>Guarantees</h2>
  * All targets get the block and all ledgers advance, or nothing happens. A commit is applied at most once, however often
- * it is sent; see the fence package for the argument. A block hash goes with its part: the change that drops the part
- * deletes the hash in the same multi.
+ * it is sent; see the fence package for the argument. A block hash goes with its rows: after a drop,
+ * {@link DroppedBlocks} deletes it. If the block still has rows in other table partitions, the hash stays and lists the dropped ones.
+ * Whoever repeats the block then inserts the rows of these alone, each partition under a hash of its own.
  *
  * <h2>After a lost reply</h2>
  * The fence is raised, then the log of the first target is searched for the token above the index that was known before

@@ -30,9 +30,9 @@ final class Alteration {
             case AlterAction.ModifyOrderBy a -> throw unsupported("MODIFY ORDER BY");
             case AlterAction.ModifyTtl a -> throw unsupported("MODIFY TTL");
             case AlterAction.RemoveTtl a -> throw unsupported("REMOVE TTL");
-case AlterAction.MaterializeTtl a -> throw unsupported("MATERIALIZE TTL");
-case AlterAction.DropPart a -> throw unsupported("DROP PART");
-case AlterAction.DropPartition a -> throw unsupported("DROP PARTITION");
+            case AlterAction.MaterializeTtl a -> throw unsupported("MATERIALIZE TTL");
+            case AlterAction.DropPart a -> throw unsupported("DROP PART");
+            case AlterAction.DropPartition a -> throw unsupported("DROP PARTITION");
             case AlterAction.DetachPartition a -> throw unsupported("DETACH PARTITION");
             case AlterAction.AttachPartition a -> throw unsupported("ATTACH PARTITION");
             case AlterAction.DeleteRows a -> throw unsupported("DELETE");

@@ -82,9 +82,10 @@ final class AlterReader {
                 new AlterAction.ModifyOrderBy(tree.expressions().aliased(modify.aliasedExpression()));
             case ModifyTtlContext modify -> new AlterAction.ModifyTtl(definitions.ttl(modify.ttlElement()));
             case RemoveTtlContext _ -> new AlterAction.RemoveTtl();
-case MaterializeTtlContext materialize -> new AlterAction.MaterializeTtl(partitionOrNull(materialize.partition()));
-case DropPartContext drop -> new AlterAction.DropPart(DdlReader.text(drop.STRING()));
-case DropPartitionContext drop -> new AlterAction.DropPartition(partition(drop.partition()));
+            case MaterializeTtlContext materialize ->
+                new AlterAction.MaterializeTtl(partitionOrNull(materialize.partition()));
+            case DropPartContext drop -> new AlterAction.DropPart(DdlReader.text(drop.STRING()));
+            case DropPartitionContext drop -> new AlterAction.DropPartition(partition(drop.partition()));
             case DetachPartitionContext detach -> new AlterAction.DetachPartition(partition(detach.partition()));
             case AttachPartitionContext attach -> new AlterAction.AttachPartition(partition(attach.partition()));
             case DeleteRowsContext delete -> new AlterAction.DeleteRows(partitionOrNull(delete.partition()),

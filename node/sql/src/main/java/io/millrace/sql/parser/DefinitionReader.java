@@ -285,17 +285,24 @@ final class DefinitionReader {
     }
 
     List<AlterAction.Assignment> assignments(List<AssignmentContext> contexts) {
-return contexts.stream().map(each -> new AlterAction.Assignment(TreeReader.columnName(each.columnName()), tree.expressions().read(each.expression()))).toList();
-}
+        return contexts.stream()
+                .map(each -> new AlterAction.Assignment(TreeReader.columnName(each.columnName()),
+                        tree.expressions().read(each.expression())))
+                .toList();
+    }
 
-private TtlElement ttl(TtlElementContext context) {
-if (context.RECOMPRESS() != null) { throw SyntaxErrors.notSupported("TTL … RECOMPRESS"); }
-TtlGroupingContext grouping = context.ttlGrouping();
+    private TtlElement ttl(TtlElementContext context) {
+        if (context.RECOMPRESS() != null) {
+            throw SyntaxErrors.notSupported("TTL … RECOMPRESS");
+        }
+        TtlGroupingContext grouping = context.ttlGrouping();
         TtlDestination destination = context.TO() == null ? null
                 : new TtlDestination(TreeReader.identifier(context.identifier()).toUpperCase(Locale.ROOT),
                         DdlReader.text(context.STRING()));
-        return new TtlElement(tree.expressions().read(context.expression()), destination, tree.expressions().orNull(context.aliasedExpression()),
-grouping == null ? List.of() : grouping.expression().stream().map(key -> tree.expressions().read(key)).toList(),
-grouping == null ? List.of() : assignments(grouping.assignment()));
+        return new TtlElement(tree.expressions().read(context.expression()), destination,
+                tree.expressions().orNull(context.aliasedExpression()),
+                grouping == null ? List.of()
+                        : grouping.expression().stream().map(key -> tree.expressions().read(key)).toList(),
+                grouping == null ? List.of() : assignments(grouping.assignment()));
     }
 }

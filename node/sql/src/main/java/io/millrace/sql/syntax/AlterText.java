@@ -72,9 +72,9 @@ final class AlterText {
                 ddl.ttl(modify.ttl());
             }
             case AlterAction.RemoveTtl _ -> out.text("REMOVE TTL");
-case AlterAction.MaterializeTtl materialize -> { out.text("MATERIALIZE TTL"); in(materialize.partition()); }
-case AlterAction.DropPart drop -> out.text("DROP PART ").text(SqlText.string(drop.name()));
-case AlterAction.DropPartition drop -> partition("DROP ", drop.partition());
+            case AlterAction.MaterializeTtl materialize -> { out.text("MATERIALIZE TTL"); in(materialize.partition()); }
+            case AlterAction.DropPart drop -> out.text("DROP PART ").text(SqlText.string(drop.name()));
+            case AlterAction.DropPartition drop -> partition("DROP ", drop.partition());
             case AlterAction.DetachPartition detach -> partition("DETACH ", detach.partition());
             case AlterAction.AttachPartition attach -> partition("ATTACH ", attach.partition());
             case AlterAction.DeleteRows delete -> {

@@ -223,9 +223,13 @@ public sealed interface DdlStatement extends Statement {
      *
      * @param destination where rows are moved ({@code DISK 'x'}); null if they are deleted
      */
-    record TtlElement(Expression expression, @Nullable TtlDestination destination, @Nullable Expression where, List<Expression> groupBy, List<AlterAction.Assignment> assignments) {
-public TtlElement { groupBy = List.copyOf(groupBy); assignments = List.copyOf(assignments); }
-}
+    record TtlElement(Expression expression, @Nullable TtlDestination destination, @Nullable Expression where,
+            List<Expression> groupBy, List<AlterAction.Assignment> assignments) {
+        public TtlElement {
+            groupBy = List.copyOf(groupBy);
+            assignments = List.copyOf(assignments);
+        }
+    }
 
     record TtlDestination(String kind, String name) {}
 

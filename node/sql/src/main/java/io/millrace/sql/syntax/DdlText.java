@@ -313,7 +313,7 @@ final class DdlText {
 
     void ttl(List<TtlElement> elements) {
         out.text("TTL ");
-out.joined(elements, element -> {
+        out.joined(elements, element -> {
             expressions.element(element.expression());
             if (element.destination() != null) {
                 out.text(" TO ")
@@ -322,14 +322,16 @@ out.joined(elements, element -> {
                         .text(SqlText.string(element.destination().name()));
             }
             if (element.where() != null) {
-                out.text(" WHERE "); expressions.element(element.where()); }
-out.text(element.groupBy().isEmpty() ? "" : " GROUP BY ");
-out.joined(element.groupBy(), expressions::element);
-out.text(element.assignments().isEmpty() ? "" : " SET ");
-out.joined(element.assignments(), assignment -> {
-out.text(SqlText.columnName(assignment.column())).text(" = ");
-expressions.element(assignment.value());
-});
+                out.text(" WHERE ");
+                expressions.element(element.where());
+            }
+            out.text(element.groupBy().isEmpty() ? "" : " GROUP BY ");
+            out.joined(element.groupBy(), expressions::element);
+            out.text(element.assignments().isEmpty() ? "" : " SET ");
+            out.joined(element.assignments(), assignment -> {
+                out.text(SqlText.columnName(assignment.column())).text(" = ");
+                expressions.element(assignment.value());
+            });
         });
     }
 

@@ -1,0 +1,153 @@
+package io.millrace.coordination.commit;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.log.IndexedEntry;
+import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.log.LogReader;
+import io.millrace.coordination.log.LogTruncatedException;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.TableLog;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.znode.Znode;
+import io.millrace.coordination.znode.ZnodeConflictException;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+
+/**
+ * Takes dropped rows out of a table's dedup window, so that they can be inserted again. Called after the drop is in the log: a hash
+ * that went first would let a repeated insert double rows. Harmless to repeat. Stateless; for any thread.
+ */
+public final class DroppedBlocks {
+
+    private static final int BATCH = 100;
+
+    private final Znodes znodes;
+    private final WriterFence fence;
+    private final TablePath table;
+
+    private record Hash(String path, BlockRecord block, int version, long insertedTxn) {}
+
+    public DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table) {
+        this.znodes = znodes;
+        this.fence = fence;
+        this.table = table;
+    }
+
+    /**
+     * After a drop of a table partition, or of all.
+     *
+     * @param partition empty for all
+     * @param upToIndex what was inserted up to this log index is gone
+     * @param dropped   the dropped parts; they may hold later inserts too
+     * @throws RetriableException not done, or only in part
+     */
+    public void forgetPartition(Optional<String> partition, long upToIndex, List<PartFact> dropped) {
+        // The window first: then the log has the entry of every hash that was read.
+        List<Hash> hashes = window();
+        Map<List<String>, List<String>> later = droppedOfLogged(upToIndex, dropped);
+        List<ZnodeOp> ops = new ArrayList<>();
+        for (Hash hash : hashes) {
+            List<String> all = hash.block().partitions();
+            List<String> gone = later.get(List.of(hash.path(), hash.block().token()));
+            if (gone != null) {
+                forget(hash, gone, ops);
+            } else if (partition.isEmpty()) {
+                ops.add(new ZnodeOp.Delete(hash.path(), hash.version()));
+            } else if (all.isEmpty() || all.contains(partition.get())) {
+                forget(hash, List.of(partition.get()), ops);
+            }
+        }
+        write(ops);
+    }
+
+    /** After a drop of one part. Only the log tells which blocks it had, so hashes that are older than the log stay. */
+    public void forgetPart(PartFact part) {
+        List<Hash> hashes = window();
+        Map<List<String>, List<String>> logged;
+        try {
+            logged = droppedOfLogged(part.minBlock() - 1, List.of(part));
+        } catch (LogTruncatedException e) {
+            logged = droppedOfLogged(e.firstKeptIndex() - 1, List.of(part));
+        }
+        List<ZnodeOp> ops = new ArrayList<>();
+        for (Hash hash : hashes) {
+            forget(hash, logged.getOrDefault(List.of(hash.path(), hash.block().token()), List.of()), ops);
+        }
+        write(ops);
+    }
+
+    private static void forget(Hash hash, List<String> gone, List<ZnodeOp> ops) {
+        BlockRecord block = hash.block();
+        if (block.dropped().containsAll(gone)) {
+            return;
+        }
+        // A hash that was marked before stays: some of its rows may have been inserted again.
+        if (block.dropped().isEmpty() && !block.partitions().isEmpty() && gone.containsAll(block.partitions())) {
+            ops.add(new ZnodeOp.Delete(hash.path(), hash.version()));
+        } else {
+            List<String> dropped = Stream.concat(block.dropped().stream(), gone.stream()).distinct().toList();
+            ops.add(new ZnodeOp.SetData(hash.path(),
+                    new BlockRecord(block.token(), block.partitions(), dropped, hash.insertedTxn()).encode(),
+                    hash.version()));
+        }
+    }
+
+    private List<Hash> window() {
+        List<Hash> hashes = new ArrayList<>();
+        for (List<String> paths : batches(
+                znodes.children(table.blocks()).stream().map(name -> table.blocks() + "/" + name).toList())) {
+            List<Optional<Znode>> read = znodes.readAll(paths);
+            for (int i = 0; i < paths.size(); i++) {
+                String path = paths.get(i);
+                read.get(i)
+                        .ifPresent(znode -> hashes.add(
+                                new Hash(path, BlockRecord.decode(znode.text(), path), znode.version(),
+                                        BlockRecord.insertedTxn(znode, path))));
+            }
+        }
+        return hashes;
+    }
+
+    /** For each later insert, by the path of its hash and its token: the table partitions where the dropped parts had its rows. */
+    private Map<List<String>, List<String>> droppedOfLogged(long fromIndexExclusive, List<PartFact> dropped) {
+        List<PartFact> recent = dropped.stream().filter(part -> part.maxBlock() > fromIndexExclusive).toList();
+        Map<List<String>, List<String>> found = new HashMap<>();
+        LogReader log = new TableLog(znodes, table).newReader();
+        List<IndexedEntry> entries = log.read(fromIndexExclusive, BATCH);
+        while (!entries.isEmpty()) {
+            for (IndexedEntry each : entries) {
+                if (each.entry() instanceof LogEntry.PartsAdded added && added.blockHash().isPresent()) {
+                    found.put(List.of(BlockRecord.path(table, added.blockHash().get()), added.token()),
+                            recent.stream()
+                                    .filter(part -> part.minBlock() <= each.index() && each.index() <= part.maxBlock())
+                                    .map(PartFact::tablePartition)
+                                    .filter(BlockRecord.of(added).partitions()::contains)
+                                    .toList());
+                }
+            }
+            entries = log.isAtEnd() ? List.of() : log.read(entries.getLast().index(), BATCH);
+        }
+        return found;
+    }
+
+    private void write(List<ZnodeOp> ops) {
+        try {
+            batches(ops).forEach(fence::writeOnce);
+        } catch (ZnodeConflictException | UnknownOutcomeException e) {
+            throw new RetriableException("the dedup window of " + table + " could not be updated", e);
+        }
+    }
+
+    private static <T> List<List<T>> batches(List<T> all) {
+        return all.stream().gather(Gatherers.windowFixed(BATCH)).toList();
+    }
+}

@@ -1,0 +1,111 @@
+package io.millrace.coordination.commit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.log.BlockHash;
+import io.millrace.coordination.log.ContentChecksum;
+import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.memory.ManualTicker;
+import io.millrace.coordination.memory.MemoryZnodes;
+import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.table.TableSchema;
+import io.millrace.coordination.table.Tables;
+import io.millrace.coordination.znode.ZnodeOp;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Which hashes a drop takes out of the window. */
+class DroppedBlocksTest {
+
+    private static final TablePath TABLE = new TablePath("/tables/t/01");
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private final MemoryZnodes znodes = new MemoryZooKeeper(InstantSource.fixed(Instant.EPOCH)).connect();
+    private final WriterFence fence = WriterFence.open(znodes, new ManualTicker(), "n1", "disk", "run", TIMEOUT);
+    private final Committer committer = new Committer(znodes, fence, TIMEOUT, _ -> {});
+    private final DroppedBlocks blocks = new DroppedBlocks(znodes, fence, TABLE);
+    private int ids;
+
+    @BeforeEach
+    void table() {
+        new Tables(znodes).create(TABLE, "i", new TableSchema(0, ""));
+    }
+
+    private PartFact part(String partition) {
+        return PartFact.inserted(new PartId(0, ++ids), partition, 1, 1, new ContentChecksum(1, 1), "f", 0, List.of());
+    }
+
+    private TargetResult commit(long hash, String... partitions) {
+        String token = "t" + ++ids;
+        CommitOutcome outcome = committer.commit(new BlockCommit(token, List.of(), List.of(new TargetCommit(TABLE,
+                new LogEntry.PartsAdded(token, "r1", "", 0, Optional.of(new BlockHash(0, hash)),
+                        Stream.of(partitions).map(this::part).toList())))));
+        return outcome instanceof CommitOutcome.Committed c ? c.targets().getFirst()
+                : ((CommitOutcome.Duplicate) outcome).targets().getFirst();
+    }
+
+    private long insert(long hash, String... partitions) {
+        return ((TargetResult.Logged) commit(hash, partitions)).logIndex();
+    }
+
+    private List<String> droppedOf(long hash) {
+        return ((TargetResult.AlreadyThere) commit(hash, "a")).droppedPartitions();
+    }
+
+    private List<Long> window() {
+        return znodes.children(TABLE.blocks()).stream().map(name -> BlockHash.parse(name).low()).sorted().toList();
+    }
+
+    @Test
+    void hashesOfOtherPartitionsStay() {
+        insert(1, "a");
+        insert(2, "b");
+        blocks.forgetPartition(Optional.of("a"), insert(3, "a", "b"), List.of());
+        assertThat(window()).containsExactly(2L, 3L);
+        assertThat(droppedOf(2)).isEmpty();
+        assertThat(droppedOf(3)).containsExactly("a");
+    }
+
+    @Test
+    void anInsertDuringTheDropKeepsItsHashOnlyIfItKeepsItsRows() {
+        long start = insert(1, "a");
+        long dropped = insert(2, "a");
+        insert(3, "a");
+        blocks.forgetPartition(Optional.empty(), start, List.of(part("a").at(dropped)));
+        assertThat(window()).containsExactly(3L);
+    }
+
+    @Test
+    void aPartTakesOnlyItsOwnHashes() {
+        insert(1, "a");
+        long dropped = insert(2, "a");
+        insert(3, "a");
+        blocks.forgetPart(part("a").at(dropped));
+        assertThat(window()).containsExactly(1L, 3L);
+    }
+
+    @Test
+    void aHashOfAnOlderReleaseIsMarkedAndKeepsItsAge() {
+        ValueFormat released = new ValueFormat("block", 1);
+        String path = BlockRecord.path(TABLE, new BlockHash(0, 1));
+        znodes.multi(List.of(new ZnodeOp.Create(path, released.encode(new Fields().with("token", "old")),
+                ZnodeOp.CreateMode.PERSISTENT)));
+        blocks.forgetPartition(Optional.of("a"), insert(2, "b"), List.of());
+        assertThat(droppedOf(1)).containsExactly("a");
+        assertThat(released.decode(znodes.read(path).orElseThrow().text(), path).string("token")).isEqualTo("old");
+        new BlockWindow(znodes, TABLE, 1).prune();
+        assertThat(window()).containsExactly(2L);
+    }
+}
