@@ -134,7 +134,13 @@ public final class Completion {
         boolean isMergeTree = EngineName.find(engine.name())
                 .filter(name -> name.kind().has(TableKind.Feature.PARTS))
                 .isPresent();
-        boolean hasOldSyntax = engine.argumentList().size() >= 3;
+        boolean hasOldSyntax = false;
+        if (isMergeTree) {
+            EngineArguments arguments = EngineArguments.of(engine);
+            arguments.checkSyntax(engine.name(),
+                    s.orderBy() != null || s.primaryKey() != null || s.partitionBy() != null);
+            hasOldSyntax = !arguments.oldSyntax().isEmpty();
+        }
         DdlStatement.Key key = s.orderBy() != null || !isMergeTree || hasOldSyntax ? s.orderBy()
                 : s.primaryKey() != null ? s.primaryKey() : DdlStatement.Key.NONE;
         return new DdlStatement.Storage(engine, s.partitionBy(), s.primaryKey(), key, s.sampleBy(), s.ttl(),

@@ -10,16 +10,38 @@ import java.util.stream.Stream;
 public enum EngineName {
     MERGE_TREE("MergeTree", TableKind.MERGE_TREE),
     REPLICATED_MERGE_TREE("ReplicatedMergeTree", TableKind.MERGE_TREE),
+    REPLACING("ReplacingMergeTree", MergeVariant.REPLACING),
+    REPLICATED_REPLACING("ReplicatedReplacingMergeTree", MergeVariant.REPLACING),
+    SUMMING("SummingMergeTree", MergeVariant.SUMMING),
+    REPLICATED_SUMMING("ReplicatedSummingMergeTree", MergeVariant.SUMMING),
+    AGGREGATING("AggregatingMergeTree", MergeVariant.AGGREGATING),
+    REPLICATED_AGGREGATING("ReplicatedAggregatingMergeTree", MergeVariant.AGGREGATING),
+    COLLAPSING("CollapsingMergeTree", MergeVariant.COLLAPSING),
+    REPLICATED_COLLAPSING("ReplicatedCollapsingMergeTree", MergeVariant.COLLAPSING),
+    VERSIONED_COLLAPSING("VersionedCollapsingMergeTree", MergeVariant.VERSIONED_COLLAPSING),
+    REPLICATED_VERSIONED_COLLAPSING("ReplicatedVersionedCollapsingMergeTree", MergeVariant.VERSIONED_COLLAPSING),
     KAFKA("Kafka", TableKind.KAFKA),
     NULL("Null", TableKind.NULL),
     MEMORY("Memory", TableKind.MEMORY);
 
     private final String text;
     private final TableKind kind;
+    private final MergeVariant variant;
 
     EngineName(String text, TableKind kind) {
         this.text = text;
         this.kind = kind;
+        this.variant = MergeVariant.PLAIN;
+    }
+
+    EngineName(String text, MergeVariant variant) {
+        this.text = text;
+        this.kind = TableKind.MERGE_TREE;
+        this.variant = variant;
+    }
+
+    MergeVariant variant() {
+        return variant;
     }
 
     public String text() {

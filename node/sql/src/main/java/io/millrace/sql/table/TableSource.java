@@ -1,5 +1,6 @@
 package io.millrace.sql.table;
 
+import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import java.util.Optional;
 
@@ -17,6 +18,16 @@ public interface TableSource {
 
     /** The row count, when it is known exactly without reading: lets {@code count()} answer at once. */
     default Optional<Long> exactRowCount() {
+        return Optional.empty();
+    }
+
+    /** Whether a scan may be {@linkplain ScanRequest#isFinal final}. */
+    default boolean supportsFinal() {
+        return false;
+    }
+
+    /** The table that holds the rows of a materialized view. */
+    default Optional<QualifiedName> target() {
         return Optional.empty();
     }
 

@@ -29,7 +29,7 @@ public final class RowPartitions {
     }
 
     /** The rows of one of the {@link #ids}, in order; null for all rows of the block. */
-    int @Nullable [] rowsOf(int id) {
+    public int @Nullable [] rowsOf(int id) {
         int[] all = partitions;
         if (all == null) {
             return null;

@@ -10,6 +10,7 @@ import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Blocks of one granule each, part after part. Owned by one thread; valid while its snapshot is open. */
@@ -31,6 +32,11 @@ public final class TableScan {
         this.request = request;
         this.tasks = tasks;
         this.schema = new Schema(request.columns().stream().map(c -> new Field(c.name(), c.type())).toList());
+    }
+
+    /** One granule, whatever the request's pruner says. The caller holds a snapshot with the part. */
+    public static Block readGranule(ReadRequest request, VisiblePart part, int granule) {
+        return Objects.requireNonNull(new TableScan(request, List.of(new Task(part, new int[] {granule}))).next());
     }
 
     public Schema schema() {

@@ -62,7 +62,7 @@ final class MergeTreeEngine implements TableEngine {
         MergeTreeDefinition meaning = meaning();
         requireOwnPath(after, meaning);
         TableDefinition definition = describe();
-        checkWritable();
+        meaning.variant().check(compileKeys().keyColumns(), isNew);
         Definitions.checkColumns(definition, services);
         new AddedColumns(entry, meaning.layout(), services.contexts()); // as every node will make them
         if (isNew) {
@@ -117,7 +117,7 @@ final class MergeTreeEngine implements TableEngine {
                             SqlText.format(entry.create())));
         }
         source = new MergeTreeSource(meaning, describe(), replica,
-                new AddedColumns(entry, meaning.layout(), services.contexts()));
+                new AddedColumns(entry, meaning.layout(), services.contexts()), this::compileKeys);
     }
 
     @Override

@@ -2,9 +2,11 @@ package io.millrace.server.table.mergetree;
 
 import io.millrace.coordination.table.TablePath;
 import io.millrace.server.catalog.CatalogColumn;
+import io.millrace.server.catalog.EngineArguments;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.table.definition.Macros;
+import io.millrace.server.table.family.VariantDefinition;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
@@ -13,11 +15,11 @@ import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public record MergeTreeDefinition(TablePath path, String replica, List<Expression> sortingKey,
         List<Expression> primaryKey,
         List<Expression> partitionKey, TableLayout layout, boolean isDeduplicating, boolean allowsNullableKey,
-        List<Boolean> descending) {
+        List<Boolean> descending, VariantDefinition variant) {
     public MergeTreeDefinition {
         sortingKey = List.copyOf(sortingKey);
         primaryKey = List.copyOf(primaryKey);
@@ -45,23 +47,27 @@ public record MergeTreeDefinition(TablePath path, String replica, List<Expressio
 
     public static MergeTreeDefinition of(TableEntry table, Macros macros) {
         DdlStatement.Engine engine = table.engine().orElseThrow();
-        List<Expression> arguments = engine.argumentList();
+        EngineArguments arguments = EngineArguments.of(engine);
         boolean isReplicated = engine.name().startsWith("Replicated");
-        boolean hasPath = isReplicated && !arguments.isEmpty();
-        if (hasPath && arguments.size() < 2) {
+        boolean hasPath = !arguments.replication().isEmpty();
+        if (hasPath && arguments.replication().size() < 2) {
             throw new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
                     "Expected two string literal arguments: zookeeper_path and replica_name, in table "
                             + table.name());
         }
-        String replica = hasPath ? macros.expand(Settings.text(arguments.get(1)), table) : macros.replica();
-        Keys keys = Keys.of(table, hasPath ? arguments.subList(2, arguments.size()) : arguments);
-        TableLayout layout = layout(table, keys.sorting());
+        String replica = hasPath ? macros.expand(Settings.text(arguments.replication().get(1)), table)
+                : macros.replica();
+        Keys keys = Keys.of(table, arguments.oldSyntax());
+        VariantDefinition variant = new VariantDefinition(table, arguments,
+                table.columns().stream().filter(MergeTreeDefinition::isStored).toList());
+        List<Expression> sorting = variant.sortingKey(keys.sorting());
+        TableLayout layout = layout(table, sorting);
         requireColumns(table, keys);
-        return new MergeTreeDefinition(pathOf(table, macros), replica, keys.sorting(), keys.primary(), keys.partition(),
+        return new MergeTreeDefinition(pathOf(table, macros), replica, sorting, keys.primary(), keys.partition(),
                 layout, isDeduplicating(table, isReplicated),
                 Set.of("1", "true")
                         .contains(Settings.texts(table.storage().settings()).getOrDefault("allow_nullable_key", "0")),
-                descending(table, keys.sorting().size()));
+                descending(table, sorting.size()), variant);
     }
 
     /** The table's log in ZooKeeper, if it can be told: also of a table whose definition is wrong otherwise. */
@@ -78,16 +84,15 @@ public record MergeTreeDefinition(TablePath path, String replica, List<Expressio
 
     private static TablePath pathOf(TableEntry table, Macros macros) {
         DdlStatement.Engine engine = table.engine().orElseThrow();
-        return engine.name().startsWith("Replicated") && !engine.argumentList().isEmpty()
+        return !EngineArguments.of(engine).replication().isEmpty()
                 ? path(macros.expand(Settings.text(engine.argumentList().getFirst()), table))
                 : TablePath.of(table.uuid(), macros.shard());
     }
 
     private static List<Boolean> descending(TableEntry table, int size) {
         DdlStatement.Key orderBy = table.storage().orderBy();
-        return orderBy == null
-                ? Collections.nCopies(size, false)
-                : orderBy.elements().stream().map(DdlStatement.KeyElement::descending).toList();
+        List<DdlStatement.KeyElement> written = orderBy == null ? List.of() : orderBy.elements();
+        return IntStream.range(0, size).mapToObj(i -> i < written.size() && written.get(i).descending()).toList();
     }
 
     private static TablePath path(String written) {

@@ -1,7 +1,10 @@
 package io.millrace.server.table.mergetree;
 
 import io.millrace.coordination.log.SourceRange;
+import io.millrace.server.table.family.InsertMerge;
+import io.millrace.server.table.family.KeyRule;
 import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.table.InsertRows;
@@ -16,7 +19,10 @@ import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.state.StateType;
 import io.millrace.values.type.tuple.TupleType;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** Computes key and table partitions of rows for one MergeTree table. Immutable; any thread. */
@@ -24,6 +30,7 @@ public final class MergeTreeRows {
     private final MergeTreeDefinition meaning;
     private final CompiledExpressions sorting;
     private final CompiledExpressions partition;
+    private final Optional<KeyRule> rule;
 
     /** @throws UserException when a key expression is wrong for the table's columns */
     public MergeTreeRows(MergeTreeDefinition meaning, Supplier<QueryContext> contexts) {
@@ -43,6 +50,36 @@ public final class MergeTreeRows {
         types(partition.fields()).stream().filter(MergeTreeRows::hasTuple).forEach(PartitionIds::checkType);
         sorting.fields().forEach(MergeTreeRows::refuseStates);
         partition.fields().forEach(MergeTreeRows::refuseStates);
+        this.rule = meaning.variant().rule(keyColumns());
+    }
+
+    /** What becomes of rows with equal keys; empty if the table keeps them all. */
+    public Optional<KeyRule> rule() {
+        return rule;
+    }
+
+    /** The rows after the table's rule. */
+    public InsertRows merged(InsertRows rows) {
+        return rule.isEmpty() ? rows : InsertMerge.apply(rule.get(), rows);
+    }
+
+    /** The columns that the sorting key or the partition key reads. */
+    public Set<String> keyColumns() {
+        Set<String> names = new HashSet<>(sortingColumns());
+        names.addAll(partition.requiredColumns());
+        return names;
+    }
+
+    Set<String> sortingColumns() {
+        return sorting.requiredColumns();
+    }
+
+    /** Whether rows with one sorting key are always in one table partition. */
+    boolean isPartitionGivenByKey() {
+        return meaning.sortingKey().containsAll(meaning.partitionKey())
+                || partition.requiredColumns()
+                        .stream()
+                        .allMatch(name -> meaning.sortingKey().contains(Expression.Identifier.of(name)));
     }
 
     private static void refuseStates(Field key) {
@@ -59,10 +96,7 @@ public final class MergeTreeRows {
 
     /** @param maxPartitions table partitions that one block may touch; 0 is no limit */
     public InsertRows of(Block stored, List<SourceRange> ranges, long maxPartitions) {
-        List<Field> keys = sorting.fields();
-        SortKey key = keys.isEmpty()
-                ? SortKey.NONE
-                : new SortKey(meaning.layout().sortingKey(), types(keys), sorting.apply(stored), meaning.descending());
+        SortKey key = sortKey(stored);
         List<Field> parts = partition.fields();
         RowPartitions partitions = parts.isEmpty()
                 ? RowPartitions.single(PartitionIds.ALL)
@@ -73,6 +107,12 @@ public final class MergeTreeRows {
                     + " 'max_partitions_per_insert_block'; a large number of partitions is a common misconception");
         }
         return new InsertRows(stored, partitions, key, ranges);
+    }
+
+    SortKey sortKey(Block stored) {
+        List<Field> keys = sorting.fields();
+        return keys.isEmpty() ? SortKey.NONE
+                : new SortKey(meaning.layout().sortingKey(), types(keys), sorting.apply(stored), meaning.descending());
     }
 
     private static List<DataType> types(List<Field> fields) {

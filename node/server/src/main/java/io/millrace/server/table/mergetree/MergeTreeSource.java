@@ -16,8 +16,6 @@ import io.millrace.storage.table.ReadRequest;
 import io.millrace.storage.table.TableScan;
 import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.column.Column;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.util.HashMap;
@@ -25,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,12 @@ import org.jspecify.annotations.Nullable;
  * @param added values of columns that parts are too old to have
  */
 public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition definition, TableReplica replica,
-        AddedColumns added) implements TableSource {
+        AddedColumns added, Supplier<MergeTreeRows> keys) implements TableSource {
+    @Override
+    public boolean supportsFinal() {
+        return !meaning.variant().isPlain();
+    }
+
     @Override
     public Optional<Long> exactRowCount() {
         return Optional.of(replica.storage().rowCount());
@@ -41,31 +46,38 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
 
     @Override
     public BlockStream scan(ScanRequest request, QueryContext context) {
-        if (request.isFinal()) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "FINAL is not supported");
-        }
-        TableLayout layout = meaning.layout();
-        GranulePruner pruner = request.predicate().map(p -> pruner(p, layout)).orElse(GranulePruner.NONE);
         PartSnapshot snapshot = replica.storage().snapshot();
         try {
-            List<TableColumn> columns = added.withRequired(request.columns(), snapshot.parts())
-                    .stream()
-                    .map(name -> Objects.requireNonNull(layout.column(name), name))
-                    .toList();
-            return new Stream(snapshot,
-                    snapshot.scan(
-                            new ReadRequest(columns, pruner, added.constants())),
-                    request.columns(), added, context);
+            if (request.isFinal()) {
+                return new FinalScan(this, snapshot, request, context);
+            }
+            ReadRequest read = readRequest(request.columns(), snapshot.parts(),
+                    pruner(request, meaning.layout(), name -> true));
+            return new Stream(snapshot, snapshot.scan(read), request.columns(), added, context);
         } catch (RuntimeException | Error e) {
             snapshot.close();
             throw e;
         }
     }
 
-    private static GranulePruner pruner(ScanPredicate predicate, TableLayout layout) {
+    /** For the wanted columns, and those that older parts compute them from. */
+    ReadRequest readRequest(List<String> wanted, List<VisiblePart> parts, GranulePruner pruner) {
+        List<TableColumn> columns = added.withRequired(wanted, parts)
+                .stream()
+                .map(name -> Objects.requireNonNull(meaning.layout().column(name), name))
+                .toList();
+        return new ReadRequest(columns, pruner, added.constants());
+    }
+
+    /** @param isUsable whether the ranges of a column may decide */
+    static GranulePruner pruner(ScanRequest request, TableLayout layout, Predicate<String> isUsable) {
+        if (request.predicate().isEmpty()) {
+            return GranulePruner.NONE;
+        }
+        ScanPredicate predicate = request.predicate().get();
         List<TableColumn> looked = layout.columns()
                 .stream()
-                .filter(c -> predicate.columns().contains(c.name()))
+                .filter(c -> predicate.columns().contains(c.name()) && isUsable.test(c.name()))
                 .toList();
         return new GranulePruner() {
             @Override

@@ -1,0 +1,7 @@
+package io.millrace.server.catalog;
+
+/** What an engine does with rows that have the same sorting key. */
+public enum MergeVariant {
+    /** Keeps them all. */
+    PLAIN, REPLACING, SUMMING, AGGREGATING, COLLAPSING, VERSIONED_COLLAPSING
+}
