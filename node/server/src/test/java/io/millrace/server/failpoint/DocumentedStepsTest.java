@@ -37,6 +37,8 @@ final class DocumentedStepsTest {
             new Protocol("follow", "replication/storage/src/main/java/io/millrace/storage/replica",
                     "Steps of following"),
             new Protocol("clone", "replication/storage/src/main/java/io/millrace/storage/replica", "Steps of cloning"),
+            new Protocol("merge", "replication/storage/src/main/java/io/millrace/storage/merging", "Steps of a merge"),
+            new Protocol("drop", "replication/storage/src/main/java/io/millrace/storage/merging", "Steps of a drop"),
             new Protocol("prepare", "replication/storage/src/main/java/io/millrace/storage/store",
                     "Steps of taking in a block's parts"),
             new Protocol("import", "replication/storage/src/main/java/io/millrace/storage/store",
@@ -100,6 +102,8 @@ final class DocumentedStepsTest {
                 .containsEntry("insert", 3)
                 .containsEntry("follow", 4)
                 .containsEntry("clone", 2)
+                .containsEntry("merge", 4)
+                .containsEntry("drop", 2)
                 .containsEntry("prepare", 4)
                 .containsEntry("commit", 5)
                 .containsEntry("ddl", 5)

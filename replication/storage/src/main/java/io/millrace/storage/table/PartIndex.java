@@ -135,6 +135,11 @@ public final class PartIndex {
         return member == null || member.visible() == null ? null : member.visible().stored();
     }
 
+    /** A visible part, for its fact and manifest. To read its rows, take a snapshot. */
+    public synchronized Optional<VisiblePart> describe(PartId part) {
+        return Optional.ofNullable(members.get(part)).map(Member::visible);
+    }
+
     /** A part of the set, local or known. */
     public synchronized Optional<PartRecord> find(PartId part) {
         return Optional.ofNullable(members.get(part))

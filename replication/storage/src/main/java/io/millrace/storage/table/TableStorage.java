@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ public final class TableStorage implements AutoCloseable {
     private volatile TableLayout layout;
     private final Map<PartId, Prepared> prepared = new ConcurrentHashMap<>();
     private final AtomicBoolean isChanging = new AtomicBoolean();
+    private final AtomicLong insertedBytes = new AtomicLong();
     private final PartCover cover = new PartCover();
     private final PartIndex index = new PartIndex();
     private volatile Consumer<String> listener = _ -> {};
@@ -174,6 +176,7 @@ public final class TableStorage implements AutoCloseable {
                 TableStorage owner = owners.get(part.partId());
                 if (owner != null) {
                     owner.adopt(part, token);
+                    owner.insertedBytes.addAndGet(part.manifest().sizeBytes());
                 }
             }
         }
@@ -361,6 +364,11 @@ public final class TableStorage implements AutoCloseable {
     /** Sets the one listener that is told each table partition whose parts have changed. It must not block. */
     public void onChange(Consumer<String> partitionListener) {
         listener = partitionListener;
+    }
+
+    /** The size in memory of the values that were inserted on this node since the last call. */
+    public long takeInsertedBytes() {
+        return insertedBytes.getAndSet(0);
     }
 
     public PartIndex index() {

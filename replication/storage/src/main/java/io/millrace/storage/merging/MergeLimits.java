@@ -1,0 +1,32 @@
+package io.millrace.storage.merging;
+
+import java.time.Duration;
+
+/**
+ * What the background merges of a node may use, and how long they wait for other replicas.
+ *
+ * @param memoryBytes   for one merge
+ * @param takeoverAfter how long a merge is left to each replica that ranks higher
+ * @param copyWait      how long a merge waits until another live replica has all its sources
+ * @param repairAfter   how long a part must be missing before it is made again from its stand-ins
+ */
+public record MergeLimits(int threadCount, long memoryBytes, Duration takeoverAfter, Duration copyWait,
+        Duration repairAfter) {
+    public MergeLimits {
+        if (threadCount < 1 || memoryBytes < 1) {
+            throw new IllegalArgumentException("threadCount=" + threadCount + " memoryBytes=" + memoryBytes);
+        }
+    }
+
+    /** With the usual times. */
+    public static MergeLimits of(int threadCount, long memoryBytes) {
+        return new MergeLimits(threadCount, memoryBytes, Duration.ofSeconds(30), Duration.ofSeconds(20),
+                Duration.ofSeconds(60));
+    }
+
+    /** A quarter of the processors, two to eight threads, which share a quarter of the heap. */
+    public static MergeLimits ofMachine() {
+        int threadCount = Math.clamp(Runtime.getRuntime().availableProcessors() / 4, 2, 8);
+        return of(threadCount, Runtime.getRuntime().maxMemory() / 4 / threadCount);
+    }
+}

@@ -1,0 +1,218 @@
+package io.millrace.storage.merging;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.storage.merge.MergePolicy;
+import io.millrace.storage.merge.MergeProgress;
+import io.millrace.storage.merge.MergeRecipe;
+import io.millrace.storage.merge.MergeRule;
+import io.millrace.storage.merge.MergeSettings;
+import io.millrace.storage.merge.PartMerger;
+import io.millrace.storage.merge.SortedRows;
+import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.store.StoredPart;
+import io.millrace.storage.table.PartIndex;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Runs the merges of one table from claim to commit. For any thread; a call does its work on the caller's thread. */
+final class MergeRunner {
+    /** How long a finished result waits for ZooKeeper. */
+    private static final Duration PUBLISH_TIMEOUT = Duration.ofSeconds(30);
+    /** During heavy inserts a background merge rests after each stretch of work, until a table partition has this many parts. */
+    private static final int URGENT_PARTS = 80;
+    private static final Duration STRETCH = Duration.ofMillis(50);
+    private static final Duration REST = Duration.ofMillis(150);
+
+    /** How a merge ended, unless it failed. */
+    enum Outcome {
+        COMMITTED,
+        /** A source is being merged here, or is not on enough replicas yet. */
+        NOT_NOW,
+        /** Another merge or a drop took a source. */
+        OVERTAKEN
+    }
+
+    private record ExtendedRecipe(MergeRecipe base, MergeRule extraRule) implements MergeRecipe {
+        @Override
+        public TableLayout layout() {
+            return base.layout();
+        }
+
+        @Override
+        public SortedRows read(VisiblePart part) {
+            return base.read(part);
+        }
+
+        @Override
+        public MergeRule rule() {
+            return base.rule().andThen(extraRule);
+        }
+
+        @Override
+        public MergeSettings settings() {
+            return base.settings();
+        }
+    }
+
+    private final MergeContext context;
+    private final TableReplica replica;
+    private final PartIndex index;
+    private final Supplier<MergeRecipe> recipes;
+    private final MergeClaims claims;
+    private final SecondCopy secondCopy;
+
+    MergeRunner(MergeContext context, TableReplica replica, Supplier<MergeRecipe> recipes, MergeClaims claims) {
+        this.context = context;
+        this.replica = replica;
+        this.index = replica.storage().index();
+        this.recipes = recipes;
+        this.claims = claims;
+        this.secondCopy = new SecondCopy(context, replica);
+    }
+
+    /** @param sources neighbours in the part set; for a repair, the one missing part */
+    Outcome run(RunningMerge.Reason reason, List<PartId> sources, MergeRule extraRule, Allowance allowance) {
+        if (!claims.claim(sources)) {
+            return Outcome.NOT_NOW;
+        }
+        try {
+            List<PartFact> facts = sources.stream()
+                    .map(id -> index.find(id).orElseThrow(SourcesGoneException::new).fact())
+                    .toList();
+            List<PartId> read = reason == RunningMerge.Reason.REPAIR
+                    ? index.wholeCover(sources.getFirst()).stream().map(PartRecord::partId).toList()
+                    : sources;
+            try (PartSnapshot held = index.snapshotOf(read).orElse(null)) {
+                Job job = new Job(reason, facts, new ExtendedRecipe(recipes.get(), extraRule), allowance);
+                if (held == null || read.isEmpty()
+                        || (reason != RunningMerge.Reason.REPAIR && !secondCopy.await(sources, job::checkpoint))) {
+                    return Outcome.NOT_NOW;
+                }
+                job.run(held.parts());
+                return Outcome.COMMITTED;
+            }
+        } catch (SourcesGoneException e) {
+            return Outcome.OVERTAKEN;
+        } finally {
+            claims.release(sources);
+        }
+    }
+
+    /** One merge. Owned by the thread that runs it. */
+    private final class Job {
+        private final RunningMerge.Reason reason;
+        private final List<PartFact> sources;
+        private final MergeRecipe recipe;
+        private final Allowance allowance;
+        private final MergeProgress progress = new MergeProgress();
+        private final String token = "merge-" + context.replicas().partIds().get();
+        private Deadline stretch = context.deadline(STRETCH);
+
+        Job(RunningMerge.Reason reason, List<PartFact> sources, MergeRecipe recipe, Allowance allowance) {
+            this.reason = reason;
+            this.sources = sources;
+            this.recipe = recipe;
+            this.allowance = allowance;
+        }
+
+        void run(List<VisiblePart> parts) {
+            RunningMerge merge = new RunningMerge(replica.tableId(), reason,
+                    parts.stream().map(VisiblePart::fact).toList(), context.replicas().clock().millis(),
+                    context.nowNs(), progress);
+            long roomBytes = context.roomBytes();
+            Optional<PartFact> committed = Optional.empty();
+            Optional<RuntimeException> failure = Optional.empty();
+            context.history().started(merge);
+            try {
+                if (merge.sourceBytes() > roomBytes) {
+                    throw new UserException(ErrorCode.NOT_ENOUGH_SPACE, "Not enough disk space to merge "
+                            + merge.resultName() + ": it needs " + 2 * merge.sourceBytes() + " free bytes");
+                }
+                context.reach(MergeFailpoints.BEFORE_WRITE);
+                Optional<PartFact> result = reason == RunningMerge.Reason.REPAIR ? writeInRounds(parts) : write(parts); // step 1
+                new MergePublisher(context, replica, PUBLISH_TIMEOUT, this::requireRunning).replace(token, sources,
+                        result);
+                committed = result;
+            } catch (RuntimeException e) {
+                failure = Optional.of(e);
+                throw e;
+            } finally {
+                context.history()
+                        .finished(new FinishedMerge(merge, Duration.ofNanos(context.nowNs() - merge.startedAtNs()),
+                                committed, failure));
+            }
+        }
+
+        private Optional<PartFact> write(List<VisiblePart> parts) {
+            Optional<StoredPart> result = new PartMerger(recipe, allowance, progress, this::checkpoint)
+                    .merge(context.replicas().store(), token, context.replicas().partIds().get(), parts);
+            result.ifPresent(part -> replica.storage().adopt(part, token));
+            return result.map(StoredPart::fact);
+        }
+
+        /** After a chain of merges there may be more stand-ins than fit into memory at once. Interim results are never committed. */
+        private Optional<PartFact> writeInRounds(List<VisiblePart> parts) {
+            List<List<VisiblePart>> groups = new MergePolicy(recipe.settings(), Long.MAX_VALUE,
+                    context.limits().memoryBytes()).groups(parts);
+            if (groups.size() == 1 || groups.size() == parts.size()) {
+                return write(parts).map(this::withBlocksOfSources);
+            }
+            List<PartId> written = new ArrayList<>();
+            List<VisiblePart> interim = new ArrayList<>();
+            try {
+                for (List<VisiblePart> group : groups) {
+                    write(group).ifPresent(fact -> {
+                        written.add(fact.partId());
+                        StoredPart part = context.replicas()
+                                .store()
+                                .retain(fact.partId())
+                                .orElseThrow(() -> new RetriableException("interim part " + fact.name() + " is gone"));
+                        interim.add(new VisiblePart(part, fact, replica.replica(), 0));
+                    });
+                }
+                return interim.isEmpty() ? Optional.empty() : writeInRounds(interim);
+            } finally {
+                interim.forEach(part -> part.stored().release());
+                replica.changes().discard(written);
+            }
+        }
+
+        /** An empty interim result must not narrow the block range: stand-ins are found by it. */
+        private PartFact withBlocksOfSources(PartFact part) {
+            return new PartFact(part.partId(), part.tablePartition(), part.rowCount(), part.sizeBytes(),
+                    part.contentChecksum(), part.fileChecksum(), part.level(),
+                    sources.getFirst().minBlock(), sources.getLast().maxBlock(), part.schemaVersion(),
+                    part.sourceRanges());
+        }
+
+        private void requireRunning() {
+            claims.requireRunning();
+            allowance.checkRunning();
+        }
+
+        void checkpoint() {
+            requireRunning();
+            if (stretch.isPassed()) {
+                MergePublisher.requireNeighbours(index, sources); // only to give up early
+                if (reason == RunningMerge.Reason.BACKGROUND && context.load().isHeavy(context.nowNs())
+                        && index.mostPartsInPartition() < URGENT_PARTS) {
+                    context.sleep(REST);
+                }
+                stretch = context.deadline(STRETCH);
+            }
+        }
+    }
+}

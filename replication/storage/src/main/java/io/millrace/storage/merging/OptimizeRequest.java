@@ -1,0 +1,15 @@
+package io.millrace.storage.merging;
+
+import io.millrace.storage.merge.MergeRule;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * What an OPTIMIZE asks for. Parts that are inserted after it began are left alone.
+ *
+ * @param partition empty for all table partitions with FINAL, and for the one with the most parts without
+ * @param isFinal   whether a single part is rewritten too
+ * @param extraRule applied after the table's rule, in the merge that reads the whole table partition
+ * @param patience  how long to wait, each time, for ZooKeeper, running merges and missing parts
+ */
+public record OptimizeRequest(Optional<String> partition, boolean isFinal, MergeRule extraRule, Duration patience) {}
