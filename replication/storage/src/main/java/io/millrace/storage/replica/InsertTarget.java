@@ -2,6 +2,9 @@ package io.millrace.storage.replica;
 
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.storage.table.InsertRows;
+import io.millrace.storage.table.RowPartitions;
+import io.millrace.values.hash.SipHash;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
@@ -12,4 +15,16 @@ import java.util.Optional;
  * @param hash what deduplicates the rows in this table; empty for none
  */
 public record InsertTarget(TableReplica table, InsertRows rows, String viewPath, int viewVersion,
-        Optional<BlockHash> hash) {}
+        Optional<BlockHash> hash) {
+
+/** The rows of one table partition, with a hash of their own; empty if there are none. */
+Optional<InsertTarget> only(String partition) {
+int at = rows.partitions().ids().indexOf(partition);
+if (at < 0) { return Optional.empty(); }
+int[] picked = rows.partitions().rowsOf(at);
+InsertRows some = picked == null ? rows : new InsertRows(rows.block().gather(picked, picked.length), RowPartitions.single(partition), rows.sortKey().gather(picked, picked.length), rows.sourceRanges());
+byte[] name = (hash.orElseThrow() + ":" + partition).getBytes(StandardCharsets.UTF_8);
+long[] own = SipHash.hash128(name, 0, name.length);
+return Optional.of(new InsertTarget(table, some, viewPath, viewVersion, Optional.of(new BlockHash(own[0], own[1]))));
+}
+}

@@ -14,6 +14,7 @@ import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.BiFunction;
 
 /**
@@ -83,7 +84,13 @@ final class PreparedWrites implements PreparedInsert {
         return outcome;
     }
 
-    /** Whether the rows themselves stay in a table; parts and messages have copies. */
+    /** Writes the rows that the commit left out as duplicates although they were dropped since; empty if there are none. */
+Optional<PreparedWrites> prepareDropped(CommitOutcome outcome, BlockInserter inserter) {
+List<InsertTarget> missing = parts.droppedDuplicates(outcome);
+return missing.isEmpty() ? Optional.empty() : Optional.of(new PreparedWrites(inserter.prepare(UUID.randomUUID().toString(), missing), List.of(), List.of()));
+}
+
+/** Whether the rows themselves stay in a table; parts and messages have copies. */
     @Override
     public boolean keepsRows() {
         return !afterCommit.isEmpty();

@@ -78,8 +78,10 @@ public final class TableWriter {
         try (PreparedWrites insert = PreparedWrites.prepare(UUID.randomUUID().toString(), routed, List.of(),
                 (viewPath, write) -> hash(viewPath, write.isDeduplicating(), source, number), options.maxPartitions(),
                 inserter)) {
-            commit(insert);
-        }
+            insert.prepareDropped(commit(insert), inserter).ifPresent(dropped -> {
+try (dropped) { commit(dropped); }
+});
+}
         blockNumber++;
         rows += block.rowCount();
         bytes += block.sizeBytes();
@@ -90,7 +92,7 @@ public final class TableWriter {
         return isWanted ? Optional.of(BlockHashes.ofInsert(source, number, viewPath)) : Optional.empty();
     }
 
-    private void commit(PreparedWrites insert) {
+    private CommitOutcome commit(PreparedWrites insert) {
         Deadline deadline = Deadline.after(ticker, options.timeout());
         Retry retry = Retry.doubling(FIRST_PAUSE, LAST_PAUSE);
         while (true) {
@@ -98,9 +100,7 @@ public final class TableWriter {
             try {
                 CommitOutcome outcome = insert.commit(List.of());
                 if (outcome instanceof CommitOutcome.Fenced || outcome instanceof CommitOutcome.Overtaken) {
-                    throw new IllegalStateException("an insert without ledgers was fenced");
-                }
-                return;
+                    throw new IllegalStateException("an insert without ledgers was fenced"); } return outcome;
             } catch (RetriableException | UnknownOutcomeException e) {
                 failure = e;
             } catch (SupersededException e) {
