@@ -17,12 +17,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Creates, finds and drops tables in the tree. Stateless; for any thread. */
 public final class Tables {
+
+    private static final int RAISE_BATCH = 500;
     private static final Logger LOG = LoggerFactory.getLogger(Tables.class);
     private static final int DELETE_BATCH = 500;
     /** What a table has below its path, in the order in which a drop removes it; anything else there is not its own. */
@@ -129,6 +132,25 @@ public final class Tables {
             return znodes.read(path).map(Znode::version).orElse(0);
         }
         return 0;
+    }
+
+    /**
+     * Makes every change fail that expects a structure version which was read before.
+     *
+     * @return the number of table partitions
+     * @throws RetriableException not done, or only in part
+     */
+    public int raiseStructureVersions(TablePath table) {
+        List<String> names = znodes.children(table.structure());
+        try {
+            names.stream()
+                    .<ZnodeOp> map(name -> new ZnodeOp.SetData(table.structure() + "/" + name, "", Znodes.ANY_VERSION))
+                    .gather(Gatherers.windowFixed(RAISE_BATCH))
+                    .forEach(znodes::multi);
+        } catch (ZnodeConflictException | UnknownOutcomeException e) {
+            throw new RetriableException("the structure versions of " + table + " may not be raised", e);
+        }
+        return names.size();
     }
 
     /**

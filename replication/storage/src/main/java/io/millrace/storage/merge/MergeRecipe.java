@@ -15,4 +15,7 @@ public interface MergeRecipe {
     MergeRule rule();
 
     MergeSettings settings();
+
+    /** Throws if the rule no longer holds. Called before each try to commit the result, after the structure version was read. */
+    default void confirm() {}
 }

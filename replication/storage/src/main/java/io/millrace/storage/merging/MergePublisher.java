@@ -63,7 +63,7 @@ final class MergePublisher {
      *
      * @throws SourcesGoneException nothing was committed
      */
-    void replace(String token, List<PartFact> sources, Optional<PartFact> result) {
+    void replace(String token, List<PartFact> sources, Optional<PartFact> result, Runnable confirmation) {
         List<PartId> prepared = ids(result.stream().toList());
         LogEntry entry = result.isPresent()
                 ? new LogEntry.PartsReplaced(token, replica.replica(), ids(sources), result.get())
@@ -74,6 +74,7 @@ final class MergePublisher {
             logIndex = repeat(() -> {
                 Map<String, Integer> versions = catchUp(partitionsOf(sources)); // step 2
                 requireNeighbours(replica.storage().index(), sources);
+                confirmation.run();
                 context.reach(MergeFailpoints.AFTER_CHECK);
                 return append(entry, versions); // step 3
             });
@@ -102,7 +103,7 @@ final class MergePublisher {
     }
 
     /** Returns the dropped parts. */
-    List<PartFact> drop(Predicate<PartFact> which, String reason) {
+    List<PartFact> drop(Predicate<PartFact> which, Runnable confirmation, String reason) {
         context.reach(MergeFailpoints.BEFORE_CHOICE);
         sync();
         List<PartFact> dropped = new ArrayList<>();
@@ -112,7 +113,7 @@ final class MergePublisher {
                 .toList()) {
             List<PartFact> some;
             do {
-                some = repeat(() -> tryDrop(partitions, which, reason));
+                some = repeat(() -> tryDrop(partitions, which, confirmation, reason));
                 dropped.addAll(some);
                 context.reach(MergeFailpoints.AFTER_DROP);
             } while (some.size() == MAX_DROPPED_PARTS);
@@ -120,7 +121,8 @@ final class MergePublisher {
         return dropped;
     }
 
-    private Optional<List<PartFact>> tryDrop(List<String> partitions, Predicate<PartFact> which, String reason) {
+    private Optional<List<PartFact>> tryDrop(List<String> partitions, Predicate<PartFact> which, Runnable confirmation,
+            String reason) {
         Map<String, Integer> versions = catchUp(partitions); // step 1
         List<PartFact> parts = replica.storage()
                 .partSet()
@@ -134,12 +136,17 @@ final class MergePublisher {
         if (parts.isEmpty()) {
             return Optional.of(parts);
         }
+        confirmation.run();
         context.reach(MergeFailpoints.AFTER_CHOICE);
         String token = "drop-" + context.replicas().partIds().get();
         Optional<Long> logIndex = append(new LogEntry.PartsDropped(token, replica.replica(), ids(parts), reason),
                 versions); // step 2
         logIndex.ifPresent(this::awaitVisible);
         return logIndex.map(_ -> parts);
+    }
+
+    void raiseStructureVersions() {
+        repeat(() -> Optional.of(new Tables(context.replicas().znodes()).raiseStructureVersions(replica.path())));
     }
 
     /** Applies all that was committed before this call, also if this node's ZooKeeper server lags. */

@@ -65,6 +65,11 @@ final class MergeRunner {
         public MergeSettings settings() {
             return base.settings();
         }
+
+        @Override
+        public void confirm() {
+            base.confirm();
+        }
     }
 
     private final MergeContext context;
@@ -85,6 +90,10 @@ final class MergeRunner {
 
     /** @param sources neighbours in the part set; for a repair, the one missing part */
     Outcome run(RunningMerge.Reason reason, List<PartId> sources, MergeRule extraRule, Allowance allowance) {
+        return run(reason, sources, new ExtendedRecipe(recipes.get(), extraRule), allowance);
+    }
+
+    Outcome run(RunningMerge.Reason reason, List<PartId> sources, MergeRecipe recipe, Allowance allowance) {
         if (!claims.claim(sources)) {
             return Outcome.NOT_NOW;
         }
@@ -96,7 +105,7 @@ final class MergeRunner {
                     ? index.wholeCover(sources.getFirst()).stream().map(PartRecord::partId).toList()
                     : sources;
             try (PartSnapshot held = index.snapshotOf(read).orElse(null)) {
-                Job job = new Job(reason, facts, new ExtendedRecipe(recipes.get(), extraRule), allowance);
+                Job job = new Job(reason, facts, recipe, allowance);
                 if (held == null || read.isEmpty()
                         || (reason != RunningMerge.Reason.REPAIR && !secondCopy.await(sources, job::checkpoint))) {
                     return Outcome.NOT_NOW;
@@ -144,7 +153,7 @@ final class MergeRunner {
                 context.reach(MergeFailpoints.BEFORE_WRITE);
                 Optional<PartFact> result = reason == RunningMerge.Reason.REPAIR ? writeInRounds(parts) : write(parts); // step 1
                 new MergePublisher(context, replica, PUBLISH_TIMEOUT, this::requireRunning).replace(token, sources,
-                        result);
+                        result, recipe::confirm);
                 committed = result;
             } catch (RuntimeException e) {
                 failure = Optional.of(e);

@@ -6,6 +6,7 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.TableReplica;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -60,6 +61,11 @@ public final class Merges implements AutoCloseable {
 
     public List<TableMerges> all() {
         return List.copyOf(tables.values());
+    }
+
+    /** The memory of one background merge. The caller closes it. */
+    public Allowance newAllowance() {
+        return new Allowance(context.memory(), context.limits().memoryBytes(), 0, false);
     }
 
     public MergeHistory history() {

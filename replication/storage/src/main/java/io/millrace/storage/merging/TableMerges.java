@@ -78,11 +78,38 @@ public final class TableMerges implements AutoCloseable {
      * @return the dropped parts
      */
     public List<PartFact> drop(Predicate<PartFact> which, String reason, Duration timeout) {
+        return drop(which, () -> {}, reason, timeout);
+    }
+
+    /** @param confirmation as {@link MergeRecipe#confirm} */
+    public List<PartFact> drop(Predicate<PartFact> which, Runnable confirmation, String reason, Duration timeout) {
         requireLevel();
-        return new MergePublisher(context, replica, timeout, () -> {
-            claims.requireOpen();
-            Allowance.checkCurrent();
-        }).drop(which, reason);
+        return publisher(timeout).drop(which, confirmation, reason);
+    }
+
+    public PartDrops drops() {
+        return new PartDrops(context, replica, this);
+    }
+
+    /** As {@link #merge} for one part, by a recipe of the caller's. */
+    public boolean rewrite(PartId part, MergeRecipe by, Allowance allowance) {
+        requireLevel();
+        return runner.run(RunningMerge.Reason.REQUESTED, List.of(part), by, allowance) == MergeRunner.Outcome.COMMITTED;
+    }
+
+    /** Applies all that was committed before this call. Returns the applied log index. */
+    public long sync(Duration timeout) {
+        publisher(timeout).sync();
+        return replica.view().appliedIndex();
+    }
+
+    /** Makes the merges and drops of all replicas {@linkplain MergeRecipe#confirm confirm} again before they commit. */
+    public void revokeConfirmations(Duration timeout) {
+        publisher(timeout).raiseStructureVersions();
+    }
+
+    private MergePublisher publisher(Duration timeout) {
+        return new MergePublisher(context, replica, timeout, () -> { claims.requireOpen(); Allowance.checkCurrent(); });
     }
 
     private void requireLevel() {

@@ -17,14 +17,19 @@ import java.util.Optional;
 public record InsertTarget(TableReplica table, InsertRows rows, String viewPath, int viewVersion,
         Optional<BlockHash> hash) {
 
-/** The rows of one table partition, with a hash of their own; empty if there are none. */
-Optional<InsertTarget> only(String partition) {
-int at = rows.partitions().ids().indexOf(partition);
-if (at < 0) { return Optional.empty(); }
-int[] picked = rows.partitions().rowsOf(at);
-InsertRows some = picked == null ? rows : new InsertRows(rows.block().gather(picked, picked.length), RowPartitions.single(partition), rows.sortKey().gather(picked, picked.length), rows.sourceRanges());
-byte[] name = (hash.orElseThrow() + ":" + partition).getBytes(StandardCharsets.UTF_8);
-long[] own = SipHash.hash128(name, 0, name.length);
-return Optional.of(new InsertTarget(table, some, viewPath, viewVersion, Optional.of(new BlockHash(own[0], own[1]))));
-}
+    /** The rows of one table partition, with a hash of their own; empty if there are none. */
+    Optional<InsertTarget> only(String partition) {
+        int at = rows.partitions().ids().indexOf(partition);
+        if (at < 0) {
+            return Optional.empty();
+        }
+        int[] picked = rows.partitions().rowsOf(at);
+        InsertRows some = picked == null ? rows
+                : new InsertRows(rows.block().gather(picked, picked.length), RowPartitions.single(partition),
+                        rows.sortKey().gather(picked, picked.length), rows.sourceRanges());
+        byte[] name = (hash.orElseThrow() + ":" + partition).getBytes(StandardCharsets.UTF_8);
+        long[] own = SipHash.hash128(name, 0, name.length);
+        return Optional
+                .of(new InsertTarget(table, some, viewPath, viewVersion, Optional.of(new BlockHash(own[0], own[1]))));
+    }
 }

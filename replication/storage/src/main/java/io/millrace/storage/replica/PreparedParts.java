@@ -162,24 +162,24 @@ public final class PreparedParts implements AutoCloseable {
     }
 
     /** The rows that a commit left out as duplicates although they were dropped since. They need an insert of their own. */
-public List<InsertTarget> droppedDuplicates(CommitOutcome outcome) {
-List<? extends TargetResult> results = switch (outcome) {
-case CommitOutcome.Committed c -> c.targets();
-case CommitOutcome.Duplicate d -> d.targets();
-case CommitOutcome.Fenced _, CommitOutcome.Overtaken _, CommitOutcome.TableGone _ -> List.of();
-};
-List<OfTarget> wanted = targets.stream().filter(t -> !t.parts().isEmpty()).toList();
-List<InsertTarget> missing = new ArrayList<>();
-for (int i = 0; i < results.size(); i++) {
-if (results.get(i) instanceof TargetResult.AlreadyThere there) {
-InsertTarget target = wanted.get(i).target();
-there.droppedPartitions().forEach(partition -> target.only(partition).ifPresent(missing::add));
-}
-}
-return missing;
-}
+    public List<InsertTarget> droppedDuplicates(CommitOutcome outcome) {
+        List<? extends TargetResult> results = switch (outcome) {
+            case CommitOutcome.Committed c -> c.targets();
+            case CommitOutcome.Duplicate d -> d.targets();
+            case CommitOutcome.Fenced _,CommitOutcome.Overtaken _,CommitOutcome.TableGone _ -> List.of();
+        };
+        List<OfTarget> wanted = targets.stream().filter(t -> !t.parts().isEmpty()).toList();
+        List<InsertTarget> missing = new ArrayList<>();
+        for (int i = 0; i < results.size(); i++) {
+            if (results.get(i) instanceof TargetResult.AlreadyThere there) {
+                InsertTarget target = wanted.get(i).target();
+                there.droppedPartitions().forEach(partition -> target.only(partition).ifPresent(missing::add));
+            }
+        }
+        return missing;
+    }
 
-private void count(List<OfTarget> wanted, List<TargetResult> results) {
+    private void count(List<OfTarget> wanted, List<TargetResult> results) {
         for (int i = 0; i < wanted.size(); i++) {
             if (results.get(i) instanceof TargetResult.Logged) {
                 for (PartFact part : wanted.get(i).parts()) {

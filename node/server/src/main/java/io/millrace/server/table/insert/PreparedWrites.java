@@ -85,12 +85,14 @@ final class PreparedWrites implements PreparedInsert {
     }
 
     /** Writes the rows that the commit left out as duplicates although they were dropped since; empty if there are none. */
-Optional<PreparedWrites> prepareDropped(CommitOutcome outcome, BlockInserter inserter) {
-List<InsertTarget> missing = parts.droppedDuplicates(outcome);
-return missing.isEmpty() ? Optional.empty() : Optional.of(new PreparedWrites(inserter.prepare(UUID.randomUUID().toString(), missing), List.of(), List.of()));
-}
+    Optional<PreparedWrites> prepareDropped(CommitOutcome outcome, BlockInserter inserter) {
+        List<InsertTarget> missing = parts.droppedDuplicates(outcome);
+        return missing.isEmpty() ? Optional.empty()
+                : Optional.of(new PreparedWrites(inserter.prepare(UUID.randomUUID().toString(), missing), List.of(),
+                        List.of()));
+    }
 
-/** Whether the rows themselves stay in a table; parts and messages have copies. */
+    /** Whether the rows themselves stay in a table; parts and messages have copies. */
     @Override
     public boolean keepsRows() {
         return !afterCommit.isEmpty();

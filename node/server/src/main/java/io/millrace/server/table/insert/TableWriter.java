@@ -79,9 +79,11 @@ public final class TableWriter {
                 (viewPath, write) -> hash(viewPath, write.isDeduplicating(), source, number), options.maxPartitions(),
                 inserter)) {
             insert.prepareDropped(commit(insert), inserter).ifPresent(dropped -> {
-try (dropped) { commit(dropped); }
-});
-}
+                try (dropped) {
+                    commit(dropped);
+                }
+            });
+        }
         blockNumber++;
         rows += block.rowCount();
         bytes += block.sizeBytes();
@@ -100,7 +102,9 @@ try (dropped) { commit(dropped); }
             try {
                 CommitOutcome outcome = insert.commit(List.of());
                 if (outcome instanceof CommitOutcome.Fenced || outcome instanceof CommitOutcome.Overtaken) {
-                    throw new IllegalStateException("an insert without ledgers was fenced"); } return outcome;
+                    throw new IllegalStateException("an insert without ledgers was fenced");
+                }
+                return outcome;
             } catch (RetriableException | UnknownOutcomeException e) {
                 failure = e;
             } catch (SupersededException e) {
