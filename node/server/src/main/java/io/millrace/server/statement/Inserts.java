@@ -122,7 +122,8 @@ final class Inserts {
                 || !token.isEmpty()
                 || selected.query() instanceof Query.Select select && ordersByAll(select);
         return new TableWriter.Options(isRepeatable && text(settings, "insert_deduplicate").equals("1"), token,
-                number(settings, "max_partitions_per_insert_block"), commitTimeout(settings));
+                number(settings, "max_partitions_per_insert_block"), text(settings, "optimize_on_insert").equals("1"),
+                commitTimeout(settings));
     }
 
     private static Duration commitTimeout(EffectiveSettings settings) {

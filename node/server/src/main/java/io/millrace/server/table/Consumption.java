@@ -67,7 +67,9 @@ public final class Consumption implements AutoCloseable {
     private void start(KafkaEngine table) {
         KafkaTableConsumer consumer = table.newConsumer(
                 new ViewSink(table.entry().name().toString(), () -> planOf(table.entry()), services.inserter(),
-                        services.maxPartitions(), services.ticker(), BlockStage.VIEWS.in(services.meters())));
+                        services.maxPartitions(),
+                        () -> services.contexts().get().settingLong("optimize_on_insert", 1) != 0, services.ticker(),
+                        BlockStage.VIEWS.in(services.meters())));
         if (!table.access().config().withoutEffect().isEmpty()) {
             LOG.warn(
                     "The Java client does not have these settings of the"

@@ -143,7 +143,7 @@ final class MergeTreeEngine implements TableEngine {
     public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
         MergeTreeSource table = rows();
         return new TableWrite.Parts(table.replica(), compileKeys().of(rows, ranges, maxPartitions),
-                table.meaning().isDeduplicating());
+                table.meaning().isDeduplicating(), compileKeys()::merged);
     }
 
     @Override

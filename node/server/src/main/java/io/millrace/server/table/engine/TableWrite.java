@@ -2,6 +2,7 @@ package io.millrace.server.table.engine;
 
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.InsertRows;
+import java.util.function.UnaryOperator;
 
 /** How the rows for one table take part in the commit of an insert. */
 public sealed interface TableWrite {
@@ -9,8 +10,10 @@ public sealed interface TableWrite {
      * The rows become parts, committed together with those of all other tables.
      *
      * @param isDeduplicating whether the table drops blocks that it has seen
+     * @param merge applies the rule of the engine, for {@code optimize_on_insert}
      */
-    record Parts(TableReplica replica, InsertRows rows, boolean isDeduplicating) implements TableWrite {}
+    record Parts(TableReplica replica, InsertRows rows, boolean isDeduplicating,
+            UnaryOperator<InsertRows> merge) implements TableWrite {}
 
     /** The rows are copied to another system before the commit: at least once. */
     record BeforeCommit(Runnable send) implements TableWrite {}

@@ -38,14 +38,15 @@ final class PreparedWrites implements PreparedInsert {
      * @param hashes what deduplicates rows that came by a view path; empty for none
      */
     static PreparedWrites prepare(String token, List<InsertPlan.Routed> routed, List<SourceRange> ranges,
-            BiFunction<String, TableWrite.Parts, Optional<BlockHash>> hashes, long maxPartitions,
+            BiFunction<String, TableWrite.Parts, Optional<BlockHash>> hashes, long maxPartitions, boolean optimize,
             BlockInserter inserter) {
         List<InsertTarget> targets = new ArrayList<>();
         List<Runnable> afterCommit = new ArrayList<>();
         List<Runnable> beforeCommit = new ArrayList<>();
         for (InsertPlan.Routed r : routed) {
             switch (r.table().write(r.block(), ranges, maxPartitions)) {
-                case TableWrite.Parts write -> targets.add(new InsertTarget(write.replica(), write.rows(), r.viewPath(),
+                case TableWrite.Parts write -> targets.add(new InsertTarget(write.replica(),
+                        optimize ? write.merge().apply(write.rows()) : write.rows(), r.viewPath(),
                         r.viewVersion(), hashes.apply(r.viewPath(), write)));
                 case TableWrite.BeforeCommit write -> beforeCommit.add(write.send());
                 case TableWrite.AfterCommit write -> afterCommit.add(write.keep());

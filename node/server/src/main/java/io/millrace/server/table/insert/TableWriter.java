@@ -44,9 +44,10 @@ public final class TableWriter {
      * @param deduplicate {@code insert_deduplicate}
      * @param token {@code insert_deduplication_token}, empty for none
      * @param maxPartitions {@code max_partitions_per_insert_block}
+     * @param optimize {@code optimize_on_insert}
      * @param timeout how long one block tries to be committed while ZooKeeper or the disk does not let it
      */
-    public record Options(boolean deduplicate, String token, long maxPartitions, Duration timeout) {}
+    public record Options(boolean deduplicate, String token, long maxPartitions, boolean optimize, Duration timeout) {}
 
     public TableWriter(InsertPlan plan, BlockInserter inserter, Options options,
             Ticker ticker) {
@@ -77,6 +78,7 @@ public final class TableWriter {
         }
         try (PreparedWrites insert = PreparedWrites.prepare(UUID.randomUUID().toString(), routed, List.of(),
                 (viewPath, write) -> hash(viewPath, write.isDeduplicating(), source, number), options.maxPartitions(),
+                options.optimize(),
                 inserter)) {
             insert.prepareDropped(commit(insert), inserter).ifPresent(dropped -> {
                 try (dropped) {
