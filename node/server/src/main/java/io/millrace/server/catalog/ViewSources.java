@@ -20,10 +20,15 @@ public final class ViewSources {
 
     /** The source of a view's query, in which every name has its database but for those that WITH gives. */
     public static Optional<QualifiedName> of(Query query) {
-        return of(query, Map.of());
+        return of(query, Map.of()).map(FromItem.Table::name);
     }
 
-    private static Optional<QualifiedName> of(Query query, Map<String, Query> commonTables) {
+    /** Whether the source is read with FINAL. */
+    public static boolean isFinal(Query query) {
+        return of(query, Map.of()).filter(FromItem.Table::isFinal).isPresent();
+    }
+
+    private static Optional<FromItem.Table> of(Query query, Map<String, Query> commonTables) {
         return switch (query) {
             case Query.Select select -> {
                 Map<String, Query> known = new HashMap<>(commonTables);
@@ -38,7 +43,7 @@ public final class ViewSources {
         };
     }
 
-    private static Optional<QualifiedName> of(@Nullable FromItem from, Map<String, Query> commonTables) {
+    private static Optional<FromItem.Table> of(@Nullable FromItem from, Map<String, Query> commonTables) {
         return switch (from) {
             case null -> Optional.empty();
             case FromItem.Table table when table.name().database() == null -> {
@@ -47,7 +52,7 @@ public final class ViewSources {
                 Query common = others.remove(table.name().name());
                 yield common == null ? Optional.empty() : of(common, others);
             }
-            case FromItem.Table table -> Optional.of(table.name());
+            case FromItem.Table table -> Optional.of(table);
             case FromItem.Function function -> Optional.empty();
             case FromItem.QuerySource inner -> of(inner.query(), commonTables);
             case FromItem.Join join -> of(join.left(), commonTables);

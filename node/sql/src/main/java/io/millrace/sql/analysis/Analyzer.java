@@ -26,7 +26,9 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +46,9 @@ public final class Analyzer {
     private int nextParameter;
     private int depth;
     private boolean perQuery;
+    private boolean isMaterializedView;
+    /** The SETTINGS clauses around what is being planned, the innermost first. */
+    private final Deque<Map<String, String>> clauses = new ArrayDeque<>();
 
     public Analyzer(QueryContext context, TableResolver resolver) {
         this.context = context;
@@ -53,6 +58,26 @@ public final class Analyzer {
     /** @throws UserException whatever is wrong with the query */
     public PlannedQuery plan(Query query) {
         return plan(query, null);
+    }
+
+    /** As {@link #plan}, but FINAL is ignored for a table that has none. Stored views may have it, and must not stop ingestion. */
+    public PlannedQuery planMaterializedView(Query query) {
+        isMaterializedView = true;
+        return plan(query);
+    }
+
+    boolean isMaterializedView() {
+        return isMaterializedView;
+    }
+
+    /** Whether a setting, off by default, is on for the SELECT that is being planned. */
+    boolean isOn(String setting) {
+        return clauses.stream()
+                .filter(clause -> clause.containsKey(setting))
+                .findFirst()
+                .map(context::withSettings)
+                .orElse(context)
+                .settingLong(setting, 0) != 0;
     }
 
     /** Whether constants of the plan hold for this query only: the clock, or rows of other tables, were looked at. */
@@ -132,9 +157,15 @@ public final class Analyzer {
     }
 
     private PlannedQuery select(Query.Select select, @Nullable SelectScope outer) {
-        PlannedQuery planned = new SelectAnalyzer(this, select, outer).plan();
         Map<String, String> settings = Settings.texts(select.settings());
         settings.replaceAll(KnownSettings.get()::spelled);
+        PlannedQuery planned;
+        clauses.push(settings);
+        try {
+            planned = new SelectAnalyzer(this, select, outer).plan();
+        } finally {
+            clauses.pop();
+        }
         return settings.isEmpty() ? planned
                 : new PlannedQuery(new SettingsNode(planned.node(), settings), planned.outputs(), planned.names());
     }

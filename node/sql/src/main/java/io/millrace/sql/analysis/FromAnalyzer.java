@@ -2,6 +2,7 @@ package io.millrace.sql.analysis;
 
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.syntax.Expression;
@@ -17,11 +18,13 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,7 @@ final class FromAnalyzer {
     private final SelectScope scope;
     private final Analyzer analyzer;
     private final ExpressionBinder binder;
+    private final List<ScanColumns> finalScans = new ArrayList<>();
 
     FromAnalyzer(SelectScope scope, ExpressionBinder binder) {
         this.scope = scope;
@@ -56,6 +60,10 @@ final class FromAnalyzer {
         }
         Map.Entry<Query, SelectScope> common = name.database() == null ? scope.commonTable(name.name()) : null;
         if (common != null) {
+            if (t.isFinal() && !analyzer.isMaterializedView()) {
+                throw new UserException(ErrorCode.UNSUPPORTED_METHOD,
+                        "FINAL is not supported for subquery " + name.name() + "; write it after the table inside");
+            }
             List<List<String>> names = t.alias() == null ? List.of(List.of(name.name()))
                     : List.of(List.of(t.alias()), List.of(name.name()));
             return subquery(analyzer.plan(common.getKey(), common.getValue()), names.getFirst().getFirst(), names);
@@ -70,9 +78,47 @@ final class FromAnalyzer {
             throw unknownTable(t, found);
         }
         List<List<String>> qualifiers = qualifiers(t.alias(), found, name.name());
+        TableSource stored = behindMaterializedViews(source.get());
+        if (stored.supportsFinal() && (t.isFinal() || analyzer.isOn("final"))) {
+            return scan(stored, "table", t.alias(), qualifiers, true);
+        }
+        // As in ClickHouse, FINAL after a plain view is accepted and does not reach its tables.
+        if (t.isFinal() && stored.viewQuery().isEmpty() && !analyzer.isMaterializedView()) {
+            throw new UserException(ErrorCode.ILLEGAL_FINAL, "Storage " + stored.definition().engine()
+                    + " doesn't support FINAL: table " + stored.definition().fullName());
+        }
         Optional<Query> view = source.get().viewQuery();
         return view.isPresent() ? subquery(analyzer.plan(view.get(), null), t.alias(), qualifiers)
-                : scan(source.get(), "table", t.alias(), qualifiers, t.isFinal());
+                : scan(source.get(), "table", t.alias(), qualifiers, false);
+    }
+
+    private TableSource behindMaterializedViews(TableSource table) {
+        Set<QualifiedName> seen = new HashSet<>();
+        TableSource last = table;
+        while (true) {
+            Optional<TableSource> target = last.target()
+                    .filter(seen::add)
+                    .flatMap(name -> analyzer.resolver().table(Objects.requireNonNull(name.database()), name.name()));
+            if (target.isEmpty()) {
+                return last;
+            }
+            last = target.get();
+        }
+    }
+
+    /** ClickHouse applies PREWHERE before FINAL. Here it runs afterwards, which is the same only for columns of the sorting key. */
+    void checkPrewhere(Bound prewhere) {
+        if (analyzer.isOn("apply_prewhere_after_final")) {
+            return;
+        }
+        Parts.each(prewhere, part -> {
+            if (part instanceof Bound.Slot slot
+                    && finalScans.stream().anyMatch(scan -> scan.isOutsideSortingKey(slot))) {
+                throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                        "PREWHERE with FINAL is supported only for columns of the sorting key, not for "
+                                + slot.name() + ". Use WHERE, which filters after FINAL");
+            }
+        });
     }
 
     private static List<List<String>> qualifiers(@Nullable String alias, String database, String name) {
@@ -120,6 +166,9 @@ final class FromAnalyzer {
     private FromClause scan(TableSource source, String kind, @Nullable String alias,
             List<List<String>> qualifiers, boolean isFinal) {
         ScanColumns scan = new ScanColumns(analyzer, source, isFinal, alias);
+        if (isFinal) {
+            finalScans.add(scan);
+        }
         ScopeTable table = new ScopeTable(kind, qualifiers, source.definition().fullName(), scan.columns());
         return FromClause.of(table, scan::build, scan::owns, isFinal ? null : source);
     }

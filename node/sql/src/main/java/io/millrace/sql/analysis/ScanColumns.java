@@ -78,6 +78,14 @@ final class ScanColumns {
         return used.values().stream().anyMatch(s -> s.id() == slot);
     }
 
+    /** Whether the slot is a column of this table, but no element of its sorting key. */
+    boolean isOutsideSortingKey(Bound.Slot slot) {
+        return used.entrySet()
+                .stream()
+                .anyMatch(column -> column.getValue().id() == slot.id()
+                        && !source.definition().sortingKey().contains(Expression.Identifier.of(column.getKey())));
+    }
+
     PlanNode build(@Nullable Bound filter, long limit) {
         if (used.isEmpty()) {
             // Rows are counted by some column: the narrowest.

@@ -57,10 +57,14 @@ final class SelectAnalyzer {
             }
         }
         new AliasCollector(scope).collect(select);
-        scope.use(new FromAnalyzer(scope, binder).analyze(select.from()));
+        FromAnalyzer tables = new FromAnalyzer(scope, binder);
+        scope.use(tables.analyze(select.from()));
 
         Bound where = condition(select.where(), "WHERE");
         Bound prewhere = condition(select.prewhere(), "PREWHERE");
+        if (prewhere != null) {
+            tables.checkPrewhere(prewhere);
+        }
         Bound filter = prewhere == null ? where
                 : where == null ? prewhere : binder.calls().call("and", List.of(prewhere, where));
         int unfoldingsBeforeFilter = scope.unfoldings().size();

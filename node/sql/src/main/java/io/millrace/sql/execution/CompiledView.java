@@ -135,7 +135,7 @@ public final class CompiledView {
             public Optional<TableSource> tableFunction(String name, List<Object> arguments, QueryContext c) {
                 return resolver.tableFunction(name, arguments, c);
             }
-        }).plan(query);
+        }).planMaterializedView(query);
     }
 
     private static Block emptyBlock(TableDefinition source) {

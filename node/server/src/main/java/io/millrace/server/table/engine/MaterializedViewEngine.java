@@ -26,6 +26,11 @@ record MaterializedViewEngine(TableEntry entry) implements TableEngine {
                     "Unknown table expression identifier '" + source + "' in scope "
                             + SqlText.format(entry.query().orElseThrow()));
         }
+        if (isNew && ViewSources.isFinal(entry.query().orElseThrow())) {
+            throw new UserException(ErrorCode.QUERY_IS_NOT_SUPPORTED_IN_MATERIALIZED_VIEW,
+                    "Materialized view " + entry.name() + " cannot read " + source
+                            + " with FINAL: it sees only the inserted block");
+        }
     }
 
     @Override
@@ -39,7 +44,7 @@ record MaterializedViewEngine(TableEntry entry) implements TableEngine {
 
     @Override
     public TableSource rows() {
-        return new NoRows(describe(), entry.target().map(MaterializedViewEngine::all));
+        return new NoRows(describe(), entry.target().map(MaterializedViewEngine::all), entry.target());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.server.table.engine;
 
+import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
@@ -12,7 +13,12 @@ import java.util.List;
 import java.util.Optional;
 
 /** A table with no rows of its own. With a query, it reads as that query. */
-record NoRows(TableDefinition definition, Optional<Query> viewQuery) implements TableSource {
+record NoRows(TableDefinition definition, Optional<Query> viewQuery,
+        Optional<QualifiedName> target) implements TableSource {
+    NoRows(TableDefinition definition, Optional<Query> viewQuery) {
+        this(definition, viewQuery, Optional.empty());
+    }
+
     @Override
     public BlockStream scan(ScanRequest request, QueryContext context) {
         Schema schema = new Schema(request.columns()
