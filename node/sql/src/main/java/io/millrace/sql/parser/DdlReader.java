@@ -104,12 +104,8 @@ final class DdlReader {
     }
 
     private DdlStatement optimize(OptimizeContext context) {
-        if (context.deduplicate() != null) {
-            throw SyntaxErrors.notSupported("OPTIMIZE ... DEDUPLICATE");
-        }
         PartitionChoice partition = context.partition() == null ? null : alterations.partition(context.partition());
-        return new DdlStatement.Optimize(tree.name(context.qualifiedName()), cluster(context.onCluster()), partition,
-                context.FINAL() != null);
+        return new DdlStatement.Optimize(tree.name(context.qualifiedName()), cluster(context.onCluster()), partition, context.FINAL() != null, context.deduplicate() == null ? null : tree.expressions().list(context.deduplicate().expressionList()));
     }
 
     private List<QualifiedName> names(List<QualifiedNameContext> contexts, EntityKindContext kind) {
