@@ -2,6 +2,7 @@ package io.millrace.storage.merge;
 
 import io.millrace.storage.table.VisiblePart;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
 
@@ -43,13 +44,12 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
      * @param partCount all parts of the partition, also those that are in no run
      */
     public <P> List<P> select(List<List<P>> runs, Function<P, MergeCandidate> describe, int partCount, long nowMs) {
-        double crowding = crowding(partCount);
         List<P> best = List.of();
         double leastCost = Double.MAX_VALUE;
         for (List<P> run : runs) {
             List<MergeCandidate> parts = run.stream().map(describe).toList();
             for (int from = 0; from < parts.size() - 1; from += 1 + parts.size() / MAX_STARTS) {
-                Choice choice = bestPrefix(parts.subList(from, parts.size()), crowding, nowMs);
+                Choice choice = bestPrefix(parts.subList(from, parts.size()), partCount, nowMs);
                 if (choice.cost() < leastCost) {
                     leastCost = choice.cost();
                     best = run.subList(from, from + choice.count());
@@ -61,7 +61,7 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
 
     private record Choice(int count, double cost) {}
 
-    private Choice bestPrefix(List<MergeCandidate> parts, double crowding, long nowMs) {
+    private Choice bestPrefix(List<MergeCandidate> parts, int partCount, long nowMs) {
         int most = fittingCount(parts, settings.maxSourceCount());
         Choice best = new Choice(0, Double.MAX_VALUE);
         MergeWindow window = new MergeWindow();
@@ -73,7 +73,7 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
             if (i > 0) {
                 boolean isFull = window.count() == most && most < parts.size();
                 double cost = (double) (window.fileBytes() + MERGE_OVERHEAD_BYTES) / i;
-                if (cost < best.cost() && growth(window) >= bar(window, isFull, crowding, nowMs)) {
+                if (cost < best.cost() && growth(window) >= bar(window, isFull, partCount, nowMs)) {
                     best = new Choice(window.count(), cost);
                 }
             }
@@ -97,25 +97,18 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
                 / (window.largestFileBytes() + PART_OVERHEAD_BYTES);
     }
 
-    /** A full merge can take no more sources, so waiting would not make it better. */
-    private double bar(MergeWindow window, boolean isFull, double crowding, long nowMs) {
+    /** A full merge can take no more sources, so waiting would not make it better. While inserts wait, any merge will do. */
+    private double bar(MergeWindow window, boolean isFull, int partCount, long nowMs) {
+int crowded = Math.min(CROWDED_PARTS, settings.insertLimit());
+double crowding = Math.clamp((partCount - crowded * 0.25) / (crowded * 0.75), 0, 1);
         long ageMs = nowMs - window.newestMs();
-        if ((settings.forceAfterMs() > 0 && ageMs >= settings.forceAfterMs()) || (isFull && crowding >= 1)) {
+        if ((settings.forceAfterMs() > 0 && ageMs >= settings.forceAfterMs()) || (isFull && crowding >= 1) || partCount >= settings.insertLimit()) {
             return 1;
         }
         double patience = Math.sqrt(Math.max(1, window.fileBytes() / (double) (1 << 20)));
         double settling = Math.clamp((ageMs / patience - FRESH_MS) / (SETTLED_MS - FRESH_MS), 0, 1);
         double highest = isFull ? Math.clamp(window.count() * 0.6, LEAST_GROWTH, FRESH_GROWTH) : FRESH_GROWTH;
         return highest - (highest - LEAST_GROWTH) * Math.max(crowding, settling);
-    }
-
-    /** From 0 to 1. It is 1 before inserts are held back, however low the table sets those limits. */
-    private double crowding(int partCount) {
-        int crowded = CROWDED_PARTS;
-        for (int limit : new int[] {settings.partsToDelayInsert(), settings.partsToThrowInsert()}) {
-            crowded = limit > 0 ? Math.min(crowded, limit) : crowded;
-        }
-        return Math.clamp((partCount - crowded * 0.25) / (crowded * 0.75), 0, 1);
     }
 
     /**
@@ -133,6 +126,15 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
             from = end;
         }
         return groups;
+    }
+
+    /** How many parts of a run fit into one merge with a neighbour. The others will stay as they are. */
+    public int mergeableCount(List<MergeCandidate> run) {
+        BitSet mergeable = new BitSet();
+        for (int i = 0; i + 1 < run.size(); i++) {
+            if (run.get(i).fileBytes() + run.get(i + 1).fileBytes() <= Math.min(maxResultBytes, settings.maxResultBytes()) && fittingCount(run.subList(i, i + 2), settings.maxSourceCount()) == 2) { mergeable.set(i, i + 2); }
+        }
+        return mergeable.cardinality();
     }
 
     /** An estimate of the memory that merging these parts takes. */

@@ -1,0 +1,215 @@
+package io.millrace.storage.merge;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.storage.memory.MemoryDisk;
+import io.millrace.storage.part.ContentHash;
+import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.part.PartSpec;
+import io.millrace.storage.part.RowOrder;
+import io.millrace.storage.part.SortKey;
+import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.store.PartStore;
+import io.millrace.storage.store.Preparation;
+import io.millrace.storage.store.StoredPart;
+import io.millrace.storage.table.ReadRequest;
+import io.millrace.storage.table.TableScan;
+import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.allowance.MemoryBudget;
+import io.millrace.values.column.ColumnFixtures;
+import io.millrace.values.column.LongColumn;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.number.NumberType;
+import java.time.InstantSource;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class PartMergerTest {
+    private static final PartId RESULT = new PartId(7, 7);
+
+    private final Random random = new Random(5);
+    private final MemoryDisk disk = new MemoryDisk();
+    private final PartStore store = PartStore.open(disk.open(), Failpoints.NONE, InstantSource.system());
+    private final MergeProgress progress = new MergeProgress();
+    private Allowance allowance = Allowance.unlimited();
+    private long blockNumber;
+
+    /** Sorts by the first column, if at all. */
+    private record Recipe(TableLayout layout, boolean isDescending, MergeRule rule) implements MergeRecipe {
+        static Recipe of(Block rows) { return new Recipe(TableLayout.of(rows.schema(), List.of("k")), false, MergeRule.KEEP_ALL); }
+
+        SortKey key(Block block) {
+            SortKey key = SortKey.of(block, layout.sortingKey());
+            return new SortKey(key.names(), key.types(), key.columns(), Collections.nCopies(key.size(), isDescending));
+        }
+
+        @Override
+        public SortedRows read(VisiblePart part) {
+            Iterator<Integer> granules = IntStream.range(0, part.manifest().granuleCount()).iterator();
+            return () -> {
+                if (!granules.hasNext()) { return null; }
+                Block block = TableScan.readGranule(new ReadRequest(layout.columns()), part, granules.next());
+                return new KeyedBlock(block, key(block));
+            };
+        }
+
+        @Override
+        public MergeSettings settings() { return MergeSettings.DEFAULT; }
+    }
+
+    @AfterEach
+    void close() { store.close(); }
+
+    static Stream<DataType> types() { return ColumnFixtures.allTypes(); }
+
+    private Block rows(DataType type, int rowCount, ColumnFixtures.Draw draw) {
+        return new Block(new Schema(List.of(new Field("k", type), new Field("v", NumberType.UINT64))), List.of(ColumnFixtures.column(type, rowCount, draw, random), new LongColumn(random.longs(rowCount).toArray(), 0, rowCount)), rowCount);
+    }
+
+    /** Too large for the memory of the spool. */
+    private Block manyRows() { return rows(NumberType.UINT8, 600_000, ColumnFixtures.Draw.WILD); }
+
+    private VisiblePart insert(Recipe recipe, Block rows) {
+        long number = blockNumber++;
+        try (Preparation preparation = store.begin("insert")) {
+            PartSpec spec = new PartSpec(new PartId(1, number), new UUID(1, 1), "all", recipe.layout(), 0, List.of(new SourceRange("id", "topic", 0, number, number + 1)));
+            PartFact fact = preparation.write(spec, rows, recipe.key(rows), null, rows.rowCount());
+            return new VisiblePart(preparation.ingest().getFirst(), fact.at(number), "r1", 0);
+        }
+    }
+
+    private List<Block> cut(Block rows, int count) {
+        int[] cuts = IntStream.concat(IntStream.of(0, rows.rowCount()), random.ints(count - 1, 0, rows.rowCount() + 1)).sorted().toArray();
+        return IntStream.range(0, count).mapToObj(i -> rows.slice(cuts[i], cuts[i + 1])).toList();
+    }
+
+    private List<VisiblePart> insertCut(Recipe recipe, Block rows, int count) { return cut(rows, count).stream().map(piece -> insert(recipe, piece)).toList(); }
+
+    private Optional<StoredPart> merge(Recipe recipe, List<VisiblePart> sources, Runnable checkpoint) { return new PartMerger(recipe, allowance, progress, checkpoint).merge(store, "merge", RESULT, sources); }
+
+    private void assertMergesAsInserted(Recipe recipe, Block rows, int sourceCount) {
+        StoredPart merged = merge(recipe, insertCut(recipe, rows, sourceCount), () -> {}).orElseThrow();
+        PartManifest atOnce = insert(recipe, rows).manifest();
+        assertThat(merged.fact().contentChecksum()).isEqualTo(atOnce.contentChecksum());
+        assertThat(index(merged.manifest())).isEqualTo(index(atOnce));
+        merged.newReader().verify();
+        merged.verifyFile();
+        assertThat(merged.fact().name()).isEqualTo("all_0_" + (sourceCount - 1) + "_1");
+        assertThat(merged.fact().sourceRanges()).containsExactly(new SourceRange("id", "topic", 0, 0, sourceCount));
+        assertThat(progress.rowsRead()).isEqualTo(progress.rowsWritten()).isEqualTo(rows.rowCount());
+    }
+
+    private static List<List<Object>> index(PartManifest manifest) {
+        return Stream.concat(manifest.marks().stream(), manifest.columns().stream().flatMap(c -> Stream.of(c.min(), c.max()))).filter(Objects::nonNull).map(ColumnFixtures::plainValues).toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("types")
+    void aMergedPartIsThePartOfTheSameRowsInsertedAtOnce(DataType type) {
+        random.setSeed(type.text().hashCode());
+        Block rows = Columns.concat(ColumnFixtures.DRAWS.stream().map(draw -> rows(type, 1700 + random.nextInt(1000), draw)).toList());
+        assertMergesAsInserted(new Recipe(Recipe.of(rows).layout(), random.nextBoolean(), MergeRule.KEEP_ALL), rows, 1 + random.nextInt(25));
+    }
+
+    @ParameterizedTest
+    @MethodSource("types")
+    void streamsMergeStablyWhereverTheirBlocksAreCut(DataType type) {
+        for (ColumnFixtures.Draw draw : ColumnFixtures.DRAWS) {
+            Block rows = rows(type, 300, draw);
+            Recipe recipe = new Recipe(Recipe.of(rows).layout(), random.nextBoolean(), MergeRule.KEEP_ALL);
+            SortedRows merged = MergedRows.of(cut(rows, 5).stream().map(source -> SortedRows.of(cut(sorted(recipe, source), 8).stream().map(b -> new KeyedBlock(b, recipe.key(b))).toList())).toList());
+            Block all = Columns.concat(Stream.generate(merged::next).takeWhile(Objects::nonNull).map(KeyedBlock::block).toList());
+            assertThat(ContentHash.of(all)).as("%s", draw).isEqualTo(ContentHash.of(sorted(recipe, rows)));
+        }
+    }
+
+    private static Block sorted(Recipe recipe, Block rows) {
+        int[] order = RowOrder.sort(recipe.key(rows), rows.rowCount());
+        return order == null ? rows : rows.gather(order, order.length);
+    }
+
+    @Test
+    void withoutAKeyRowsKeepTheOrderOfInserts() {
+        Block rows = rows(NumberType.UINT8, 4 * PartLayout.GRANULE_ROWS, ColumnFixtures.Draw.WILD);
+        assertMergesAsInserted(new Recipe(TableLayout.of(rows.schema(), List.of()), false, MergeRule.KEEP_ALL), rows, 3);
+    }
+
+    @Test
+    void largePartsMergeInLittleMemory() {
+        allowance = new Allowance(new MemoryBudget(Long.MAX_VALUE), 1 << 20, 0, false);
+        Block rows = manyRows();
+        assertMergesAsInserted(Recipe.of(rows), rows, 3);
+    }
+
+    @Test
+    void aFullDiskOrACancelLeavesNothing() {
+        Block rows = manyRows();
+        Recipe recipe = Recipe.of(rows);
+        List<VisiblePart> sources = insertCut(recipe, rows, 3);
+        long usedBytes = disk.usedBytes();
+        for (long roomBytes : new long[] {0, 1 << 20, 4_500_000}) {
+            disk.setQuotaBytes(usedBytes + roomBytes);
+            assertThatThrownBy(() -> merge(recipe, sources, () -> {})).isInstanceOf(RetriableException.class);
+            assertThat(disk.usedBytes()).isEqualTo(usedBytes);
+        }
+        disk.setQuotaBytes(Long.MAX_VALUE);
+        assertThatThrownBy(() -> merge(recipe, sources, () -> { if (disk.usedBytes() > usedBytes) { allowance.cancel(); } })).hasMessageContaining("cancelled");
+        assertThat(disk.usedBytes()).isEqualTo(usedBytes);
+        assertThat(store.records()).hasSize(3);
+        assertThat(progress.memoryBytes()).isZero();
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void theStoreClosesWhileTheResultIsWritten() {
+        Block rows = rows(NumberType.UINT8, 100, ColumnFixtures.Draw.WILD);
+        List<VisiblePart> sources = insertCut(Recipe.of(rows), rows, 2);
+        assertThatThrownBy(() -> merge(Recipe.of(rows), sources, () -> { if (progress.rowsWritten() == 100) { store.close(); } })).isInstanceOf(RetriableException.class).hasMessageContaining("closed");
+    }
+
+    @Test
+    void noRowsMakeNoPart() {
+        Block rows = rows(NumberType.UINT8, 100, ColumnFixtures.Draw.WILD);
+        Recipe recipe = new Recipe(Recipe.of(rows).layout(), false, all -> () -> null);
+        assertThat(merge(recipe, insertCut(recipe, rows, 2), () -> {})).isEmpty();
+        assertThat(store.records()).hasSize(2);
+    }
+
+    @Test
+    void aSourceOfANewerSchemaIsRefused() {
+        Block rows = rows(NumberType.UINT8, 100, ColumnFixtures.Draw.WILD);
+        Recipe old = Recipe.of(rows);
+        Recipe newer = new Recipe(new TableLayout(1, old.layout().columns(), List.of("k")), false, MergeRule.KEEP_ALL);
+        assertThatThrownBy(() -> merge(old, insertCut(newer, rows, 2), () -> {})).hasMessageContaining("schema version 1");
+    }
+
+    @Test
+    void onlyTheNewestOfTooManyTopicPartitionsAreKept() {
+        List<SourceRange> ranges = IntStream.range(0, 1000).mapToObj(i -> new SourceRange("id", "topic", i, 0, 1)).toList();
+        assertThat(JoinedRanges.of(ranges)).isEqualTo(ranges.subList(1000 - JoinedRanges.MAX_RANGES, 1000));
+    }
+}
