@@ -7,6 +7,7 @@ import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
@@ -17,8 +18,11 @@ import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
 import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.definition.Macros;
+import io.millrace.server.table.definition.MergeServices;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.merging.MergeLimits;
+import io.millrace.storage.merging.Merges;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
@@ -26,6 +30,7 @@ import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.PartStore;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.transfer.TransferClient;
+import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.text.FormatSettings;
 import java.io.IOException;
 import java.time.Duration;
@@ -61,12 +66,16 @@ final class ScratchNode implements AutoCloseable {
                 TableStorage.randomPartIds(), Failpoints.NONE,
                 (where, failure) -> System.err.println(where + ": " + failure));
         replicas = teardown.add(new Replicas(context));
+        MergeLimits limits = MergeLimits.ofMachine();
+        Merges merges = new Merges(context, limits, MemoryBudget.ofHeap());
+        merges.close(); // a microbenchmark measures one thread, on parts that do not change
         tables = teardown.add(new LiveTables(new TableServices(NAME, "instance", replicas,
                 new BlockInserter(context, TIMEOUT), new Macros(Map.of("replica", NAME)),
                 new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()),
                 FormatSettings.defaults(ZoneOffset.UTC), () -> KafkaSection.EMPTY,
                 KafkaTableSettings.SessionDefaults.CLICKHOUSE, 0, ZoneOffset.UTC,
-                () -> QueryContext.builder().build(), Ticker.SYSTEM, Failpoints.NONE, Meters.NONE)));
+                () -> QueryContext.builder().build(), Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
+                new MergeServices(merges, limits, () -> false, new Counter(), new Counter()))));
     }
 
     PartStore store() {

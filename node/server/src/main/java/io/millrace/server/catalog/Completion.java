@@ -60,7 +60,8 @@ public final class Completion {
                     s.pairs().stream().map(p -> new DdlStatement.RenamePair(full(p.from()), full(p.to()))).toList(),
                     null);
             case DdlStatement.Exchange s -> new DdlStatement.Exchange(full(s.left()), full(s.right()), null);
-            case DdlStatement.Optimize s -> new DdlStatement.Optimize(full(s.name()), null, s.partition(), s.isFinal(), s.deduplicateBy());
+            case DdlStatement.Optimize s ->
+                new DdlStatement.Optimize(full(s.name()), null, s.partition(), s.isFinal(), s.deduplicateBy());
             case DdlStatement.AlterTable s -> alter(s);
             case DdlStatement.DeleteFrom s -> new DdlStatement.DeleteFrom(full(s.name()), null, s.where());
             case DdlStatement.CreateNamedCollection s -> s;

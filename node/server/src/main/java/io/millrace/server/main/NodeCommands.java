@@ -8,6 +8,7 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.ddl.CatalogHolder;
+import io.millrace.server.statement.MergeStatements;
 import io.millrace.server.statement.SystemCommands;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
@@ -27,12 +28,15 @@ final class NodeCommands implements SystemCommands {
     private final ConfigInForce config;
     private final CatalogHolder catalog;
     private final Replicas replicas;
+    private final MergeStatements merges;
     private final Ticker ticker;
 
-    NodeCommands(ConfigInForce config, CatalogHolder catalog, Replicas replicas, Ticker ticker) {
+    NodeCommands(ConfigInForce config, CatalogHolder catalog, Replicas replicas, MergeStatements merges,
+            Ticker ticker) {
         this.config = config;
         this.catalog = catalog;
         this.replicas = replicas;
+        this.merges = merges;
         this.ticker = ticker;
     }
 
@@ -41,6 +45,10 @@ final class NodeCommands implements SystemCommands {
         return switch (command.command()) {
             case "SYNC REPLICA" -> {
                 sync(command, context);
+                yield Answer.NONE;
+            }
+            case "STOP MERGES", "START MERGES" -> {
+                merges.setStopped(command, command.command().startsWith("STOP"), context);
                 yield Answer.NONE;
             }
             case "RELOAD CONFIG", "RELOAD USERS" -> reload();

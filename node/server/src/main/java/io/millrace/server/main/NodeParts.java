@@ -37,17 +37,22 @@ import io.millrace.server.initial.FirstStart;
 import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.meter.MeterList;
 import io.millrace.server.rpc.AdminServer;
+import io.millrace.server.statement.MergeStatements;
 import io.millrace.server.statement.StatementRunner;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.definition.Macros;
+import io.millrace.server.table.definition.MergeServices;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.watch.KafkaGauges;
+import io.millrace.server.watch.MergeMeters;
 import io.millrace.server.watch.TableGauges;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.ServerVersion;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.SizeLimit;
+import io.millrace.storage.merging.MergeLimits;
+import io.millrace.storage.merging.Merges;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.Chores;
 import io.millrace.storage.replica.ReplicaContext;
@@ -59,6 +64,7 @@ import io.millrace.storage.store.PartStore;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.transfer.TransferClient;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.text.FormatSettings;
 import java.time.Duration;
 import java.time.Instant;
@@ -173,14 +179,20 @@ final class NodeParts {
         TransferPorts transfer = TransferPorts.open(inForce, certificates, clusterId, replicas.source());
         keep.accept(transfer);
         Ledgers ledgers = new Ledgers(znodes, ticker, OPERATION_TIMEOUT, () -> UUID.randomUUID().toString());
-        LiveTables tables = tables(context, replicas, ledgers);
+        ClusterLevel level = new ClusterLevel(znodes, members);
+        MemoryBudget memory = MemoryBudget.ofHeap();
+        MergeLimits mergeLimits = MergeLimits.ofMachine();
+        Merges merges = new Merges(context, mergeLimits, memory);
+        keep.accept(merges);
+        MergeMeters.showIn(meters, merges);
+        LiveTables tables = tables(context, replicas, ledgers, MergeServices.of(merges, mergeLimits, level, meters));
         StoredCatalog stored = new StoredCatalog(store.space("catalog"));
         DdlLog log = new DdlLog(znodes, fence);
         DdlProgress progress = new DdlProgress(znodes, fence);
         CatalogHolder catalog = new CatalogHolder(patient.untilDone(unreachable,
                 () -> FirstCatalog.load(stored, log, new DdlSnapshots(znodes, fence), progress)));
         RunningNode running = new RunningNode(inForce, catalog, tables, replicas, members);
-        tables.systemTables(new SystemTables(running, meters));
+        tables.systemTables(new SystemTables(running, meters, merges.history(), ticker));
         KafkaGauges.showIn(meters, running, InstantSource.system());
         TableGauges.showIn(meters, running, ticker);
         AdminServer admin = AdminServer.start(config.listenHost(), config.rpcPort(),
@@ -211,7 +223,6 @@ final class NodeParts {
             ddl.join(Duration.ofSeconds(15));
         });
         keep.accept(patient.untilDone(unreachable, () -> log.watch(applier::wake)));
-        ClusterLevel level = new ClusterLevel(znodes, members);
         DdlTruncation truncation = new DdlTruncation(znodes, fence, level, config.test().chores().keptEntries());
         keep.accept(patient.untilDone(unreachable,
                 () -> new Chores(replicas, context, new Leases(znodes, ephemerals),
@@ -222,8 +233,9 @@ final class NodeParts {
                 end,
                 failpoints);
         failpoints.reach(StartFailpoints.AFTER_TABLES);
+        MergeStatements mergeStatements = new MergeStatements(catalog, tables, merges, members);
         StatementRunner statements = new StatementRunner(inForce, catalog, ddlService, tables,
-                new NodeCommands(inForce, catalog, replicas, ticker), meters);
+                new NodeCommands(inForce, catalog, replicas, mergeStatements, ticker), mergeStatements, memory, meters);
         FirstStart first = new FirstStart(config.nodeName(), znodes, new Leases(znodes, ephemerals), log,
                 () -> catalog.catalog().ddlIndex(), statements);
         patient.untilDone("the initial statements are running", () -> {
@@ -242,12 +254,12 @@ final class NodeParts {
         }
     }
 
-    private LiveTables tables(ReplicaContext context, Replicas replicas, Ledgers ledgers) {
+    private LiveTables tables(ReplicaContext context, Replicas replicas, Ledgers ledgers, MergeServices merging) {
         TableServices services = new TableServices(config.nodeName(), instanceId, replicas,
                 new BlockInserter(context, VISIBLE_TIMEOUT), new Macros(config.macros()), ledgers,
                 FormatSettings.defaults(config.zone()), () -> KafkaSections.of(inForce.get().kafka()), kafkaDefaults(),
-                setting("max_partitions_per_insert_block"), config.zone(), serverContexts(), ticker, failpoints,
-                meters);
+                setting("max_partitions_per_insert_block"), config.zone(), serverContexts(), ticker, failpoints, meters,
+                merging);
         return new LiveTables(services);
     }
 

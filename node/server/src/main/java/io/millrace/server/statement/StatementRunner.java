@@ -52,16 +52,19 @@ public final class StatementRunner implements QueryService {
     private final Shows shows;
     private final Inserts inserts;
     private final SystemCommands systemCommands;
-    private final MemoryBudget memory = MemoryBudget.ofHeap();
+    private final MergeStatements merges;
+    private final MemoryBudget memory;
     private final Instant startedAt = Instant.now();
     private final Map<String, QueryContext> running = new ConcurrentHashMap<>();
     private final QueryMeters meters;
 
     public StatementRunner(Supplier<NodeConfig> config, CatalogHolder catalog, DdlService ddl, LiveTables tables,
-            SystemCommands systemCommands, Meters meters) {
+            SystemCommands systemCommands, MergeStatements merges, MemoryBudget memory, Meters meters) {
         this.config = config;
         this.catalog = catalog;
         this.ddl = ddl;
+        this.merges = merges;
+        this.memory = memory;
         this.tables = tables;
         this.shows = new Shows(catalog, tables);
         this.inserts = new Inserts(catalog, tables);
@@ -276,6 +279,7 @@ public final class StatementRunner implements QueryService {
             case Statement.ShowOther s -> throw unsupported("SHOW " + s.subject());
             case Statement.Describe s -> rows(shows.describe(s, effective, context), format, effective, context);
             case Statement.Exists s -> rows(shows.exists(s, context), format, effective, context);
+            case DdlStatement.Optimize s -> { merges.optimize(s, settings, context); yield done(context); }
             case DdlStatement s -> {
                 runDdl(s, request, settings, context, effective);
                 yield done(context);

@@ -5,7 +5,9 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.PartitionIds;
 import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.column.Column;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +44,13 @@ final class PartTables {
                 hash_of_all_files String
                 content_checksum String
                 origin String
+                data_compressed_bytes UInt64
+                data_uncompressed_bytes UInt64
+                primary_key_bytes_in_memory UInt64
+                data_version UInt64
+                disk_name String
+                bytes UInt64 ALIAS bytes_on_disk
+                part_name String ALIAS name
                 """, (sink, scan) -> node.catalog().tables().forEach(t -> {
             Optional<TableReplica> replica = node.replica(t.uuid());
             if (replica.isPresent() && !t.isDetached()) {
@@ -84,18 +93,24 @@ final class PartTables {
         }
     }
 
+    static String partitionText(String id) {
+        return id.equals(PartitionIds.ALL) ? "tuple()" : id;
+    }
+
     private static void partsOf(TableEntry t, TableReplica replica, RowSink sink) {
         try (PartSnapshot snapshot = replica.storage().snapshot()) {
             for (VisiblePart part : snapshot.parts()) {
                 PartFact f = part.fact();
-                sink.row(f.tablePartition().equals("all") ? "tuple()" : f.tablePartition(), part.name(),
+                sink.row(partitionText(f.tablePartition()), part.name(),
                         new java.util.UUID(f.partId().high(), f.partId().low()), "SST", 1,
                         part.manifest().granuleCount(),
                         f.rowCount(), f.sizeBytes(), Instant.ofEpochMilli(part.changedAtMs()), f.tablePartition(),
                         f.minBlock(),
                         f.maxBlock(), f.level(), t.database(), t.name().name(), t.engineName(),
                         part.stored().file().map(Path::toString).orElse(""),
-                        f.fileChecksum(), f.contentChecksum().toString(), part.origin());
+                        f.fileChecksum(), f.contentChecksum().toString(), part.origin(), f.sizeBytes(),
+                        part.manifest().sizeBytes(),
+                        part.manifest().marks().stream().mapToLong(Column::sizeBytes).sum(), f.minBlock(), "default");
             }
         }
     }

@@ -1,7 +1,9 @@
 package io.millrace.server.system;
 
+import io.millrace.coordination.time.Ticker;
 import io.millrace.server.meter.MeterList;
 import io.millrace.sql.table.TableSource;
+import io.millrace.storage.merging.MergeHistory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -15,11 +17,12 @@ public final class SystemTables {
 
     private final Map<String, TableSource> byName = new TreeMap<>();
 
-    public SystemTables(NodeFacts node, MeterList meters) {
+    public SystemTables(NodeFacts node, MeterList meters, MergeHistory merges, Ticker ticker) {
         List<RowTable> tables = new ArrayList<>(MeterTables.of(meters));
         tables.addAll(List.of(CatalogTables.databases(node), CatalogTables.tables(node),
                 CatalogTables.columns(node),
-                PartTables.parts(node), PartTables.detachedParts(node), ReplicaTables.replicas(node),
+                PartTables.parts(node), MergeTables.merges(node, merges, ticker), PartTables.detachedParts(node),
+                ReplicaTables.replicas(node),
                 ReplicaTables.replicationQueue(node),
                 ReplicaTables.clusters(node), KafkaTables.consumers(node), ServerTables.settings(node),
                 ServerTables.macros(node),

@@ -10,6 +10,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
@@ -28,12 +29,15 @@ import io.millrace.server.meter.MeterList;
 import io.millrace.server.meter.PrometheusText;
 import io.millrace.server.system.NodeFacts;
 import io.millrace.server.table.definition.Macros;
+import io.millrace.server.table.definition.MergeServices;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.insert.TableFixture;
 import io.millrace.server.watch.TableGauges;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.memory.MemoryDisk;
+import io.millrace.storage.merging.MergeLimits;
+import io.millrace.storage.merging.Merges;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.InsertTarget;
@@ -51,6 +55,7 @@ import io.millrace.storage.transfer.PartTransfers;
 import io.millrace.storage.transfer.PeerAddress;
 import io.millrace.storage.transfer.RefusedException;
 import io.millrace.storage.transfer.TableState;
+import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
@@ -88,6 +93,7 @@ final class LiveTablesTest {
         private final PartStore store = PartStore.open(disk.open(), Failpoints.NONE, InstantSource.system());
         private final Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofMillis(200), Threads.PLATFORM);
         private final Replicas replicas;
+        private final Merges merges;
         private final BlockInserter inserter;
         private final LiveTables tables;
 
@@ -105,18 +111,22 @@ final class LiveTablesTest {
                     InstantSource.system(), TableStorage.randomPartIds(), Failpoints.NONE, (where, failure) -> {
                     });
             replicas = new Replicas(context);
+            MergeLimits limits = MergeLimits.ofMachine();
+            merges = new Merges(context, limits, MemoryBudget.ofHeap());
             inserter = new BlockInserter(context, TIMEOUT);
             tables = new LiveTables(new TableServices("n1", "process", replicas, inserter,
                     new Macros(Map.of("shard", "01", "replica", "n1")),
                     new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()),
                     FormatSettings.defaults(TableFixture.ZONE), () -> kafka,
                     new KafkaTableSettings.SessionDefaults(false, TIMEOUT, TIMEOUT, 1000, 1000), 100,
-                    TableFixture.ZONE, contexts, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE));
+                    TableFixture.ZONE, contexts, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
+                    MergeServices.of(merges, limits, new ClusterLevel(znodes), Meters.NONE)));
         }
 
         @Override
         public void close() {
             tables.close();
+            merges.close();
             replicas.close();
             ephemerals.close();
             znodes.close();

@@ -105,7 +105,9 @@ final class DdlReader {
 
     private DdlStatement optimize(OptimizeContext context) {
         PartitionChoice partition = context.partition() == null ? null : alterations.partition(context.partition());
-        return new DdlStatement.Optimize(tree.name(context.qualifiedName()), cluster(context.onCluster()), partition, context.FINAL() != null, context.deduplicate() == null ? null : tree.expressions().list(context.deduplicate().expressionList()));
+        return new DdlStatement.Optimize(tree.name(context.qualifiedName()), cluster(context.onCluster()), partition,
+                context.FINAL() != null,
+                context.deduplicate() == null ? null : tree.expressions().list(context.deduplicate().expressionList()));
     }
 
     private List<QualifiedName> names(List<QualifiedNameContext> contexts, EntityKindContext kind) {

@@ -96,9 +96,12 @@ public sealed interface DdlStatement extends Statement {
     record Exchange(QualifiedName left, QualifiedName right, @Nullable String cluster) implements DdlStatement {}
 
     /** @param deduplicateBy null without DEDUPLICATE, empty without BY */
-    record Optimize(QualifiedName name, @Nullable String cluster, @Nullable PartitionChoice partition, boolean isFinal, @Nullable List<Expression> deduplicateBy) implements DdlStatement {
- public Optimize { deduplicateBy = deduplicateBy == null ? null : List.copyOf(deduplicateBy); }
-}
+    record Optimize(QualifiedName name, @Nullable String cluster, @Nullable PartitionChoice partition, boolean isFinal,
+            @Nullable List<Expression> deduplicateBy) implements DdlStatement {
+        public Optimize {
+            deduplicateBy = deduplicateBy == null ? null : List.copyOf(deduplicateBy);
+        }
+    }
 
     record AlterTable(QualifiedName name, @Nullable String cluster, List<AlterAction> actions) implements DdlStatement {
         public AlterTable {

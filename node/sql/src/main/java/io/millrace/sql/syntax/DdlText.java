@@ -92,7 +92,10 @@ final class DdlText {
                     partition(optimize.partition());
                 }
                 out.text(optimize.isFinal() ? " FINAL" : "");
-if (optimize.deduplicateBy() != null) { out.text(optimize.deduplicateBy().isEmpty() ? " DEDUPLICATE" : " DEDUPLICATE BY "); expressions.list(optimize.deduplicateBy()); }
+                if (optimize.deduplicateBy() != null) {
+                    out.text(optimize.deduplicateBy().isEmpty() ? " DEDUPLICATE" : " DEDUPLICATE BY ");
+                    expressions.list(optimize.deduplicateBy());
+                }
             }
             case DdlStatement.AlterTable alter -> {
                 out.text("ALTER TABLE ").text(SqlText.name(alter.name()));

@@ -99,10 +99,11 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
 
     /** A full merge can take no more sources, so waiting would not make it better. While inserts wait, any merge will do. */
     private double bar(MergeWindow window, boolean isFull, int partCount, long nowMs) {
-int crowded = Math.min(CROWDED_PARTS, settings.insertLimit());
-double crowding = Math.clamp((partCount - crowded * 0.25) / (crowded * 0.75), 0, 1);
+        int crowded = Math.min(CROWDED_PARTS, settings.insertLimit());
+        double crowding = Math.clamp((partCount - crowded * 0.25) / (crowded * 0.75), 0, 1);
         long ageMs = nowMs - window.newestMs();
-        if ((settings.forceAfterMs() > 0 && ageMs >= settings.forceAfterMs()) || (isFull && crowding >= 1) || partCount >= settings.insertLimit()) {
+        if ((settings.forceAfterMs() > 0 && ageMs >= settings.forceAfterMs()) || (isFull && crowding >= 1)
+                || partCount >= settings.insertLimit()) {
             return 1;
         }
         double patience = Math.sqrt(Math.max(1, window.fileBytes() / (double) (1 << 20)));
@@ -132,7 +133,10 @@ double crowding = Math.clamp((partCount - crowded * 0.25) / (crowded * 0.75), 0,
     public int mergeableCount(List<MergeCandidate> run) {
         BitSet mergeable = new BitSet();
         for (int i = 0; i + 1 < run.size(); i++) {
-            if (run.get(i).fileBytes() + run.get(i + 1).fileBytes() <= Math.min(maxResultBytes, settings.maxResultBytes()) && fittingCount(run.subList(i, i + 2), settings.maxSourceCount()) == 2) { mergeable.set(i, i + 2); }
+            if (run.get(i).fileBytes() + run.get(i + 1).fileBytes() <= Math.min(maxResultBytes,
+                    settings.maxResultBytes()) && fittingCount(run.subList(i, i + 2), settings.maxSourceCount()) == 2) {
+                mergeable.set(i, i + 2);
+            }
         }
         return mergeable.cardinality();
     }

@@ -24,6 +24,7 @@ public record MergeSettings(int maxSourceCount, long maxResultBytes, long forceA
 
     /** From this number of parts on, inserts are delayed or refused. A setting of 0 is no limit. */
     public int insertLimit() {
-        return Math.min(partsToDelayInsert == 0 ? Integer.MAX_VALUE : partsToDelayInsert, partsToThrowInsert == 0 ? Integer.MAX_VALUE : partsToThrowInsert);
+        return Math.min(partsToDelayInsert == 0 ? Integer.MAX_VALUE : partsToDelayInsert,
+                partsToThrowInsert == 0 ? Integer.MAX_VALUE : partsToThrowInsert);
     }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The running and the latest merges of a node. In memory; for any thread. */
 public final class MergeHistory {
@@ -16,16 +17,27 @@ public final class MergeHistory {
 
     private final List<RunningMerge> running = new ArrayList<>();
     private final Deque<FinishedMerge> recent = new ArrayDeque<>();
+    private volatile Consumer<FinishedMerge> listener = _ -> {};
     private int recentSources;
     private Totals totals = new Totals(0, 0, 0, 0, 0);
 
     MergeHistory() {}
 
+    /** Sets who is told of each merge that ends, on the thread that ran it. */
+    public void onFinished(Consumer<FinishedMerge> next) {
+        listener = next;
+    }
+
     synchronized void started(RunningMerge merge) {
         running.add(merge);
     }
 
-    synchronized void finished(FinishedMerge end) {
+    void finished(FinishedMerge end) {
+        remember(end);
+        listener.accept(end);
+    }
+
+    private synchronized void remember(FinishedMerge end) {
         running.remove(end.merge());
         recent.addLast(end);
         recentSources += end.merge().sources().size();

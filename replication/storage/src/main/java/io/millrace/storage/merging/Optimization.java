@@ -76,7 +76,8 @@ final class Optimization {
         while (true) {
             checkpoint();
             List<PartRecord> parts = index.between(partition, 0, lastBlock + 1);
-            if (parts.size() < (request.isFinal() ? 1 : 2)) {
+            boolean isSkipped = request.skipsMerged() && parts.size() == 1 && parts.getFirst().fact().level() > 0;
+            if (isSkipped || parts.size() < (request.isFinal() ? 1 : 2)) {
                 return;
             }
             boolean hasChanged = false;

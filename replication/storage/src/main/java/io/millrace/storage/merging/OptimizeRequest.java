@@ -11,5 +11,12 @@ import java.util.Optional;
  * @param isFinal   whether a single part is rewritten too
  * @param extraRule applied after the table's rule, in the merge that reads the whole table partition
  * @param patience  how long to wait, each time, for ZooKeeper, running merges and missing parts
+ * @param skipsMerged whether a single part that is the result of a merge is left alone even with FINAL
  */
-public record OptimizeRequest(Optional<String> partition, boolean isFinal, MergeRule extraRule, Duration patience) {}
+public record OptimizeRequest(Optional<String> partition, boolean isFinal, MergeRule extraRule, Duration patience,
+        boolean skipsMerged) {
+    /** Skips nothing. */
+    public OptimizeRequest(Optional<String> partition, boolean isFinal, MergeRule extraRule, Duration patience) {
+        this(partition, isFinal, extraRule, patience, false);
+    }
+}

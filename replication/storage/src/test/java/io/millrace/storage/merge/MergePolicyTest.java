@@ -28,13 +28,18 @@ class MergePolicyTest {
         }
     }
 
-    private List<Integer> select() { return policy.select(List.of(IntStream.range(0, parts.size()).boxed().toList()), parts::get, parts.size(), nowMs); }
+    private List<Integer> select() {
+        return policy.select(List.of(IntStream.range(0, parts.size()).boxed().toList()), parts::get, parts.size(),
+                nowMs);
+    }
 
     private void mergeAll() {
         for (List<Integer> chosen = select(); !chosen.isEmpty(); chosen = select()) {
             List<MergeCandidate> sources = parts.subList(chosen.getFirst(), chosen.getLast() + 1);
             assertThat(chosen.size()).isEqualTo(sources.size()).isBetween(2, policy.settings().maxSourceCount());
-            MergeCandidate result = new MergeCandidate(sources.stream().mapToLong(MergeCandidate::rowCount).sum(), sources.stream().mapToLong(MergeCandidate::fileBytes).sum(), sources.stream().mapToLong(MergeCandidate::memoryBytes).sum(), nowMs);
+            MergeCandidate result = new MergeCandidate(sources.stream().mapToLong(MergeCandidate::rowCount).sum(),
+                    sources.stream().mapToLong(MergeCandidate::fileBytes).sum(),
+                    sources.stream().mapToLong(MergeCandidate::memoryBytes).sum(), nowMs);
             sources.clear();
             sources.add(result);
             mergedBytes += result.fileBytes();
@@ -42,8 +47,10 @@ class MergePolicyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2000, 2500, 100, 40, 10", "100000, 2500, 100, 40, 10", "100000, 5, 100, 40, 10", "100000, 600000, 100, 40, 10", "100000, 2500, 3, 100, 80"})
-    void steadyInsertsLeaveFewPartsAndAreRewrittenSeldom(long meanBytes, long pauseMs, int maxSourceCount, int maxBusyParts, int maxQuietParts) {
+    @CsvSource({"2000, 2500, 100, 40, 10", "100000, 2500, 100, 40, 10", "100000, 5, 100, 40, 10",
+        "100000, 600000, 100, 40, 10", "100000, 2500, 3, 100, 80"})
+    void steadyInsertsLeaveFewPartsAndAreRewrittenSeldom(long meanBytes, long pauseMs, int maxSourceCount,
+            int maxBusyParts, int maxQuietParts) {
         policy = new MergePolicy(new MergeSettings(maxSourceCount, 4L << 30, 0, 1000, 3000), Long.MAX_VALUE, 256 * MIB);
         Random random = new Random(1);
         int mostParts = 0;
@@ -55,7 +62,10 @@ class MergePolicyTest {
         }
         assertThat(mostParts).isLessThanOrEqualTo(maxBusyParts);
         assertThat((double) mergedBytes / insertedBytes).isLessThan(Math.log(INSERTS) / Math.log(2));
-        for (int day = 0; day < 7; day++) { nowMs += DAY_MS; mergeAll(); }
+        for (int day = 0; day < 7; day++) {
+            nowMs += DAY_MS;
+            mergeAll();
+        }
         assertThat(parts).hasSizeLessThanOrEqualTo(maxQuietParts);
     }
 

@@ -60,7 +60,9 @@ class PartMergerTest {
 
     /** Sorts by the first column, if at all. */
     private record Recipe(TableLayout layout, boolean isDescending, MergeRule rule) implements MergeRecipe {
-        static Recipe of(Block rows) { return new Recipe(TableLayout.of(rows.schema(), List.of("k")), false, MergeRule.KEEP_ALL); }
+        static Recipe of(Block rows) {
+            return new Recipe(TableLayout.of(rows.schema(), List.of("k")), false, MergeRule.KEEP_ALL);
+        }
 
         SortKey key(Block block) {
             SortKey key = SortKey.of(block, layout.sortingKey());
@@ -71,45 +73,65 @@ class PartMergerTest {
         public SortedRows read(VisiblePart part) {
             Iterator<Integer> granules = IntStream.range(0, part.manifest().granuleCount()).iterator();
             return () -> {
-                if (!granules.hasNext()) { return null; }
+                if (!granules.hasNext()) {
+                    return null;
+                }
                 Block block = TableScan.readGranule(new ReadRequest(layout.columns()), part, granules.next());
                 return new KeyedBlock(block, key(block));
             };
         }
 
         @Override
-        public MergeSettings settings() { return MergeSettings.DEFAULT; }
+        public MergeSettings settings() {
+            return MergeSettings.DEFAULT;
+        }
     }
 
     @AfterEach
-    void close() { store.close(); }
+    void close() {
+        store.close();
+    }
 
-    static Stream<DataType> types() { return ColumnFixtures.allTypes(); }
+    static Stream<DataType> types() {
+        return ColumnFixtures.allTypes();
+    }
 
     private Block rows(DataType type, int rowCount, ColumnFixtures.Draw draw) {
-        return new Block(new Schema(List.of(new Field("k", type), new Field("v", NumberType.UINT64))), List.of(ColumnFixtures.column(type, rowCount, draw, random), new LongColumn(random.longs(rowCount).toArray(), 0, rowCount)), rowCount);
+        return new Block(new Schema(List.of(new Field("k", type), new Field("v", NumberType.UINT64))),
+                List.of(ColumnFixtures.column(type, rowCount, draw, random),
+                        new LongColumn(random.longs(rowCount).toArray(), 0, rowCount)),
+                rowCount);
     }
 
     /** Too large for the memory of the spool. */
-    private Block manyRows() { return rows(NumberType.UINT8, 600_000, ColumnFixtures.Draw.WILD); }
+    private Block manyRows() {
+        return rows(NumberType.UINT8, 600_000, ColumnFixtures.Draw.WILD);
+    }
 
     private VisiblePart insert(Recipe recipe, Block rows) {
         long number = blockNumber++;
         try (Preparation preparation = store.begin("insert")) {
-            PartSpec spec = new PartSpec(new PartId(1, number), new UUID(1, 1), "all", recipe.layout(), 0, List.of(new SourceRange("id", "topic", 0, number, number + 1)));
+            PartSpec spec = new PartSpec(new PartId(1, number), new UUID(1, 1), "all", recipe.layout(), 0,
+                    List.of(new SourceRange("id", "topic", 0, number, number + 1)));
             PartFact fact = preparation.write(spec, rows, recipe.key(rows), null, rows.rowCount());
             return new VisiblePart(preparation.ingest().getFirst(), fact.at(number), "r1", 0);
         }
     }
 
     private List<Block> cut(Block rows, int count) {
-        int[] cuts = IntStream.concat(IntStream.of(0, rows.rowCount()), random.ints(count - 1, 0, rows.rowCount() + 1)).sorted().toArray();
+        int[] cuts = IntStream.concat(IntStream.of(0, rows.rowCount()), random.ints(count - 1, 0, rows.rowCount() + 1))
+                .sorted()
+                .toArray();
         return IntStream.range(0, count).mapToObj(i -> rows.slice(cuts[i], cuts[i + 1])).toList();
     }
 
-    private List<VisiblePart> insertCut(Recipe recipe, Block rows, int count) { return cut(rows, count).stream().map(piece -> insert(recipe, piece)).toList(); }
+    private List<VisiblePart> insertCut(Recipe recipe, Block rows, int count) {
+        return cut(rows, count).stream().map(piece -> insert(recipe, piece)).toList();
+    }
 
-    private Optional<StoredPart> merge(Recipe recipe, List<VisiblePart> sources, Runnable checkpoint) { return new PartMerger(recipe, allowance, progress, checkpoint).merge(store, "merge", RESULT, sources); }
+    private Optional<StoredPart> merge(Recipe recipe, List<VisiblePart> sources, Runnable checkpoint) {
+        return new PartMerger(recipe, allowance, progress, checkpoint).merge(store, "merge", RESULT, sources);
+    }
 
     private void assertMergesAsInserted(Recipe recipe, Block rows, int sourceCount) {
         StoredPart merged = merge(recipe, insertCut(recipe, rows, sourceCount), () -> {}).orElseThrow();
@@ -124,15 +146,22 @@ class PartMergerTest {
     }
 
     private static List<List<Object>> index(PartManifest manifest) {
-        return Stream.concat(manifest.marks().stream(), manifest.columns().stream().flatMap(c -> Stream.of(c.min(), c.max()))).filter(Objects::nonNull).map(ColumnFixtures::plainValues).toList();
+        return Stream
+                .concat(manifest.marks().stream(),
+                        manifest.columns().stream().flatMap(c -> Stream.of(c.min(), c.max())))
+                .filter(Objects::nonNull)
+                .map(ColumnFixtures::plainValues)
+                .toList();
     }
 
     @ParameterizedTest
     @MethodSource("types")
     void aMergedPartIsThePartOfTheSameRowsInsertedAtOnce(DataType type) {
         random.setSeed(type.text().hashCode());
-        Block rows = Columns.concat(ColumnFixtures.DRAWS.stream().map(draw -> rows(type, 1700 + random.nextInt(1000), draw)).toList());
-        assertMergesAsInserted(new Recipe(Recipe.of(rows).layout(), random.nextBoolean(), MergeRule.KEEP_ALL), rows, 1 + random.nextInt(25));
+        Block rows = Columns.concat(
+                ColumnFixtures.DRAWS.stream().map(draw -> rows(type, 1700 + random.nextInt(1000), draw)).toList());
+        assertMergesAsInserted(new Recipe(Recipe.of(rows).layout(), random.nextBoolean(), MergeRule.KEEP_ALL), rows,
+                1 + random.nextInt(25));
     }
 
     @ParameterizedTest
@@ -141,8 +170,13 @@ class PartMergerTest {
         for (ColumnFixtures.Draw draw : ColumnFixtures.DRAWS) {
             Block rows = rows(type, 300, draw);
             Recipe recipe = new Recipe(Recipe.of(rows).layout(), random.nextBoolean(), MergeRule.KEEP_ALL);
-            SortedRows merged = MergedRows.of(cut(rows, 5).stream().map(source -> SortedRows.of(cut(sorted(recipe, source), 8).stream().map(b -> new KeyedBlock(b, recipe.key(b))).toList())).toList());
-            Block all = Columns.concat(Stream.generate(merged::next).takeWhile(Objects::nonNull).map(KeyedBlock::block).toList());
+            SortedRows merged = MergedRows.of(cut(rows, 5).stream()
+                    .map(source -> SortedRows.of(cut(sorted(recipe, source), 8).stream()
+                            .map(b -> new KeyedBlock(b, recipe.key(b)))
+                            .toList()))
+                    .toList());
+            Block all = Columns
+                    .concat(Stream.generate(merged::next).takeWhile(Objects::nonNull).map(KeyedBlock::block).toList());
             assertThat(ContentHash.of(all)).as("%s", draw).isEqualTo(ContentHash.of(sorted(recipe, rows)));
         }
     }
@@ -155,7 +189,8 @@ class PartMergerTest {
     @Test
     void withoutAKeyRowsKeepTheOrderOfInserts() {
         Block rows = rows(NumberType.UINT8, 4 * PartLayout.GRANULE_ROWS, ColumnFixtures.Draw.WILD);
-        assertMergesAsInserted(new Recipe(TableLayout.of(rows.schema(), List.of()), false, MergeRule.KEEP_ALL), rows, 3);
+        assertMergesAsInserted(new Recipe(TableLayout.of(rows.schema(), List.of()), false, MergeRule.KEEP_ALL), rows,
+                3);
     }
 
     @Test
@@ -177,7 +212,11 @@ class PartMergerTest {
             assertThat(disk.usedBytes()).isEqualTo(usedBytes);
         }
         disk.setQuotaBytes(Long.MAX_VALUE);
-        assertThatThrownBy(() -> merge(recipe, sources, () -> { if (disk.usedBytes() > usedBytes) { allowance.cancel(); } })).hasMessageContaining("cancelled");
+        assertThatThrownBy(() -> merge(recipe, sources, () -> {
+            if (disk.usedBytes() > usedBytes) {
+                allowance.cancel();
+            }
+        })).hasMessageContaining("cancelled");
         assertThat(disk.usedBytes()).isEqualTo(usedBytes);
         assertThat(store.records()).hasSize(3);
         assertThat(progress.memoryBytes()).isZero();
@@ -188,7 +227,11 @@ class PartMergerTest {
     void theStoreClosesWhileTheResultIsWritten() {
         Block rows = rows(NumberType.UINT8, 100, ColumnFixtures.Draw.WILD);
         List<VisiblePart> sources = insertCut(Recipe.of(rows), rows, 2);
-        assertThatThrownBy(() -> merge(Recipe.of(rows), sources, () -> { if (progress.rowsWritten() == 100) { store.close(); } })).isInstanceOf(RetriableException.class).hasMessageContaining("closed");
+        assertThatThrownBy(() -> merge(Recipe.of(rows), sources, () -> {
+            if (progress.rowsWritten() == 100) {
+                store.close();
+            }
+        })).isInstanceOf(RetriableException.class).hasMessageContaining("closed");
     }
 
     @Test
@@ -204,12 +247,15 @@ class PartMergerTest {
         Block rows = rows(NumberType.UINT8, 100, ColumnFixtures.Draw.WILD);
         Recipe old = Recipe.of(rows);
         Recipe newer = new Recipe(new TableLayout(1, old.layout().columns(), List.of("k")), false, MergeRule.KEEP_ALL);
-        assertThatThrownBy(() -> merge(old, insertCut(newer, rows, 2), () -> {})).hasMessageContaining("schema version 1");
+        assertThatThrownBy(() -> merge(old, insertCut(newer, rows, 2), () -> {}))
+                .hasMessageContaining("schema version 1");
     }
 
     @Test
     void onlyTheNewestOfTooManyTopicPartitionsAreKept() {
-        List<SourceRange> ranges = IntStream.range(0, 1000).mapToObj(i -> new SourceRange("id", "topic", i, 0, 1)).toList();
+        List<SourceRange> ranges = IntStream.range(0, 1000)
+                .mapToObj(i -> new SourceRange("id", "topic", i, 0, 1))
+                .toList();
         assertThat(JoinedRanges.of(ranges)).isEqualTo(ranges.subList(1000 - JoinedRanges.MAX_RANGES, 1000));
     }
 }

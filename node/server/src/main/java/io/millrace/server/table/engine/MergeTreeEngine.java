@@ -7,7 +7,9 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.Definitions;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.mergetree.AddedColumns;
+import io.millrace.server.table.mergetree.BackPressure;
 import io.millrace.server.table.mergetree.MergeTreeDefinition;
+import io.millrace.server.table.mergetree.MergeTreeRecipe;
 import io.millrace.server.table.mergetree.MergeTreeRows;
 import io.millrace.server.table.mergetree.MergeTreeSource;
 import io.millrace.sql.function.FunctionDefinition;
@@ -16,13 +18,20 @@ import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.storage.merge.MergeRecipe;
+import io.millrace.storage.merge.MergeRule;
+import io.millrace.storage.merge.MergeSettings;
+import io.millrace.storage.merging.TableMerges;
 import io.millrace.storage.replica.ReplicaSpec;
 import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.table.InsertRows;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +45,10 @@ final class MergeTreeEngine implements TableEngine {
     private volatile @Nullable MergeTreeSource source;
     /** Compiled for the first insert, so that a table whose keys do not compile can still be read. */
     private volatile @Nullable MergeTreeRows keys;
+
+    /** Shared with the engines of the table's later entries, so that merges go on through an ALTER. */
+    private AtomicReference<MergeRecipe> recipe = new AtomicReference<>();
+    private volatile @Nullable BackPressure pressure;
 
     MergeTreeEngine(TableEntry entry, TableServices services) {
         this.entry = entry;
@@ -110,6 +123,7 @@ final class MergeTreeEngine implements TableEngine {
         TableReplica replica;
         if (previous instanceof MergeTreeEngine before) {
             replica = before.rows().replica();
+            recipe = before.recipe;
             replica.updateLayout(meaning.layout());
         } else {
             replica = services.replicas()
@@ -118,6 +132,27 @@ final class MergeTreeEngine implements TableEngine {
         }
         source = new MergeTreeSource(meaning, describe(), replica,
                 new AddedColumns(entry, meaning.layout(), services.contexts()), this::compileKeys);
+        startMerges(rows());
+    }
+
+    private void startMerges(MergeTreeSource table) {
+        MergeSettings settings = MergeTreeRecipe.settingsOf(entry);
+        pressure = new BackPressure(entry.name().toString(), table.replica().storage().index(), settings,
+                services.merging(), services.ticker());
+        recipe.set(new MergeTreeRecipe(table.meaning().layout(), table.added(), this::compileKeys, this::mergeRule,
+                settings));
+        merges().ifPresentOrElse(TableMerges::reconsider,
+                () -> services.merging()
+                        .merges()
+                        .register(table.replica(), () -> Objects.requireNonNull(recipe.get())));
+    }
+
+    private MergeRule mergeRule() {
+        return compileKeys().rule().map(MergeRule.class::cast).orElse(MergeRule.KEEP_ALL);
+    }
+
+    private Optional<TableMerges> merges() {
+        return services.merging().merges().find(entry.uuid());
     }
 
     @Override
@@ -142,12 +177,15 @@ final class MergeTreeEngine implements TableEngine {
     @Override
     public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
         MergeTreeSource table = rows();
-        return new TableWrite.Parts(table.replica(), compileKeys().of(rows, ranges, maxPartitions),
+        InsertRows keyed = compileKeys().of(rows, ranges, maxPartitions);
+        Objects.requireNonNull(pressure).admit(keyed.partitions().ids(), !ranges.isEmpty());
+        return new TableWrite.Parts(table.replica(), keyed,
                 table.meaning().isDeduplicating(), compileKeys()::merged);
     }
 
     @Override
     public void detach() {
+        merges().ifPresent(TableMerges::close);
         services.replicas().close(entry.uuid());
     }
 
@@ -157,6 +195,7 @@ final class MergeTreeEngine implements TableEngine {
             LOG.warn("The ZooKeeper path of {} is unknown, so its znodes are not removed", entry.name());
             return TablePath.of(entry.uuid(), services.macros().shard());
         });
+        merges().ifPresent(TableMerges::close);
         services.replicas().drop(entry.uuid(), path);
     }
 }

@@ -66,7 +66,7 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
     default void checkWritable() {}
 
     /**
-     * Says how rows get into the table. Changes nothing yet.
+     * Says how rows get into the table. Changes nothing yet. A table with too many parts waits or refuses here.
      *
      * @param ranges the Kafka messages that the rows were made of; empty for an INSERT
      * @param maxPartitions table partitions that the rows may touch; 0 is no limit

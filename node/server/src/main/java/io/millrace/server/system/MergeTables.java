@@ -1,0 +1,71 @@
+package io.millrace.server.system;
+
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.storage.merge.MergeProgress;
+import io.millrace.storage.merging.MergeHistory;
+import io.millrace.storage.merging.RunningMerge;
+import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.table.VisiblePart;
+import java.util.List;
+
+/** {@code system.merges}: the merges that run on this node. */
+final class MergeTables {
+    private MergeTables() {}
+
+    static RowTable merges(NodeFacts node, MergeHistory history, Ticker ticker) {
+        return new RowTable("merges", """
+                database String
+                table String
+                elapsed Float64
+                progress Float64
+                num_parts UInt64
+                source_part_names Array(String)
+                result_part_name String
+                source_part_paths Array(String)
+                partition_id String
+                partition String
+                is_mutation UInt8
+                total_size_bytes_compressed UInt64
+                total_size_bytes_uncompressed UInt64
+                total_size_marks UInt64
+                bytes_read_uncompressed UInt64
+                rows_read UInt64
+                bytes_written_uncompressed UInt64
+                rows_written UInt64
+                memory_usage UInt64
+                merge_type String
+                merge_algorithm String
+                """, (sink, _) -> {
+            for (RunningMerge merge : history.running()) {
+                node.catalog()
+                        .tables()
+                        .filter(table -> table.uuid().equals(merge.tableId()))
+                        .forEach(table -> row(table, merge, sourcesOf(merge, node), ticker.nanoTime(), sink));
+            }
+        });
+    }
+
+    private static List<VisiblePart> sourcesOf(RunningMerge merge, NodeFacts node) {
+        return node.replica(merge.tableId())
+                .map(replica -> merge.sources()
+                        .stream()
+                        .flatMap(source -> replica.storage().index().describe(source.partId()).stream())
+                        .toList())
+                .orElse(List.of());
+    }
+
+    private static void row(TableEntry table, RunningMerge merge, List<VisiblePart> sources, long nowNs, RowSink sink) {
+        MergeProgress done = merge.progress();
+        sink.row(table.database(), table.name().name(), (nowNs - merge.startedAtNs()) / 1e9,
+                Math.min(1, done.rowsRead() / (double) Math.max(1, merge.sourceRows())),
+                merge.sources().size(), merge.sources().stream().map(PartFact::name).toList(), merge.resultName(),
+                sources.stream().flatMap(part -> part.stored().file().stream()).toList(), merge.partition(),
+                PartTables.partitionText(merge.partition()), false,
+                merge.sourceBytes(), sources.stream().mapToLong(part -> part.manifest().sizeBytes()).sum(),
+                merge.sources().stream().mapToLong(part -> PartLayout.granuleCount(part.rowCount())).sum(),
+                done.bytesRead(), done.rowsRead(), done.bytesWritten(), done.rowsWritten(), done.memoryBytes(),
+                "Regular", "Horizontal");
+    }
+}

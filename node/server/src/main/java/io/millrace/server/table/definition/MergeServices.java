@@ -1,0 +1,26 @@
+package io.millrace.server.table.definition;
+
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.meter.Counter;
+import io.millrace.coordination.meter.Meters;
+import io.millrace.storage.merging.MergeLimits;
+import io.millrace.storage.merging.Merges;
+import java.util.function.BooleanSupplier;
+
+/**
+ * What tables need of the node to be merged.
+ *
+ * @param isClusterReady whether all nodes understand merges; may ask ZooKeeper
+ */
+public record MergeServices(Merges merges, MergeLimits limits, BooleanSupplier isClusterReady, Counter delayedInserts,
+        Counter rejectedInserts) {
+    private static final int FORMAT_LEVEL = 3;
+
+    public static MergeServices of(Merges merges, MergeLimits limits, ClusterLevel level, Meters meters) {
+        return new MergeServices(merges, limits, () -> level.has(FORMAT_LEVEL),
+                meters.counter("ClickHouseProfileEvents_DelayedInserts",
+                        "Blocks that were delayed because a partition has too many parts."),
+                meters.counter("ClickHouseProfileEvents_RejectedInserts",
+                        "Times that a block was refused because a partition has too many parts."));
+    }
+}

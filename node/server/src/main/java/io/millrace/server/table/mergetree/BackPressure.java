@@ -1,0 +1,85 @@
+package io.millrace.server.table.mergetree;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.server.table.definition.MergeServices;
+import io.millrace.storage.merge.MergeCandidate;
+import io.millrace.storage.merge.MergePolicy;
+import io.millrace.storage.merge.MergeSettings;
+import io.millrace.storage.table.PartIndex;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.List;
+
+/** Delays and refuses inserts into one table while its merges fall behind. Any thread. */
+public final class BackPressure {
+    private static final long LEAST_DELAY_MS = 10;
+    private static final long LONGEST_DELAY_MS = 1000;
+
+    private final String table;
+    private final PartIndex parts;
+    private final MergeSettings settings;
+    private final MergeServices merging;
+    private final Ticker ticker;
+    private final PartBacklog backlog;
+
+    public BackPressure(String table, PartIndex parts, MergeSettings settings, MergeServices merging, Ticker ticker) {
+        this.table = table;
+        this.parts = parts;
+        this.settings = settings;
+        this.merging = merging;
+        this.ticker = ticker;
+        this.backlog = new PartBacklog(merging.isClusterReady(), ticker);
+    }
+
+    /**
+     * Returns when a block for these partitions may be inserted, after a second at most.
+     *
+     * @throws UserException      TOO_MANY_PARTS (252)
+     * @throws RetriableException the same for a block from Kafka, which its consumer offers again
+     */
+    public void admit(List<String> partitions, boolean isFromKafka) {
+        int most = backlog.observe(parts.mostPartsInPartition(), settings.insertLimit());
+        if (most < settings.insertLimit()) {
+            return;
+        }
+        long delayMs = 0;
+        for (String partition : partitions) {
+            int count = Math.min(most, mergeableCount(partition));
+            if (settings.partsToThrowInsert() > 0 && count >= settings.partsToThrowInsert()) {
+                merging.rejectedInserts().increment();
+                String message = "Too many parts (" + count + ") in partition " + partition + " of table " + table
+                        + ": parts_to_throw_insert is " + settings.partsToThrowInsert()
+                        + ". Merges are stopped or slower than inserts; see system.merges";
+                throw isFromKafka ? new RetriableException(message)
+                        : new UserException(ErrorCode.TOO_MANY_PARTS, message);
+            }
+            delayMs = Math.max(delayMs, delayMs(count));
+        }
+        if (delayMs > 0) {
+            merging.delayedInserts().increment();
+            Duration delay = Duration.ofMillis(delayMs);
+            Deadline.after(ticker, delay).sleep(delay);
+            Allowance.checkCurrent();
+        }
+    }
+
+    /** Parts that are too large to merge do not count: an insert would wait for them for ever. */
+    private int mergeableCount(String partition) {
+        List<MergeCandidate> here = parts.inPartition(partition)
+                .stream()
+                .flatMap(part -> parts.describe(part.partId()).stream())
+                .map(MergeCandidate::of)
+                .toList();
+        return new MergePolicy(settings, Long.MAX_VALUE, merging.limits().memoryBytes()).mergeableCount(here);
+    }
+
+    private long delayMs(int count) {
+        int excess = count - settings.insertLimit() + 1;
+        int range = Math.max(1, settings.partsToThrowInsert() - settings.insertLimit());
+        return excess <= 0 ? 0 : Math.clamp(LONGEST_DELAY_MS * excess / range, LEAST_DELAY_MS, LONGEST_DELAY_MS);
+    }
+}
