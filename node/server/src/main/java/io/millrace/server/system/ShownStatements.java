@@ -114,8 +114,9 @@ public final class ShownStatements {
                 .stream()
                 .map(setting -> SecretText.isSecret(setting.name()) ? new Setting(setting.name(), HIDDEN) : setting)
                 .toList());
-        boolean isMergeTree = kind.has(TableKind.Feature.PARTS);
-        if (isMergeTree && settings.stream().noneMatch(setting -> setting.name().equals(GRANULARITY))) {
+        // The old syntax has the granularity among its arguments.
+boolean hasKeyClause = s.orderBy() != null || s.primaryKey() != null;
+if (kind.has(TableKind.Feature.PARTS) && hasKeyClause && settings.stream().noneMatch(setting -> setting.name().equals(GRANULARITY))) {
             settings.add(new Setting(GRANULARITY, new Literal.IntegerLiteral(BigInteger.valueOf(8192))));
         }
         DdlStatement.Engine engine = s.engine();
