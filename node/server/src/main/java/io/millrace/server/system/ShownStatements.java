@@ -115,8 +115,9 @@ public final class ShownStatements {
                 .map(setting -> SecretText.isSecret(setting.name()) ? new Setting(setting.name(), HIDDEN) : setting)
                 .toList());
         // The old syntax has the granularity among its arguments.
-boolean hasKeyClause = s.orderBy() != null || s.primaryKey() != null;
-if (kind.has(TableKind.Feature.PARTS) && hasKeyClause && settings.stream().noneMatch(setting -> setting.name().equals(GRANULARITY))) {
+        boolean hasKeyClause = s.orderBy() != null || s.primaryKey() != null;
+        if (kind.has(TableKind.Feature.PARTS) && hasKeyClause
+                && settings.stream().noneMatch(setting -> setting.name().equals(GRANULARITY))) {
             settings.add(new Setting(GRANULARITY, new Literal.IntegerLiteral(BigInteger.valueOf(8192))));
         }
         DdlStatement.Engine engine = s.engine();

@@ -26,6 +26,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 final class FinalScan implements BlockStream {
     private static final long MAX_TARGET_BYTES = 256L << 20;
     private static final int MAX_PIECES = 64;
+    private static final int MAX_FAN_IN = 32;
     private static final int SORT_BYTES_PER_ROW = 32;
 
     private final MergeTreeSource table;
@@ -109,8 +111,14 @@ final class FinalScan implements BlockStream {
             return new PartRows(group.parts().getFirst(), false, 1);
         }
         int pieces = pieces(group);
-        return rule.apply(MergedRows
-                .of(group.parts().stream().<SortedRows> map(part -> new PartRows(part, true, pieces)).toList()));
+        return rule.apply(
+                merge(group.parts().stream().<SortedRows> map(part -> new PartRows(part, true, pieces)).toList()));
+    }
+
+    /** Merges in levels, because each block that one merge reads costs a step over all its sources. */
+    private static SortedRows merge(List<SortedRows> sources) {
+        return sources.size() <= MAX_FAN_IN ? MergedRows.of(sources)
+                : merge(sources.stream().gather(Gatherers.windowFixed(MAX_FAN_IN)).map(MergedRows::of).toList());
     }
 
     /** Into how many pieces granules are cut, to use about a quarter of the memory that the query may have. */
