@@ -1,6 +1,7 @@
 package io.millrace.jmh.stage;
 
 import io.millrace.coordination.commit.Committer;
+import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.fence.WriterFence;
@@ -16,10 +17,13 @@ import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.ddl.CurrentCatalog;
 import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.definition.Macros;
 import io.millrace.server.table.definition.MergeServices;
 import io.millrace.server.table.definition.TableServices;
+import io.millrace.server.table.retention.Retention;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.merging.MergeLimits;
 import io.millrace.storage.merging.Merges;
@@ -75,7 +79,8 @@ final class ScratchNode implements AutoCloseable {
                 FormatSettings.defaults(ZoneOffset.UTC), () -> KafkaSection.EMPTY,
                 KafkaTableSettings.SessionDefaults.CLICKHOUSE, 0, ZoneOffset.UTC,
                 () -> QueryContext.builder().build(), Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
-                new MergeServices(merges, limits, () -> false, new Counter(), new Counter()))));
+                new MergeServices(merges, limits, () -> false, new Counter(), new Counter()), new Retention(context,
+                        merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY)))));
     }
 
     PartStore store() {

@@ -2,12 +2,14 @@ package io.millrace.server.catalog;
 
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One command of ALTER TABLE on one entry. Pure. */
 final class Alteration {
@@ -21,18 +23,17 @@ final class Alteration {
             case AlterAction.CommentColumn a -> commentColumn(table, a);
             case AlterAction.DropColumn a -> throw unsupported("DROP COLUMN");
             case AlterAction.ClearColumn a -> throw unsupported("CLEAR COLUMN");
-            case AlterAction.ModifyColumn a -> throw unsupported("MODIFY COLUMN");
-            case AlterAction.RemoveColumnProperty a -> throw unsupported("MODIFY COLUMN … REMOVE");
+            case AlterAction.ModifyColumn a -> modifyColumn(table, a);
+            case AlterAction.RemoveColumnProperty a -> removeProperty(table, a);
             case AlterAction.RenameColumn a -> throw unsupported("RENAME COLUMN");
             case AlterAction.ModifySetting a -> throw unsupported("MODIFY SETTING");
             case AlterAction.ResetSetting a -> throw unsupported("RESET SETTING");
             case AlterAction.ModifyComment a -> throw unsupported("MODIFY COMMENT");
             case AlterAction.ModifyOrderBy a -> throw unsupported("MODIFY ORDER BY");
-            case AlterAction.ModifyTtl a -> throw unsupported("MODIFY TTL");
-            case AlterAction.RemoveTtl a -> throw unsupported("REMOVE TTL");
-            case AlterAction.MaterializeTtl a -> throw unsupported("MATERIALIZE TTL");
-            case AlterAction.DropPart a -> throw unsupported("DROP PART");
-            case AlterAction.DropPartition a -> throw unsupported("DROP PARTITION");
+            case AlterAction.ModifyTtl a -> withTtl(table, a.ttl());
+            case AlterAction.RemoveTtl a -> removeTtl(table);
+            case AlterAction.MaterializeTtl _,AlterAction.DropPart _,AlterAction.DropPartition _ ->
+                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "A change of parts cannot be run from the DDL log");
             case AlterAction.DetachPartition a -> throw unsupported("DETACH PARTITION");
             case AlterAction.AttachPartition a -> throw unsupported("ATTACH PARTITION");
             case AlterAction.DeleteRows a -> throw unsupported("DELETE");
@@ -88,6 +89,66 @@ final class Alteration {
                 new CatalogColumn(old.id(), old.declaredType(),
                         new DdlStatement.ColumnDefinition(w.name(), w.type(), w.nullable(),
                                 w.defaultKind(), w.defaultExpression(), a.comment(), w.codecs(), w.ttl())));
+        return withColumns(table, columns, table.nextColumnId());
+    }
+
+    private static TableEntry removeTtl(TableEntry table) {
+        if (table.storage().ttl().isEmpty()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Table " + table.name() + " has no TTL to remove");
+        }
+        return withTtl(table, List.of());
+    }
+
+    private static TableEntry withTtl(TableEntry table, List<DdlStatement.TtlElement> ttl) {
+        TtlClauses.check(ttl, table.kind(), table.name());
+        DdlStatement.CreateTable create = (DdlStatement.CreateTable) table.create();
+        DdlStatement.Storage old = create.storage();
+        DdlStatement.Storage storage = new DdlStatement.Storage(old.engine(), old.partitionBy(), old.primaryKey(),
+                old.orderBy(), old.sampleBy(), ttl, old.settings());
+        return new TableEntry(
+                new DdlStatement.CreateTable(create.mode(), create.temporary(), create.ifNotExists(), create.name(),
+                        create.uuid(), create.cluster(), create.definition(), storage, create.as(), create.comment()),
+                table.kind(), table.columns(), table.nextColumnId(), table.schemaVersion() + 1, table.isDetached());
+    }
+
+    /** Only the TTL can change. The type may be repeated. */
+    private static TableEntry modifyColumn(TableEntry table, AlterAction.ModifyColumn a) {
+        DdlStatement.ColumnDefinition w = a.column();
+        if (w.ttl() == null || a.place() != null || w.nullable() != null || w.defaultKind() != null
+                || w.comment() != null || !w.codecs().isEmpty()
+                || (w.type() != null && table.column(w.name())
+                        .filter(old -> !old.declaredType().equals(TableEntries.typeOf(w)))
+                        .isPresent())) {
+            throw unsupported("MODIFY COLUMN of anything but the TTL");
+        }
+        return withColumnTtl(table, w.name(), a.ifExists(), w.ttl());
+    }
+
+    private static TableEntry removeProperty(TableEntry table, AlterAction.RemoveColumnProperty a) {
+        if (a.property() != AlterAction.ColumnProperty.TTL) {
+            throw unsupported("MODIFY COLUMN … REMOVE " + a.property());
+        }
+        return withColumnTtl(table, a.column(), a.ifExists(), null);
+    }
+
+    private static TableEntry withColumnTtl(TableEntry table, String name, boolean ifExists, @Nullable Expression ttl) {
+        TtlClauses.requireParts(table.kind(), table.name());
+        CatalogColumn old = table.column(name).orElse(null);
+        if (old == null) {
+            if (ifExists) {
+                return table;
+            }
+            throw new UserException(ErrorCode.NOT_FOUND_COLUMN_IN_BLOCK,
+                    "Table " + table.name() + " has no column " + name);
+        }
+        DdlStatement.ColumnDefinition w = old.written();
+        if (ttl == null && w.ttl() == null) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Column " + name + " has no TTL to remove");
+        }
+        List<CatalogColumn> columns = new ArrayList<>(table.columns());
+        columns.set(columns.indexOf(old),
+                new CatalogColumn(old.id(), old.declaredType(), new DdlStatement.ColumnDefinition(w.name(), w.type(),
+                        w.nullable(), w.defaultKind(), w.defaultExpression(), w.comment(), w.codecs(), ttl)));
         return withColumns(table, columns, table.nextColumnId());
     }
 

@@ -108,11 +108,17 @@ public final class Completion {
                 TableEntry source = catalog.require(full(other.name()));
                 if (definition.isEmpty()) {
                     definition = new DdlStatement.TableElements(
-                            source.columns().stream().map(CatalogColumn::written).toList(),
+                            source.columns()
+                                    .stream()
+                                    .map(column -> copyFor(s.storage().engine(), column.written()))
+                                    .toList(),
                             List.of(), List.of());
                 }
                 if (storage.engine() == null) {
-                    storage = source.storage();
+                    DdlStatement.Storage copied = source.storage();
+                    storage = new DdlStatement.Storage(copied.engine(), copied.partitionBy(), copied.primaryKey(),
+                            copied.orderBy(), copied.sampleBy(), storage.ttl().isEmpty() ? copied.ttl() : storage.ttl(),
+                            copied.settings());
                 }
             }
             case DdlStatement.CreateSource.OfQuery query -> {
@@ -127,6 +133,16 @@ public final class Completion {
         return new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(), full(s.name()), uuid(s.uuid()),
                 null,
                 typed(definition), complete(storage), null, s.comment());
+    }
+
+    /** A copied column loses its TTL in an engine without parts. */
+    private static DdlStatement.ColumnDefinition copyFor(DdlStatement.@Nullable Engine engine,
+            DdlStatement.ColumnDefinition c) {
+        return engine == null
+                || EngineName.find(engine.name()).filter(name -> name.kind().has(TableKind.Feature.PARTS)).isPresent()
+                        ? c
+                        : new DdlStatement.ColumnDefinition(c.name(), c.type(), c.nullable(), c.defaultKind(),
+                                c.defaultExpression(), c.comment(), c.codecs(), null);
     }
 
     /** A table without ENGINE is a MergeTree, and one without a key is not sorted. */

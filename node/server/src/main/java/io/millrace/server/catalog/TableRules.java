@@ -29,7 +29,9 @@ final class TableRules {
     static void checkColumns(TableEntry table, Optional<TableEntry> before) {
         for (CatalogColumn column : table.columns()) {
             if (before.filter(b -> b.columns().contains(column)).isEmpty()) {
-                refuse(column.written().ttl() != null, "TTL of column " + column.name(), table.name());
+                if (column.written().ttl() != null && table.innerTable().isEmpty()) {
+                    TtlClauses.requireParts(table.kind(), table.name());
+                }
                 column.written().codecs().forEach(codec -> checkCodec(column, codec));
                 if (!table.kind().isView() && TypeTraits.contains(column.type(),
                         t -> t instanceof NullableType n && n.inner() instanceof TupleType)) {
@@ -59,7 +61,7 @@ final class TableRules {
         refuse(!s.definition().indexes().isEmpty(), "INDEX", s.name());
         refuse(!s.definition().constraints().isEmpty(), "CONSTRAINT", s.name());
         refuse(storage.sampleBy() != null, "SAMPLE BY", s.name());
-        refuse(!storage.ttl().isEmpty(), "TTL", s.name());
+        TtlClauses.check(storage.ttl(), kind, s.name());
         for (DdlStatement.ColumnDefinition column : s.definition().columns()) {
             boolean isComputed = column.defaultKind() != null && column.defaultKind() != DdlStatement.DefaultKind.ALIAS;
             if (kind.has(TableKind.Feature.STREAM) && isComputed) {

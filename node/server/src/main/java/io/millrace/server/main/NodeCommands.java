@@ -9,6 +9,7 @@ import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.statement.MergeStatements;
+import io.millrace.server.statement.RetentionStatements;
 import io.millrace.server.statement.SystemCommands;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
@@ -29,14 +30,17 @@ final class NodeCommands implements SystemCommands {
     private final CatalogHolder catalog;
     private final Replicas replicas;
     private final MergeStatements merges;
+    private final RetentionStatements retention;
     private final Ticker ticker;
 
     NodeCommands(ConfigInForce config, CatalogHolder catalog, Replicas replicas, MergeStatements merges,
+            RetentionStatements retention,
             Ticker ticker) {
         this.config = config;
         this.catalog = catalog;
         this.replicas = replicas;
         this.merges = merges;
+        this.retention = retention;
         this.ticker = ticker;
     }
 
@@ -49,6 +53,10 @@ final class NodeCommands implements SystemCommands {
             }
             case "STOP MERGES", "START MERGES" -> {
                 merges.setStopped(command, command.command().startsWith("STOP"), context);
+                yield Answer.NONE;
+            }
+            case "STOP TTL MERGES", "START TTL MERGES" -> {
+                retention.setStopped(command, command.command().startsWith("STOP"), context);
                 yield Answer.NONE;
             }
             case "RELOAD CONFIG", "RELOAD USERS" -> reload();

@@ -28,6 +28,7 @@ import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.ddl.CatalogSnapshot;
+import io.millrace.server.ddl.CurrentCatalog;
 import io.millrace.server.ddl.DdlApplier;
 import io.millrace.server.ddl.DdlService;
 import io.millrace.server.ddl.FirstCatalog;
@@ -38,12 +39,14 @@ import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.meter.MeterList;
 import io.millrace.server.rpc.AdminServer;
 import io.millrace.server.statement.MergeStatements;
+import io.millrace.server.statement.RetentionStatements;
 import io.millrace.server.statement.StatementRunner;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.definition.Macros;
 import io.millrace.server.table.definition.MergeServices;
 import io.millrace.server.table.definition.TableServices;
+import io.millrace.server.table.retention.Retention;
 import io.millrace.server.watch.KafkaGauges;
 import io.millrace.server.watch.MergeMeters;
 import io.millrace.server.watch.TableGauges;
@@ -185,12 +188,14 @@ final class NodeParts {
         Merges merges = new Merges(context, mergeLimits, memory);
         keep.accept(merges);
         MergeMeters.showIn(meters, merges);
-        LiveTables tables = tables(context, replicas, ledgers, MergeServices.of(merges, mergeLimits, level, meters));
         StoredCatalog stored = new StoredCatalog(store.space("catalog"));
         DdlLog log = new DdlLog(znodes, fence);
         DdlProgress progress = new DdlProgress(znodes, fence);
         CatalogHolder catalog = new CatalogHolder(patient.untilDone(unreachable,
                 () -> FirstCatalog.load(stored, log, new DdlSnapshots(znodes, fence), progress)));
+        Retention retention = new Retention(context, merges, new CurrentCatalog(log, fence, catalog::catalog));
+        LiveTables tables = tables(context, replicas, ledgers, MergeServices.of(merges, mergeLimits, level, meters),
+                retention);
         RunningNode running = new RunningNode(inForce, catalog, tables, replicas, members);
         tables.systemTables(new SystemTables(running, meters, merges.history(), ticker));
         KafkaGauges.showIn(meters, running, InstantSource.system());
@@ -229,13 +234,17 @@ final class NodeParts {
                         config.macros().getOrDefault("shard", ""), config.test().chores(),
                         () -> truncation.run(() -> CatalogSnapshot.of(catalog.catalog())))));
         keep.accept(new Scrub(replicas, context, ScrubLimits.DEFAULT));
+        keep.accept(retention);
+        retention.start();
         DdlService ddlService = new DdlService(config.nodeName(), log, members, level, catalog, tables, applier, ticker,
                 end,
                 failpoints);
         failpoints.reach(StartFailpoints.AFTER_TABLES);
         MergeStatements mergeStatements = new MergeStatements(catalog, tables, merges, members);
+        RetentionStatements retentionStatements = new RetentionStatements(tables, merges, retention, members, ticker);
         StatementRunner statements = new StatementRunner(inForce, catalog, ddlService, tables,
-                new NodeCommands(inForce, catalog, replicas, mergeStatements, ticker), mergeStatements, memory, meters);
+                new NodeCommands(inForce, catalog, replicas, mergeStatements, retentionStatements, ticker),
+                mergeStatements, retentionStatements, memory, meters);
         FirstStart first = new FirstStart(config.nodeName(), znodes, new Leases(znodes, ephemerals), log,
                 () -> catalog.catalog().ddlIndex(), statements);
         patient.untilDone("the initial statements are running", () -> {
@@ -254,12 +263,13 @@ final class NodeParts {
         }
     }
 
-    private LiveTables tables(ReplicaContext context, Replicas replicas, Ledgers ledgers, MergeServices merging) {
+    private LiveTables tables(ReplicaContext context, Replicas replicas, Ledgers ledgers, MergeServices merging,
+            Retention retention) {
         TableServices services = new TableServices(config.nodeName(), instanceId, replicas,
                 new BlockInserter(context, VISIBLE_TIMEOUT), new Macros(config.macros()), ledgers,
                 FormatSettings.defaults(config.zone()), () -> KafkaSections.of(inForce.get().kafka()), kafkaDefaults(),
                 setting("max_partitions_per_insert_block"), config.zone(), serverContexts(), ticker, failpoints, meters,
-                merging);
+                merging, retention);
         return new LiveTables(services);
     }
 

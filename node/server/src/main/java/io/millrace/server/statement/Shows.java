@@ -139,7 +139,11 @@ final class Shows {
         for (ColumnDefinition c : definition.columns()) {
             boolean isPlain = c.kind() == ColumnDefinition.Kind.PLAIN;
             rows.add(List.of(c.name(), typeText(c.declaredType(), context), isPlain ? "" : c.kind().name(),
-                    c.expression() == null ? "" : SqlText.format(c.expression()), c.comment(), "", ""));
+                    c.expression() == null ? "" : SqlText.format(c.expression()), c.comment(), "",
+                    entry.flatMap(table -> table.column(c.name()))
+                            .map(column -> column.written().ttl())
+                            .map(SqlText::format)
+                            .orElse("")));
         }
         return rows;
     }

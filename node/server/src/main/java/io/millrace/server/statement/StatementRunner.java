@@ -53,17 +53,20 @@ public final class StatementRunner implements QueryService {
     private final Inserts inserts;
     private final SystemCommands systemCommands;
     private final MergeStatements merges;
+    private final RetentionStatements retention;
     private final MemoryBudget memory;
     private final Instant startedAt = Instant.now();
     private final Map<String, QueryContext> running = new ConcurrentHashMap<>();
     private final QueryMeters meters;
 
     public StatementRunner(Supplier<NodeConfig> config, CatalogHolder catalog, DdlService ddl, LiveTables tables,
-            SystemCommands systemCommands, MergeStatements merges, MemoryBudget memory, Meters meters) {
+            SystemCommands systemCommands, MergeStatements merges, RetentionStatements retention, MemoryBudget memory,
+            Meters meters) {
         this.config = config;
         this.catalog = catalog;
         this.ddl = ddl;
         this.merges = merges;
+        this.retention = retention;
         this.memory = memory;
         this.tables = tables;
         this.shows = new Shows(catalog, tables);
@@ -280,6 +283,11 @@ public final class StatementRunner implements QueryService {
             case Statement.Describe s -> rows(shows.describe(s, effective, context), format, effective, context);
             case Statement.Exists s -> rows(shows.exists(s, context), format, effective, context);
             case DdlStatement.Optimize s -> { merges.optimize(s, settings, context); yield done(context); }
+            case DdlStatement.Truncate s -> { retention.truncate(s, settings, context); yield done(context); }
+            case DdlStatement.AlterTable s -> {
+                retention.alter(s, () -> runDdl(s, request, settings, context, effective), settings, context);
+                yield done(context);
+            }
             case DdlStatement s -> {
                 runDdl(s, request, settings, context, effective);
                 yield done(context);

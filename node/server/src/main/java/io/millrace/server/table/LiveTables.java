@@ -7,6 +7,7 @@ import io.millrace.server.catalog.CatalogStep;
 import io.millrace.server.catalog.CatalogStep.Effect;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
+import io.millrace.server.catalog.TtlClauses;
 import io.millrace.server.catalog.ViewSources;
 import io.millrace.server.ddl.TableHost;
 import io.millrace.server.system.SystemTables;
@@ -16,6 +17,8 @@ import io.millrace.server.table.engine.TableEngine;
 import io.millrace.server.table.insert.InsertPlan;
 import io.millrace.server.table.insert.InsertPlanner;
 import io.millrace.server.table.insert.TableWriter;
+import io.millrace.server.table.mergetree.MergeTreeDefinition;
+import io.millrace.server.table.ttl.TableTtl;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
@@ -105,8 +108,8 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         for (Effect effect : step.effects()) {
             switch (effect) {
                 case Effect.Appeared e -> checkTable(e.table(), step.next(),
-                        before.entry(e.table().name()).filter(t -> t.uuid().equals(e.table().uuid())).isEmpty());
-                case Effect.Altered e -> checkTable(e.after(), step.next(), false);
+                        before.entry(e.table().name()).filter(t -> t.uuid().equals(e.table().uuid())));
+                case Effect.Altered e -> checkTable(e.after(), step.next(), Optional.of(e.before()));
                 case Effect.Detached e -> {
                     // always possible
                 }
@@ -120,8 +123,13 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         }
     }
 
-    private void checkTable(TableEntry entry, Catalog after, boolean isNew) {
-        engineOf(entry).check(after, isNew);
+    private void checkTable(TableEntry entry, Catalog after, Optional<TableEntry> before) {
+        engineOf(entry).check(after, before.isEmpty());
+        // Only a new TTL: a wrong one that an early release stored must not block ATTACH or ALTER.
+        if (entry.kind().has(TableKind.Feature.PARTS)
+                && before.map(TtlClauses::of).filter(TtlClauses.of(entry)::equals).isEmpty()) {
+            new TableTtl(entry, MergeTreeDefinition.of(entry, services.macros()), services.contexts());
+        }
         // A materialized view must fit its source and its target, which may be made by the same statement.
         ViewSources.of(entry)
                 .ifPresent(
@@ -287,6 +295,11 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
             return definition(catalog.require(entry.target().orElseThrow()));
         }
         return liveOf(entry).rows().definition();
+    }
+
+    /** Empties a table that has no parts, on this node. */
+    public void clear(TableEntry entry) {
+        liveOf(entry).clear();
     }
 
     public Optional<TableSource> find(UUID table) {

@@ -45,7 +45,7 @@ final class StoredDefinitionsTest {
                 .containsExactly("id", "weight", "label");
         assertThat(Catalogs.table(catalog, "boxes").kind()).isEqualTo(TableKind.MERGE_TREE);
         assertThat(Catalogs.table(catalog, "boxes").ignoredPromise()).hasValueSatisfying(
-                what -> assertThat(what).contains("TTL of column until"));
+                what -> assertThat(what).contains("Nonsense"));
         assertThat(Catalogs.table(catalog, "parcels").ignoredPromise()).isEmpty();
         assertThat(CatalogCodec.decode(CatalogCodec.encode(catalog))).isEqualTo(catalog);
         // What is there already does not stand in the way of what is added now.
@@ -55,8 +55,7 @@ final class StoredDefinitionsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"CODEC(Shrink), UNKNOWN_CODEC", "CODEC(AES_128_GCM_SIV), NOT_IMPLEMENTED",
-        "TTL b + INTERVAL 1 DAY, NOT_IMPLEMENTED"})
+    @CsvSource({"CODEC(Shrink), UNKNOWN_CODEC", "CODEC(AES_128_GCM_SIV), NOT_IMPLEMENTED"})
     void alterRefusesWhatCreateRefuses(String clause, ErrorCode code) {
         for (String statement : List.of("ALTER TABLE t ADD COLUMN b Date " + clause,
                 "CREATE TABLE u (b Date " + clause + ") ENGINE = MergeTree")) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.commit.Committer;
+import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.RetriableException;
@@ -25,6 +26,7 @@ import io.millrace.server.catalog.CatalogMachine;
 import io.millrace.server.catalog.CatalogStep;
 import io.millrace.server.catalog.Catalogs;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.ddl.CurrentCatalog;
 import io.millrace.server.meter.MeterList;
 import io.millrace.server.meter.PrometheusText;
 import io.millrace.server.system.NodeFacts;
@@ -32,6 +34,7 @@ import io.millrace.server.table.definition.Macros;
 import io.millrace.server.table.definition.MergeServices;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.insert.TableFixture;
+import io.millrace.server.table.retention.Retention;
 import io.millrace.server.watch.TableGauges;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.medium.IncomingFile;
@@ -120,7 +123,8 @@ final class LiveTablesTest {
                     FormatSettings.defaults(TableFixture.ZONE), () -> kafka,
                     new KafkaTableSettings.SessionDefaults(false, TIMEOUT, TIMEOUT, 1000, 1000), 100,
                     TableFixture.ZONE, contexts, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
-                    MergeServices.of(merges, limits, new ClusterLevel(znodes), Meters.NONE)));
+                    MergeServices.of(merges, limits, new ClusterLevel(znodes), Meters.NONE), new Retention(context,
+                            merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY))));
         }
 
         @Override

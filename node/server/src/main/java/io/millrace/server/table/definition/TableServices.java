@@ -26,4 +26,4 @@ public record TableServices(String node, String processId, Replicas replicas, Bl
         Ledgers ledgers, FormatSettings formats, Supplier<KafkaSection> kafka,
         KafkaTableSettings.SessionDefaults kafkaDefaults,
         long maxPartitions, ZoneId zone, Supplier<QueryContext> contexts, Ticker ticker, Failpoints failpoints,
-        Meters meters, MergeServices merging) {}
+        Meters meters, MergeServices merging, TableRetention retention) {}

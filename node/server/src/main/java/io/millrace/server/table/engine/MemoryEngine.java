@@ -45,6 +45,10 @@ final class MemoryEngine implements TableEngine {
             }
         }
 
+        synchronized void clear() {
+            blocks = List.of();
+        }
+
         List<Block> blocks() {
             return blocks;
         }
@@ -65,6 +69,11 @@ final class MemoryEngine implements TableEngine {
     @Override
     public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
         return new TableWrite.AfterCommit(() -> kept.add(rows));
+    }
+
+    @Override
+    public void clear() {
+        kept.clear();
     }
 
     @Override

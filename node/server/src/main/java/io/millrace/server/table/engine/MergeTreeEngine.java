@@ -5,6 +5,7 @@ import io.millrace.coordination.table.TablePath;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.Definitions;
+import io.millrace.server.table.definition.ExpressionTraits;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.mergetree.AddedColumns;
 import io.millrace.server.table.mergetree.BackPressure;
@@ -12,9 +13,7 @@ import io.millrace.server.table.mergetree.MergeTreeDefinition;
 import io.millrace.server.table.mergetree.MergeTreeRecipe;
 import io.millrace.server.table.mergetree.MergeTreeRows;
 import io.millrace.server.table.mergetree.MergeTreeSource;
-import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.Trait;
-import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.TableDefinition;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +47,7 @@ final class MergeTreeEngine implements TableEngine {
     private volatile @Nullable MergeTreeRows keys;
 
     /** Shared with the engines of the table's later entries, so that merges go on through an ALTER. */
-    private AtomicReference<MergeRecipe> recipe = new AtomicReference<>();
+    private AtomicReference<Supplier<MergeRecipe>> recipe = new AtomicReference<>();
     private volatile @Nullable BackPressure pressure;
 
     MergeTreeEngine(TableEntry entry, TableServices services) {
@@ -86,23 +86,11 @@ final class MergeTreeEngine implements TableEngine {
     }
 
     private static void requireDeterministic(Expression expression, String key) {
-        List<Expression> inner = switch (expression) {
-            case Expression.FunctionCall call -> {
-                FunctionDefinition function = BuiltInFunctions.registry().find(call.name());
-                if (function != null && (function.has(Trait.VOLATILE) || function.has(Trait.PER_QUERY))) {
-                    throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                            "Expression must be deterministic but it contains non-deterministic part `"
-                                    + SqlText.format(call) + "`: for " + key);
-                }
-                yield call.arguments();
-            }
-            case Expression.TupleExpression tuple -> tuple.elements();
-            case Expression.ArrayExpression array -> array.elements();
-            case Expression.Cast cast -> List.of(cast.value());
-            case Expression.Lambda lambda -> List.of(lambda.body());
-            default -> List.of(); // a column or a constant
-        };
-        inner.forEach(each -> requireDeterministic(each, key));
+        ExpressionTraits.find(expression, Trait.VOLATILE, Trait.PER_QUERY).ifPresent(call -> {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Expression must be deterministic but it contains non-deterministic part `" + SqlText.format(call)
+                            + "`: for " + key);
+        });
     }
 
     private void requireOwnPath(Catalog after, MergeTreeDefinition meaning) {
@@ -139,12 +127,13 @@ final class MergeTreeEngine implements TableEngine {
         MergeSettings settings = MergeTreeRecipe.settingsOf(entry);
         pressure = new BackPressure(entry.name().toString(), table.replica().storage().index(), settings,
                 services.merging(), services.ticker());
-        recipe.set(new MergeTreeRecipe(table.meaning().layout(), table.added(), this::compileKeys, this::mergeRule,
-                settings));
+        MergeRecipe plain = new MergeTreeRecipe(table.meaning().layout(), table.added(), this::compileKeys,
+                this::mergeRule, settings);
+        recipe.set(services.retention().open(entry, table.replica(), plain, services));
         merges().ifPresentOrElse(TableMerges::reconsider,
                 () -> services.merging()
                         .merges()
-                        .register(table.replica(), () -> Objects.requireNonNull(recipe.get())));
+                        .register(table.replica(), () -> Objects.requireNonNull(recipe.get()).get()));
     }
 
     private MergeRule mergeRule() {
@@ -186,6 +175,7 @@ final class MergeTreeEngine implements TableEngine {
     @Override
     public void detach() {
         merges().ifPresent(TableMerges::close);
+        services.retention().forget(entry.uuid());
         services.replicas().close(entry.uuid());
     }
 
@@ -196,6 +186,7 @@ final class MergeTreeEngine implements TableEngine {
             return TablePath.of(entry.uuid(), services.macros().shard());
         });
         merges().ifPresent(TableMerges::close);
+        services.retention().forget(entry.uuid());
         services.replicas().drop(entry.uuid(), path);
     }
 }

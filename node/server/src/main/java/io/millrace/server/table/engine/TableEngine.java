@@ -8,6 +8,7 @@ import io.millrace.server.table.definition.TableServices;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
+import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.util.List;
@@ -72,6 +73,12 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
      * @param maxPartitions table partitions that the rows may touch; 0 is no limit
      */
     TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions);
+
+    /** TRUNCATE of an engine without parts. */
+    default void clear() {
+        throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                "TRUNCATE is not supported for " + entry().name() + ": its engine is " + entry().engineName());
+    }
 
     /** Releases what this object alone holds. What a following engine takes over stays open. */
     default void close() {}

@@ -61,8 +61,9 @@ public final class PartitionClause {
         return switch (choice) {
             case DdlStatement.PartitionChoice.All _ -> Optional.empty();
             case DdlStatement.PartitionChoice.ById(String id) -> {
-                if (id.isEmpty()) {
-                    throw new UserException(ErrorCode.INVALID_PARTITION_VALUE, "The partition id is empty");
+                if (!id.matches("[-\\w]+")) {
+                    throw new UserException(ErrorCode.INVALID_PARTITION_VALUE,
+                            "'" + id + "' is not a partition id; see partition_id in system.parts");
                 }
                 yield Optional.of(id);
             }

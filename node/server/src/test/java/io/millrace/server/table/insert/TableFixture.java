@@ -40,7 +40,7 @@ public final class TableFixture implements TableResolver {
     private static final TableServices SERVICES = new TableServices("n1", "process", null, null, new Macros(Map.of()),
             null, null, null,
             new KafkaTableSettings.SessionDefaults(false, Duration.ofSeconds(1), Duration.ofSeconds(1), 1000, 1000),
-            100, ZONE, CONTEXTS, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE, null);
+            100, ZONE, CONTEXTS, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE, null, null);
 
     private final Catalog catalog;
     private final Map<UUID, TableEngine> tables = new HashMap<>();
