@@ -34,7 +34,8 @@ public final class Merges implements AutoCloseable {
                 new ClusterLevel(replicas.znodes(), replicas.members()),
                 new MergeAgenda(replicas.ticker(), replicas.threads().newBell()), new MergeHistory(),
                 new InsertLoad(replicas.ticker().nanoTime()));
-        for (int i = 0; i < limits.threadCount(); i++) {
+        threads.add(replicas.store().deletion().start(replicas.threads(), replicas.faults()));
+for (int i = 0; i < limits.threadCount(); i++) {
             threads.add(replicas.threads().start("merge-" + i, this::run));
         }
     }
@@ -91,6 +92,7 @@ public final class Merges implements AutoCloseable {
     @Override
     public void close() {
         context.agenda().close();
+context.replicas().store().deletion().stop();
         all().forEach(TableMerges::cancel);
         Deadline deadline = context.deadline(STOP_TIMEOUT);
         try {

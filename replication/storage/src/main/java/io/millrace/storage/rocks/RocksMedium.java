@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -386,12 +387,20 @@ public final class RocksMedium implements Medium {
 
     @Override
     public void deleteIngested(PartId part) {
-        try {
-            database.db()
-                    .deleteFilesInRanges(database.parts(), List.of(PartLayout.keyPrefix(part), PartLayout.key(part,
-                            PartLayout.MANIFEST_COLUMN_ID, -1)), true);
-        } catch (RocksDBException e) {
-            throw failures.of(e, "deleting part " + part);
+deleteIngested(List.of(part));
+}
+
+@Override
+public void deleteIngested(List<PartId> parts) {
+List<byte[]> ranges = new ArrayList<>();
+for (PartId part : parts) {
+ranges.add(PartLayout.keyPrefix(part));
+ranges.add(PartLayout.key(part, PartLayout.MANIFEST_COLUMN_ID, -1));
+}
+try {
+database.db().deleteFilesInRanges(database.parts(), ranges, true);
+} catch (RocksDBException e) {
+throw failures.of(e, "deleting " + parts.size() + " parts");
         }
     }
 

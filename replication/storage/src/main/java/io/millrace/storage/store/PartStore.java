@@ -42,7 +42,8 @@ public final class PartStore implements AutoCloseable {
     private final InstantSource clock;
     private final Quarantine quarantine;
     private final DamageReports damage = new DamageReports();
-    private final OperationGate gate = new OperationGate();
+    private final PartDeletion deletion = new PartDeletion(this);
+private final OperationGate gate = new OperationGate();
     private final Map<PartId, StoredPart> stored = new ConcurrentHashMap<>();
     private final Queue<Preparation.Scratch> scratches = new ConcurrentLinkedQueue<>();
 
@@ -202,14 +203,17 @@ public final class PartStore implements AutoCloseable {
 
     /** The last reference is gone. Until the bytes are, too, nobody may take the part in again. */
     void released(StoredPart part, boolean isDoomed) {
+if (isDoomed && !part.isDamaged() && deletion.defer(part)) {
+return;
+}
         try {
             if (isDoomed && part.isDamaged()) {
                 quarantine.putAside(part.partId());
             } else if (isDoomed) {
-                deleteBytes(part.partId());
+                deletion.delete(List.of(part.partId()));
             }
         } finally {
-            stored.remove(part.partId(), part);
+forget(part);
         }
     }
 
@@ -326,20 +330,13 @@ public final class PartStore implements AutoCloseable {
         }
     }
 
-    /** The only place where a part's bytes are deleted. */
-    void deleteBytes(PartId part) {
-        enter();
-        try {
-            reach(StoreFailpoints.DELETE_BEFORE);
-            medium.deleteIngested(part);
-            reach(StoreFailpoints.DELETE_INGESTED_AFTER);
-            medium.delete(PartDirectory.PARTS, part);
-            reach(StoreFailpoints.DELETE_AFTER);
-            LOG.debug("part {}: bytes deleted", part);
-        } finally {
-            exit();
-        }
-    }
+    public PartDeletion deletion() {
+return deletion;
+}
+
+void forget(StoredPart part) {
+stored.remove(part.partId(), part);
+}
 
     /**
      * Makes all changes of the batch durable together, or none.

@@ -4,6 +4,7 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.Medium;
 import io.millrace.storage.medium.PartDirectory;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -34,7 +35,7 @@ final class StoreCleanup {
             PartState state = recorded.get(part);
             if (state == null) {
                 LOG.info("removing part {}: it has no record", part);
-                store.deleteBytes(part); // step 2
+                store.deletion().delete(List.of(part)); // step 2
             } else if (!state.hasBytes()) {
                 LOG.info("part {}: quarantined, because it is not recorded as local", part);
                 quarantine.putAside(part); // step 2

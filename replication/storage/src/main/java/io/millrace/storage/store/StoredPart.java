@@ -131,7 +131,7 @@ public final class StoredPart {
         return false;
     }
 
-    /** Gives a reference back. The last one of a doomed part deletes the bytes, or puts damaged ones aside, on this thread. */
+    /** Gives a reference back. The last one of a doomed part has the bytes deleted, or puts damaged ones aside. */
     public void release() {
         int left = references.decrementAndGet();
         if (left < 0) {

@@ -54,7 +54,7 @@ public final class TableStorage implements AutoCloseable {
     private volatile Consumer<String> listener = _ -> {};
     private final DamagedParts damaged;
 
-    private record Prepared(StoredPart stored, PartRecord record) {}
+    record Prepared(StoredPart stored, PartRecord record) {}
 
     private TableStorage(PartStore store, UUID tableId, TableLayout layout, InstantSource clock,
             Supplier<PartId> partIds) {
@@ -262,100 +262,9 @@ public final class TableStorage implements AutoCloseable {
             throw new IllegalStateException("table " + tableId + ": two threads change the part set");
         }
         try {
-            List<StoredPart> gone = new ArrayList<>();
-            Map<PartId, StoredPart> came = new HashMap<>();
-            ops.forEach(op -> apply(op, came, gone));
-            List<PartCover.Difference> differences = cover.differences();
-            for (PartCover.Difference each : differences) {
-                if (each.after() == null) {
-                    batch.removePart(tableId, each.part());
-                } else {
-                    batch.putPart(each.after());
-                }
-            }
-            store.commit(batch);
-            cover.accept();
-            came.keySet().forEach(prepared::remove);
-            show(differences, came, gone);
-            gone.forEach(StoredPart::doom);
-            gone.forEach(StoredPart::release);
-            differences.forEach(this::changed);
-        } finally {
-            cover.rollBack();
+            new PartSetCommit(this, store, cover, prepared, clock.millis()).run(ops, batch).forEach(listener);
+} finally {
             isChanging.set(false);
-        }
-    }
-
-    /** Collects the bytes that are new to the part set in {@code came}, and those that nobody wants in {@code gone}. */
-    private void apply(PartSetChange.Op op, Map<PartId, StoredPart> came, List<StoredPart> gone) {
-        switch (op) {
-            case PartSetChange.Add add -> cover.add(admit(add.fact(), add.origin(), came));
-            case PartSetChange.Replace replace ->
-                cover.replace(replace.sources(), admit(replace.result(), replace.origin(), came));
-            case PartSetChange.Reset reset -> reset(reset, came);
-            case PartSetChange.Remove remove -> cover.remove(remove.part());
-            case PartSetChange.Arrive(StoredPart part) -> {
-                if (cover.arrive(part.partId(), clock.millis())) {
-                    came.put(part.partId(), part);
-                } else {
-                    gone.add(part);
-                }
-            }
-            case PartSetChange.Lose(StoredPart part) -> {
-                if (index.stored(part.partId()) == part) {
-                    cover.lose(part.partId(), clock.millis());
-                }
-            }
-        }
-    }
-
-    private void reset(PartSetChange.Reset reset, Map<PartId, StoredPart> came) {
-        for (PartRecord part : prepared()) {
-            PartFact fact = part.fact();
-            if (fact.level() == 0 && fact.minBlock() != PartFact.OWN_LOG_INDEX && fact.minBlock() <= reset.logIndex()) {
-                cover.add(admit(fact, reset.replica(), came));
-            }
-        }
-        cover.reset(reset.partSet()
-                .stream()
-                .map(part -> admit(part.fact(), part.origin(), came).withLineage(part.lineage()))
-                .toList());
-    }
-
-    /** The record of a part that the log names: local if it was prepared here. */
-    private PartRecord admit(PartFact fact, String origin, Map<PartId, StoredPart> came) {
-        Prepared here = prepared.get(fact.partId());
-        if (here == null) {
-            return new PartRecord(tableId, fact, PartState.KNOWN, "", origin, clock.millis());
-        }
-        came.put(fact.partId(), here.stored());
-        return new PartRecord(tableId, fact, PartState.LOCAL, here.record().token(), origin, clock.millis());
-    }
-
-    private void show(List<PartCover.Difference> differences, Map<PartId, StoredPart> came, List<StoredPart> gone) {
-        List<PartIndex.Member> members = new ArrayList<>();
-        for (PartCover.Difference each : differences) {
-            StoredPart stored = came.containsKey(each.part()) ? came.get(each.part()) : index.stored(each.part());
-            PartRecord after = each.after();
-            if (stored != null && (after == null || !after.state().hasBytes())) {
-                gone.add(stored);
-                stored = null;
-            }
-            if (after != null) {
-                members.add(PartIndex.Member.of(after, stored));
-            }
-            damaged.changed(each);
-        }
-        index.change(differences.stream().map(PartCover.Difference::part).toList(), members);
-    }
-
-    private void changed(PartCover.Difference difference) {
-        PartRecord part = difference.after() == null ? difference.before() : difference.after();
-        if (part != null) {
-            listener.accept(part.fact().tablePartition());
-            if (difference.after() == null && part.state() == PartState.KNOWN) {
-                store.discardQuarantined(part.partId());
-            }
         }
     }
 

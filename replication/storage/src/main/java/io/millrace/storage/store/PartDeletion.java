@@ -1,0 +1,107 @@
+package io.millrace.storage.store;
+
+import io.millrace.coordination.failure.FaultHandler;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Task;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.storage.medium.PartDirectory;
+import java.time.Duration;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the bytes of parts that have no record and no reader. Each deletion in the database is a synced write and costs time for
+ * every file there. So a node deletes in batches on the thread {@code delete-parts}, where no insert or query waits for it. Without
+ * that thread, whoever releases the last reference deletes. For any thread.
+ */
+public final class PartDeletion {
+    private static final Logger LOG = LoggerFactory.getLogger(PartDeletion.class);
+    private static final int BATCH = 1000;
+    private static final Duration IDLE = Duration.ofHours(1);
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(5);
+
+    private final PartStore store;
+    /** No more than the store has parts. */
+    private final Queue<StoredPart> waiting = new ConcurrentLinkedQueue<>();
+    /** Null while no thread runs. */
+    private volatile @Nullable Bell work;
+
+    PartDeletion(PartStore store) {
+        this.store = store;
+    }
+
+    /** Starts the thread. It ends after {@link #stop}. */
+    public Task start(Threads threads, FaultHandler faults) {
+        Bell bell = threads.newBell();
+        work = bell;
+        return threads.start("delete-parts", () -> {
+            try {
+                run(bell);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (RuntimeException | Error e) {
+                faults.fault("deleting parts", e);
+            }
+        });
+    }
+
+    public void stop() {
+        Bell bell = work;
+        work = null;
+        if (bell != null) {
+            bell.ring();
+        }
+    }
+
+    private void run(Bell bell) throws InterruptedException {
+        for (long seen = bell.rings(); work != null; seen = bell.rings()) {
+            bell.awaitBeyond(seen, deleteWaiting() ? IDLE : RETRY_PAUSE);
+        }
+        deleteWaiting();
+    }
+
+    /** Hands the part to the thread. Returns false if there is none. */
+    boolean defer(StoredPart part) {
+        Bell bell = work;
+        if (bell != null) {
+            waiting.add(part);
+            bell.ring();
+        }
+        return bell != null;
+    }
+
+    private boolean deleteWaiting() {
+        while (!waiting.isEmpty()) {
+            List<StoredPart> batch = waiting.stream().limit(BATCH).toList();
+            try {
+                delete(batch.stream().map(StoredPart::partId).toList());
+            } catch (RetriableException e) {
+                LOG.warn("The files of {} removed parts stay for now: {}", batch.size(), e.getMessage());
+                return false;
+            }
+            batch.forEach(_ -> store.forget(waiting.remove()));
+        }
+        return true;
+    }
+
+    /** The only place where a part's bytes are deleted. */
+    void delete(List<PartId> parts) {
+        store.enter();
+        try {
+            store.reach(StoreFailpoints.DELETE_BEFORE);
+            store.medium().deleteIngested(parts); // step 1
+            store.reach(StoreFailpoints.DELETE_INGESTED_AFTER);
+            parts.forEach(part -> store.medium().delete(PartDirectory.PARTS, part)); // step 2
+            store.reach(StoreFailpoints.DELETE_AFTER);
+            LOG.debug("parts {}: bytes deleted", parts);
+        } finally {
+            store.exit();
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package io.millrace.storage.table;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
+import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.store.PartState;
+import io.millrace.storage.store.PartStore;
+import io.millrace.storage.store.StoreBatch;
+import io.millrace.storage.store.StoredPart;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes one change of a part set durable, then visible. Used once, by the thread that applies the log. */
+final class PartSetCommit {
+private static final Logger LOG = LoggerFactory.getLogger(PartSetCommit.class);
+
+private final TableStorage table;
+private final PartStore store;
+private final PartCover cover;
+private final Map<PartId, TableStorage.Prepared> prepared;
+private final long nowMs;
+/** Bytes that are new to the part set. */
+private final Map<PartId, StoredPart> came = new HashMap<>();
+/** Bytes that are no longer wanted. */
+private final List<StoredPart> gone = new ArrayList<>();
+
+PartSetCommit(TableStorage table, PartStore store, PartCover cover, Map<PartId, TableStorage.Prepared> prepared, long nowMs) {
+this.table = table;
+this.store = store;
+this.cover = cover;
+this.prepared = prepared;
+this.nowMs = nowMs;
+}
+
+/** Returns the table partitions that have changed. */
+Set<String> run(List<PartSetChange.Op> ops, StoreBatch batch) {
+List<PartCover.Difference> differences = write(ops, batch);
+came.keySet().forEach(prepared::remove);
+show(differences);
+gone.forEach(StoredPart::doom);
+gone.forEach(part -> cleanUp(part::release));
+Set<String> partitions = new TreeSet<>();
+for (PartCover.Difference each : differences) {
+PartRecord part = each.after() == null ? each.before() : each.after();
+if (part != null) {
+partitions.add(part.fact().tablePartition());
+if (each.after() == null && part.state() == PartState.KNOWN) {
+cleanUp(() -> store.discardQuarantined(part.partId()));
+}
+}
+}
+return partitions;
+}
+
+private List<PartCover.Difference> write(List<PartSetChange.Op> ops, StoreBatch batch) {
+try {
+ops.forEach(this::apply);
+List<PartCover.Difference> differences = cover.differences();
+for (PartCover.Difference each : differences) {
+if (each.after() == null) {
+batch.removePart(table.tableId(), each.part());
+} else {
+batch.putPart(each.after());
+}
+}
+store.commit(batch);
+cover.accept();
+return differences;
+} finally {
+cover.rollBack(); // nothing, once accepted
+}
+}
+
+/** The change is durable by now, so it must not look failed: the caller would apply it again. */
+private void cleanUp(Runnable deletion) {
+try {
+deletion.run();
+} catch (RetriableException e) {
+LOG.warn("Table {}: a file stays until the next start: {}", table.tableId(), e.getMessage());
+}
+}
+
+        private void apply(PartSetChange.Op op) {
+        switch (op) {
+            case PartSetChange.Add add -> cover.add(admit(add.fact(), add.origin()));
+            case PartSetChange.Replace replace ->
+                cover.replace(replace.sources(), admit(replace.result(), replace.origin()));
+            case PartSetChange.Reset reset -> reset(reset);
+            case PartSetChange.Remove remove -> cover.remove(remove.part());
+            case PartSetChange.Arrive(StoredPart part) -> {
+                if (cover.arrive(part.partId(), nowMs)) {
+                    came.put(part.partId(), part);
+                } else {
+                    gone.add(part);
+                }
+            }
+            case PartSetChange.Lose(StoredPart part) -> {
+                if (table.index().stored(part.partId()) == part) {
+                    cover.lose(part.partId(), nowMs);
+                }
+            }
+        }
+    }
+
+    private void reset(PartSetChange.Reset reset) {
+        for (PartRecord part : table.prepared()) {
+            PartFact fact = part.fact();
+            if (fact.level() == 0 && fact.minBlock() != PartFact.OWN_LOG_INDEX && fact.minBlock() <= reset.logIndex()) {
+                cover.add(admit(fact, reset.replica()));
+            }
+        }
+        cover.reset(reset.partSet()
+                .stream()
+                .map(part -> admit(part.fact(), part.origin()).withLineage(part.lineage()))
+                .toList());
+    }
+
+    /** The record of a part that the log names: local if it was prepared here. */
+    private PartRecord admit(PartFact fact, String origin) {
+        TableStorage.Prepared here = prepared.get(fact.partId());
+        if (here == null) {
+            return new PartRecord(table.tableId(), fact, PartState.KNOWN, "", origin, nowMs);
+        }
+        came.put(fact.partId(), here.stored());
+        return new PartRecord(table.tableId(), fact, PartState.LOCAL, here.record().token(), origin, nowMs);
+    }
+
+    private void show(List<PartCover.Difference> differences) {
+        List<PartIndex.Member> members = new ArrayList<>();
+        for (PartCover.Difference each : differences) {
+            StoredPart stored = came.containsKey(each.part()) ? came.get(each.part()) : table.index().stored(each.part());
+            PartRecord after = each.after();
+            if (stored != null && (after == null || !after.state().hasBytes())) {
+                gone.add(stored);
+                stored = null;
+            }
+            if (after != null) {
+                members.add(PartIndex.Member.of(after, stored));
+            }
+            table.damaged().changed(each);
+        }
+        table.index().change(differences.stream().map(PartCover.Difference::part).toList(), members);
+    }
+}
