@@ -120,7 +120,8 @@ final class Calm {
                 }
             }
         }
-        KafkaSide kafka = world.kafka();
+        open.addAll(world.mergeWork().unfinished());
+KafkaSide kafka = world.kafka();
         if (!kafka.isTopicThere()) {
             open.add("the topic is away");
         } else {

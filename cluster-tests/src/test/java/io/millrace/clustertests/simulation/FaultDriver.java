@@ -4,6 +4,7 @@ import io.millrace.coordination.table.LogHead;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Makes happen what the plan says, to nodes, ZooKeeper, Kafka, network and disks, at times that the seed decides. One thread. */
 final class FaultDriver {
@@ -27,7 +28,7 @@ final class FaultDriver {
     private final Plan plan;
     private final Dice dice;
     private final List<FaultKind> mine;
-    private final java.util.Set<String> halved = new java.util.HashSet<>();
+    private final Set<String> halved = new java.util.HashSet<>();
 
     FaultDriver(World world) {
         this.world = world;
@@ -235,7 +236,8 @@ final class FaultDriver {
 
     private void damage(FaultKind kind) {
         SimulatedNode node = anyNode();
-        if (node.disk().damage(kind, dice)) {
+        // After a wipe, stand-ins may be the last copy.
+if (!world.counts().hasFired(Set.of(FaultKind.DISK_WIPED)) && node.disk().damage(kind, dice)) {
             fired(kind);
         }
     }

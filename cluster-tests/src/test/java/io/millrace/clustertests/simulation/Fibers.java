@@ -69,6 +69,7 @@ final class Fibers {
     private long traceHash;
     private int fiberCount;
     private boolean isStopped;
+private Runnable afterEachEvent = () -> {};
     private long maxEvents = Long.MAX_VALUE;
 
     /** Must be made on the thread that runs it. */
@@ -150,13 +151,18 @@ final class Fibers {
             }
             mix(nowNs ^ (long) event.label << 40);
             event.action.run();
+afterEachEvent.run();
             if (broken != null) {
                 throw new IllegalStateException(broken);
             }
         }
     }
 
-    /** Ends {@link #run} after the event under way. */
+    void afterEachEvent(Runnable check) {
+afterEachEvent = check;
+}
+
+/** Ends {@link #run} after the event under way. */
     void stop() {
         isStopped = true;
     }

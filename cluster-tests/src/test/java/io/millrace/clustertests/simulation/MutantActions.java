@@ -8,6 +8,7 @@ import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.LedgerKey;
+import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.memory.MemoryZnodes;
@@ -17,6 +18,7 @@ import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.storage.medium.RecordChange;
+import io.millrace.storage.table.PartIndex;
 import io.millrace.storage.table.TableStorage;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -75,7 +77,17 @@ public final class MutantActions {
         return op instanceof ZnodeOp.SetData set && set.path().startsWith("/kafka/");
     }
 
-    /** A field of any access. */
+    public static Map<String, Integer> anyVersions(Map<String, Integer> versions) {
+Map<String, Integer> any = new HashMap<>(versions);
+any.replaceAll((_, _) -> Znodes.ANY_VERSION);
+return any;
+}
+
+public static boolean areAllIn(PartIndex index, List<PartFact> parts) {
+return parts.stream().allMatch(part -> index.find(part.partId()).isPresent());
+}
+
+/** A field of any access. */
     public static void setInt(Object object, String name, int value) {
         try {
             field(object, name).setInt(object, value);

@@ -27,6 +27,7 @@ import io.millrace.ingest.memory.SimulatedRecordSources;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.source.Departure;
+import io.millrace.storage.merging.Merges;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.ChoreLimits;
 import io.millrace.storage.replica.Chores;
@@ -82,6 +83,7 @@ final class NodeProcess {
     private final Map<String, TableReplica> tables = new HashMap<>();
     private @Nullable PartStore store;
     private @Nullable Replicas replicas;
+private @Nullable Merges merges;
     private @Nullable BlockInserter inserter;
     private @Nullable Committer committer;
     private @Nullable KafkaTableConsumer consumer;
@@ -128,14 +130,18 @@ final class NodeProcess {
         PartStore open = store;
         return open != null && isReady() && open.records()
                 .stream()
-                .anyMatch(record -> record.partId().equals(part) && record.state() == PartState.LOCAL);
+                .anyMatch(record -> record.partId().equals(part) && (record.state() == PartState.LOCAL || record.state() == PartState.STAND_IN));
     }
 
     Replicas replicas() {
         return Objects.requireNonNull(replicas);
     }
 
-    Committer committer() {
+    Merges merges() {
+return Objects.requireNonNull(merges);
+}
+
+Committer committer() {
         return Objects.requireNonNull(committer);
     }
 
@@ -206,6 +212,8 @@ final class NodeProcess {
             judgeStart(target, replica);
         }
         node.rejoined();
+merges = world.mergeWork().startOn(this, context);
+kept.push(merges());
         KafkaTableConsumer made2 = newConsumer(ledgers, instance);
         consumer = made2;
         made2.start();

@@ -41,7 +41,7 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
         Dice later = dice.split("later kinds");
         for (FaultKind kind : FaultKind.values()) {
             // A kind that came later must not change what the seeds meant before.
-            if ((kind == FaultKind.CLOCK_JUMP ? later : dice).between(1, 12) <= share) {
+            if ((kind.compareTo(FaultKind.CLOCK_JUMP) >= 0 ? later : dice).between(1, 12) <= share) {
                 faults.add(kind);
             }
         }
@@ -77,7 +77,11 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
                 dice.oneIn(3) ? dice.between(2, 6) : 10_000, dice.oneIn(4), faults);
     }
 
-    boolean has(FaultKind kind) {
+    boolean hasMerges() {
+return has(FaultKind.MERGE) || has(FaultKind.OPTIMIZE);
+}
+
+boolean has(FaultKind kind) {
         return faults.contains(kind);
     }
 }

@@ -29,7 +29,7 @@ final class SimulatedDisk {
     private long fullUntilNs;
     /** Parts that were damaged here and are not known to be whole again. */
     private final Set<PartId> damaged = new HashSet<>();
-    private boolean wasDamaged;
+    private final Set<PartId> everDamaged = new HashSet<>();
 
     SimulatedDisk(World world, String node) {
         this.world = world;
@@ -62,7 +62,15 @@ final class SimulatedDisk {
         }
     }
 
-    void crash() {
+    void wipe() {
+disk = new MemoryDisk(node, this::before);
+}
+
+Set<PartId> everDamaged() {
+return everDamaged;
+}
+
+void crash() {
         disk.crash(dice);
         medium = null;
     }
@@ -112,7 +120,7 @@ final class SimulatedDisk {
         PartId part = candidates.get(chance.next31() % candidates.size());
         long size = disk.sizeBytes(part);
         damaged.add(part);
-        wasDamaged = true;
+        everDamaged.add(part);
         world.trace(kind + " of part " + part + " on " + node);
         switch (kind) {
             case DISK_FLIP -> disk.flipBit(part, (chance.nextLong() >>> 1) % (size * 8));
@@ -131,7 +139,7 @@ final class SimulatedDisk {
 
     /** A query met damage. It may, as long as it holds a part that was damaged; it must not return what is damaged. */
     void readDamage(CorruptionException e) {
-        if (!wasDamaged) {
+        if (everDamaged.isEmpty()) {
             world.report(new Violation(Kind.CORRUPT, node + ": " + e.getMessage(), e));
         }
     }

@@ -19,6 +19,7 @@ final class SimulatedNode {
     private final String name;
     private final Dice dice;
     private final SimulatedDisk disk;
+private final SteadyReader reader;
     private @Nullable NodeProcess running;
     private final List<NodeProcess> old = new ArrayList<>();
     private int starts;
@@ -32,13 +33,27 @@ final class SimulatedNode {
         this.name = name;
         this.dice = world.dice("node " + name);
         this.disk = new SimulatedDisk(world, name);
+this.reader = new SteadyReader(world, this);
     }
 
     String name() {
         return name;
     }
 
-    SimulatedDisk disk() {
+    SteadyReader reader() {
+return reader;
+}
+
+/** Kills the node and gives it an empty disk. It may then publish less than before. */
+void wipe() {
+kill();
+disk.wipe();
+reader.forget();
+isForked = true;
+world.auditor().tables().forEach(table -> table.forked(name));
+}
+
+SimulatedDisk disk() {
         return disk;
     }
 

@@ -3,6 +3,7 @@ package io.millrace.clustertests.simulation;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -14,9 +15,10 @@ import org.jspecify.annotations.Nullable;
 
 /** What one table's log has said since its beginning, replayed by a few lines of another hand. One thread. */
 final class TableModel {
-    /** A part and what must be in it. */
-    record Part(PartFact fact, String origin, List<Message> rows) {
-        Part {
+    /** A part, the rows that must be in it, and the inserted parts that they came with. */
+    record Part(PartFact fact, String origin, List<Message> rows, List<PartId> inserts) {
+Part {
+inserts = List.copyOf(inserts);
             rows = List.copyOf(rows);
         }
     }
@@ -32,7 +34,8 @@ final class TableModel {
     private final TreeMap<Long, String> stateHashes = new TreeMap<>();
     private final Map<String, Long> published = new HashMap<>();
     private final Set<String> forked = new HashSet<>();
-    private long lastIndex = -1;
+    private final Set<PartId> droppedInserts = new HashSet<>();
+private long lastIndex = -1;
     private long high;
     private long low;
     private int entryCount;
@@ -98,21 +101,18 @@ final class TableModel {
         }
         switch (entry) {
             case LogEntry.PartsAdded e -> {
-                e.parts().forEach(part -> add(part, e.replica(), rows.getOrDefault(part.partId(), List.of())));
+                e.parts().forEach(part -> add(part, e.replica(), rows.getOrDefault(part.partId(), List.of()), List.of(part.partId())));
                 e.blockHash().ifPresent(hash -> hashesOfEntries.put(hash.toString(), e.token()));
             }
-            case LogEntry.PartsDropped e -> e.parts().forEach(this::remove);
+            case LogEntry.PartsDropped e -> {
+if (e.reason().equals(MergeWork.DROP_REASON) && !parts.keySet().containsAll(e.parts())) {
+throw new Violation(Violation.Kind.ABORTED_READ, path + ": a drop names parts that are gone, so their rows may live on: " + e);
+}
+e.parts().stream().filter(parts::containsKey).forEach(id -> droppedInserts.addAll(parts.get(id).inserts()));
+e.parts().forEach(this::remove);
+}
             case LogEntry.PartLost e -> remove(e.part());
-            case LogEntry.PartsReplaced e -> {
-                List<Message> merged = e.sources()
-                        .stream()
-                        .map(parts::get)
-                        .filter(java.util.Objects::nonNull)
-                        .flatMap(part -> part.rows().stream())
-                        .toList();
-                e.sources().forEach(this::remove);
-                add(e.result(), e.replica(), merged);
-            }
+            case LogEntry.PartsReplaced e -> replace(e);
             case LogEntry.SchemaChanged e -> {
                 // Parts stay.
             }
@@ -122,8 +122,31 @@ final class TableModel {
         stateHashes.put(index, stateHash());
     }
 
-    private void add(PartFact part, String origin, List<Message> rows) {
-        Part added = new Part(part, origin, rows);
+    private void replace(LogEntry.PartsReplaced entry) {
+PartFact result = entry.result();
+if (!parts.keySet().containsAll(entry.sources())) {
+throw new Violation(Violation.Kind.DUPLICATE, path + ": a source of " + result.name() + " was merged or dropped before");
+}
+List<Part> inRange = parts.values().stream().filter(part -> part.fact().tablePartition().equals(result.tablePartition())
+&& part.fact().maxBlock() >= result.minBlock() && part.fact().minBlock() <= result.maxBlock()).sorted(Comparator.comparingLong(part -> part.fact().minBlock())).toList();
+if (!inRange.stream().map(part -> part.fact().partId()).toList().equals(entry.sources())) {
+throw new Violation(Violation.Kind.NONMONOTONIC, path + ": the sources of " + result.name() + " are not neighbours");
+}
+List<Message> rows = inRange.stream().flatMap(part -> part.rows().stream()).toList();
+if (rows.size() != result.rowCount()) {
+throw new Violation(rows.size() > result.rowCount() ? Violation.Kind.LOST_WRITE : Violation.Kind.DUPLICATE, path + ": " + result.name() + " has " + result.rowCount() + " rows, its sources have " + rows.size());
+}
+entry.sources().forEach(this::remove);
+add(result, entry.replica(), rows, inRange.stream().flatMap(part -> part.inserts().stream()).toList());
+}
+
+/** Whether the rows of this inserted part were dropped. */
+boolean isDropped(PartId insert) {
+return droppedInserts.contains(insert);
+}
+
+private void add(PartFact part, String origin, List<Message> rows, List<PartId> inserts) {
+        Part added = new Part(part, origin, rows, inserts);
         if (everParts.putIfAbsent(part.partId(), added) != null) {
             throw new Violation(Violation.Kind.DUPLICATE, path + ": part " + part.partId() + " was added twice");
         }

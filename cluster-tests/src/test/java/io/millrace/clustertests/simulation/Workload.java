@@ -40,7 +40,8 @@ final class Workload {
             fibers.start(outside, "client-" + i, () -> insertAll(mine));
         }
         fibers.start(outside, "reader", this::query);
-        if (plan.has(FaultKind.DROP_PARTS)) {
+        // These drops check nothing. Beside merges, MergeWork drops as statements do.
+if (plan.has(FaultKind.DROP_PARTS) && !plan.hasMerges()) {
             fibers.start(outside, "dropper", this::drop);
         }
     }

@@ -35,6 +35,7 @@ final class World {
     private final Network network;
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Ambush ambush;
+private final MergeWork mergeWork;
     private final @Nullable StringBuilder trace;
     private Phase phase = Phase.CHAOS;
     private @Nullable Violation violation;
@@ -65,6 +66,7 @@ final class World {
         });
         this.network = new Network(this);
         this.ambush = new Ambush(this);
+this.mergeWork = new MergeWork(this);
         for (int i = 0; i < plan.nodes(); i++) {
             nodes.add(new SimulatedNode(this, "n" + i));
         }
@@ -78,6 +80,8 @@ final class World {
         try {
             nodes.forEach(node -> fibers.after(root.between(0, 500) * 1_000_000L, node::start));
             new Workload(this).start();
+mergeWork.start();
+fibers.afterEachEvent(() -> judge(() -> nodes.forEach(node -> node.reader().look())));
             new FaultDriver(this).start();
             runUntil(START_NS + plan.chaos().toNanos());
             if (violation == null) {
@@ -221,7 +225,11 @@ final class World {
         return counts;
     }
 
-    Ambush ambush() {
+    MergeWork mergeWork() {
+return mergeWork;
+}
+
+Ambush ambush() {
         return ambush;
     }
 
@@ -251,7 +259,8 @@ final class World {
     Failpoints failpoints(SimulatedNode node, SimulatedProcess process) {
         return name -> {
             counts.reached(name);
-            ambush.reached(node, process, name);
+            mergeWork.reached(node, process, name);
+ambush.reached(node, process, name);
         };
     }
 
