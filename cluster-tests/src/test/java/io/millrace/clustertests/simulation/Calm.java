@@ -121,7 +121,7 @@ final class Calm {
             }
         }
         open.addAll(world.mergeWork().unfinished());
-KafkaSide kafka = world.kafka();
+        KafkaSide kafka = world.kafka();
         if (!kafka.isTopicThere()) {
             open.add("the topic is away");
         } else {

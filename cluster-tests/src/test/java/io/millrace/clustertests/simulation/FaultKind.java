@@ -45,10 +45,10 @@ enum FaultKind {
     SHORT_LOG,
     /** The wall clock of a node, or of ZooKeeper, jumps by half a minute, an hour, a day or ten years, forwards or back. */
     CLOCK_JUMP,
-/** Parts are merged in the background, or by a statement. */
-MERGE, OPTIMIZE,
-/** A node stops merging a table for a while, so that another has to take over. */
-MERGES_STOPPED,
-/** The disk of a merge's executor is lost right after the commit. */
-DISK_WIPED
+    /** Parts are merged in the background, or by a statement. */
+    MERGE, OPTIMIZE,
+    /** A node stops merging a table for a while, so that another has to take over. */
+    MERGES_STOPPED,
+    /** The disk of a merge's executor is lost right after the commit. */
+    DISK_WIPED
 }

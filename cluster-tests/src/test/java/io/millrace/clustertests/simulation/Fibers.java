@@ -69,7 +69,7 @@ final class Fibers {
     private long traceHash;
     private int fiberCount;
     private boolean isStopped;
-private Runnable afterEachEvent = () -> {};
+    private Runnable afterEachEvent = () -> {};
     private long maxEvents = Long.MAX_VALUE;
 
     /** Must be made on the thread that runs it. */
@@ -151,7 +151,7 @@ private Runnable afterEachEvent = () -> {};
             }
             mix(nowNs ^ (long) event.label << 40);
             event.action.run();
-afterEachEvent.run();
+            afterEachEvent.run();
             if (broken != null) {
                 throw new IllegalStateException(broken);
             }
@@ -159,10 +159,10 @@ afterEachEvent.run();
     }
 
     void afterEachEvent(Runnable check) {
-afterEachEvent = check;
-}
+        afterEachEvent = check;
+    }
 
-/** Ends {@link #run} after the event under way. */
+    /** Ends {@link #run} after the event under way. */
     void stop() {
         isStopped = true;
     }

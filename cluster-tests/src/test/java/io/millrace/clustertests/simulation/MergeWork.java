@@ -28,163 +28,179 @@ import java.util.stream.Collectors;
 
 /** Background merges, OPTIMIZE and drops in a world, and the loss of an executor's disk. One thread. */
 final class MergeWork {
-static final String DROP_REASON = "statement";
-private static final long MS = 1_000_000;
-private static final Duration PATIENCE = Duration.ofSeconds(3);
-private static final MergeSettings OFF = new MergeSettings(100, 0, 0, 0, 0);
-private static final MergeSettings EAGER = new MergeSettings(100, 1 << 30, 1, 0, 0);
+    static final String DROP_REASON = "statement";
+    private static final long MS = 1_000_000;
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final MergeSettings OFF = new MergeSettings(100, 0, 0, 0, 0);
+    private static final MergeSettings EAGER = new MergeSettings(100, 1 << 30, 1, 0, 0);
 
-private final World world;
-private final Plan plan;
-private final Dice dice;
-private final MergeLimits limits;
-private final MergeSettings settings;
+    private final World world;
+    private final Plan plan;
+    private final Dice dice;
+    private final MergeLimits limits;
+    private final MergeSettings settings;
 
-MergeWork(World world) {
-this.world = world;
-this.plan = world.plan();
-this.dice = world.dice("merges");
-// Short waits make replicas race. With little memory, OPTIMIZE and repairs need several rounds.
-this.limits = new MergeLimits(dice.between(1, 2), dice.oneIn(2) ? 600 << 10 : 64 << 20, Duration.ofMillis(dice.spread(1, 3_000)),
-Duration.ofMillis(dice.spread(1, 3_000)), Duration.ofMillis(dice.spread(1, 5_000)));
-this.settings = new MergeSettings(dice.between(2, 6), 1 << 30, dice.spread(1, 3_000), dice.between(2, 12), 0);
-}
+    MergeWork(World world) {
+        this.world = world;
+        this.plan = world.plan();
+        this.dice = world.dice("merges");
+        // Short waits make replicas race. With little memory, OPTIMIZE and repairs need several rounds.
+        this.limits = new MergeLimits(dice.between(1, 2), dice.oneIn(2) ? 600 << 10 : 64 << 20,
+                Duration.ofMillis(dice.spread(1, 3_000)),
+                Duration.ofMillis(dice.spread(1, 3_000)), Duration.ofMillis(dice.spread(1, 5_000)));
+        this.settings = new MergeSettings(dice.between(2, 6), 1 << 30, dice.spread(1, 3_000), dice.between(2, 12), 0);
+    }
 
-Merges startOn(NodeProcess process, ReplicaContext context) {
-Merges merges = new Merges(context, limits, new MemoryBudget(1 << 30));
-if (plan.hasMerges()) {
-Tables.TARGETS.forEach(target -> merges.register(process.table(target), () -> new LayoutRecipe(target.layout(), settings())));
-}
-return merges;
-}
+    Merges startOn(NodeProcess process, ReplicaContext context) {
+        Merges merges = new Merges(context, limits, new MemoryBudget(1 << 30));
+        if (plan.hasMerges()) {
+            Tables.TARGETS.forEach(target -> merges.register(process.table(target),
+                    () -> new LayoutRecipe(target.layout(), settings())));
+        }
+        return merges;
+    }
 
-private MergeSettings settings() {
-if (world.isChaos()) {
-return plan.has(FaultKind.MERGE) ? settings : OFF;
-}
-return mergesToTheEnd() ? EAGER : OFF;
-}
+    private MergeSettings settings() {
+        if (world.isChaos()) {
+            return plan.has(FaultKind.MERGE) ? settings : OFF;
+        }
+        return mergesToTheEnd() ? EAGER : OFF;
+    }
 
-/** The policy goes by the age of parts, which a wrong clock can hide for years. */
-private boolean mergesToTheEnd() {
-return plan.has(FaultKind.MERGE) && !plan.has(FaultKind.CLOCK_JUMP);
-}
+    /** The policy goes by the age of parts, which a wrong clock can hide for years. */
+    private boolean mergesToTheEnd() {
+        return plan.has(FaultKind.MERGE) && !plan.has(FaultKind.CLOCK_JUMP);
+    }
 
-void start() {
-if (plan.hasMerges()) {
-repeat(FaultKind.OPTIMIZE, 8, this::optimize);
-repeat(FaultKind.DROP_PARTS, 6, this::drop);
-repeat(FaultKind.MERGES_STOPPED, 2, this::stopForAWhile);
-}
-}
+    void start() {
+        if (plan.hasMerges()) {
+            repeat(FaultKind.OPTIMIZE, 8, this::optimize);
+            repeat(FaultKind.DROP_PARTS, 6, this::drop);
+            repeat(FaultKind.MERGES_STOPPED, 2, this::stopForAWhile);
+        }
+    }
 
-/** Sends a statement to random nodes about so many times. The statement tells whether it did anything. */
-private void repeat(FaultKind kind, int times, Predicate<TableMerges> statement) {
-if (!plan.has(kind)) {
-return;
-}
-long meanMs = plan.chaos().toMillis() / times;
-world.fibers().after(dice.spread(meanMs / 10, meanMs * 3) * MS, () -> {
-if (world.isChaos()) {
-send(kind, statement);
-repeat(kind, times, statement);
-}
-});
-}
+    /** Sends a statement to random nodes about so many times. The statement tells whether it did anything. */
+    private void repeat(FaultKind kind, int times, Predicate<TableMerges> statement) {
+        if (!plan.has(kind)) {
+            return;
+        }
+        long meanMs = plan.chaos().toMillis() / times;
+        world.fibers().after(dice.spread(meanMs / 10, meanMs * 3) * MS, () -> {
+            if (world.isChaos()) {
+                send(kind, statement);
+                repeat(kind, times, statement);
+            }
+        });
+    }
 
-private void send(FaultKind kind, Predicate<TableMerges> statement) {
-SimulatedNode node = world.nodes().get(dice.next31() % world.nodes().size());
-Tables.Target target = Tables.TARGETS.get(dice.next31() % Tables.TARGETS.size());
-node.ifUp(process -> process.spawn(kind.name(), () -> {
-try {
-if (statement.test(process.merges().find(target.id()).orElseThrow())) {
-world.fired(kind);
-}
-} catch (RetriableException | UnknownOutcomeException | SupersededException | UserException e) {
-world.trace(process.process(), kind + " failed: " + e.getMessage());
-} catch (CorruptionException e) {
-node.disk().readDamage(e);
-}
-}));
-}
+    private void send(FaultKind kind, Predicate<TableMerges> statement) {
+        SimulatedNode node = world.nodes().get(dice.next31() % world.nodes().size());
+        Tables.Target target = Tables.TARGETS.get(dice.next31() % Tables.TARGETS.size());
+        node.ifUp(process -> process.spawn(kind.name(), () -> {
+            try {
+                if (statement.test(process.merges().find(target.id()).orElseThrow())) {
+                    world.fired(kind);
+                }
+            } catch (RetriableException | UnknownOutcomeException | SupersededException | UserException e) {
+                world.trace(process.process(), kind + " failed: " + e.getMessage());
+            } catch (CorruptionException e) {
+                node.disk().readDamage(e);
+            }
+        }));
+    }
 
-private boolean optimize(TableMerges table) {
-return table.optimize(new OptimizeRequest(Optional.empty(), dice.oneIn(2), MergeRule.KEEP_ALL, PATIENCE), Allowance.unlimited());
-}
+    private boolean optimize(TableMerges table) {
+        return table.optimize(new OptimizeRequest(Optional.empty(), dice.oneIn(2), MergeRule.KEEP_ALL, PATIENCE),
+                Allowance.unlimited());
+    }
 
-private boolean drop(TableMerges table) {
-int every = dice.between(1, 4);
-return !table.drop(part -> part.partId().low() % every == 0, DROP_REASON, PATIENCE).isEmpty();
-}
+    private boolean drop(TableMerges table) {
+        int every = dice.between(1, 4);
+        return !table.drop(part -> part.partId().low() % every == 0, DROP_REASON, PATIENCE).isEmpty();
+    }
 
-private boolean stopForAWhile(TableMerges table) {
-table.stop();
-world.fibers().delay(dice.spread(10, 4_000) * MS);
-table.start();
-return true;
-}
+    private boolean stopForAWhile(TableMerges table) {
+        table.stop();
+        world.fibers().delay(dice.spread(10, 4_000) * MS);
+        table.start();
+        return true;
+    }
 
-void reached(SimulatedNode node, SimulatedProcess process, String failpoint) {
-if (!world.isChaos()) {
-return;
-}
-// Races are rare by chance, so a rival starts just when a merge or drop is about to commit.
-if ((failpoint.equals(MergeFailpoints.AFTER_CHECK) || failpoint.equals(MergeFailpoints.AFTER_CHOICE)) && dice.oneIn(6)) {
-if (plan.has(FaultKind.DROP_PARTS) && dice.oneIn(2)) {
-send(FaultKind.DROP_PARTS, this::drop);
-} else if (plan.has(FaultKind.OPTIMIZE)) {
-send(FaultKind.OPTIMIZE, this::optimize);
-}
-world.fibers().delay(dice.spread(1, 300) * MS);
-}
-if (failpoint.equals(MergeFailpoints.AFTER_COMMIT)) {
-world.fired(FaultKind.MERGE);
-if (plan.has(FaultKind.DISK_WIPED) && dice.oneIn(2) && mayWipe(node, process)) {
-world.fired(FaultKind.DISK_WIPED);
-node.wipe();
-node.restartAfter(dice.spread(1, 8_000) * MS);
-world.fibers().never();
-}
-}
-}
+    void reached(SimulatedNode node, SimulatedProcess process, String failpoint) {
+        if (!world.isChaos()) {
+            return;
+        }
+        // Races are rare by chance, so a rival starts just when a merge or drop is about to commit.
+        if ((failpoint.equals(MergeFailpoints.AFTER_CHECK) || failpoint.equals(MergeFailpoints.AFTER_CHOICE))
+                && dice.oneIn(6)) {
+            if (plan.has(FaultKind.DROP_PARTS) && dice.oneIn(2)) {
+                send(FaultKind.DROP_PARTS, this::drop);
+            } else if (plan.has(FaultKind.OPTIMIZE)) {
+                send(FaultKind.OPTIMIZE, this::optimize);
+            }
+            world.fibers().delay(dice.spread(1, 300) * MS);
+        }
+        if (failpoint.equals(MergeFailpoints.AFTER_COMMIT)) {
+            world.fired(FaultKind.MERGE);
+            if (plan.has(FaultKind.DISK_WIPED) && dice.oneIn(2) && mayWipe(node, process)) {
+                world.fired(FaultKind.DISK_WIPED);
+                node.wipe();
+                node.restartAfter(dice.spread(1, 8_000) * MS);
+                world.fibers().never();
+            }
+        }
+    }
 
-/** Whether another node has all rows, and the node has no insert under way that would be on its disk only. */
-private boolean mayWipe(SimulatedNode node, SimulatedProcess process) {
-if (!node.isUp() || node.running().process() != process || world.counts().hasFired(Plan.DAMAGE)) {
-return false;
-}
-for (Tables.Target target : Tables.TARGETS) {
-TableModel model = world.auditor().table(target.path().path());
-TableReplica lost = node.running().table(target);
-Set<PartId> all = model.parts().values().stream().flatMap(part -> part.inserts().stream()).collect(Collectors.toSet());
-boolean hasCopy = world.nodes().stream().anyMatch(other -> other != node && other.isUp() && other.reader().shown(target).equals(all) && model.publishedBy(other.name()) >= lost.view().appliedIndex());
-if (!hasCopy || lost.storage().prepared().stream().anyMatch(part -> part.fact().level() == 0)) {
-return false;
-}
-}
-return true;
-}
+    /** Whether another node has all rows, and the node has no insert under way that would be on its disk only. */
+    private boolean mayWipe(SimulatedNode node, SimulatedProcess process) {
+        if (!node.isUp() || node.running().process() != process || world.counts().hasFired(Plan.DAMAGE)) {
+            return false;
+        }
+        for (Tables.Target target : Tables.TARGETS) {
+            TableModel model = world.auditor().table(target.path().path());
+            TableReplica lost = node.running().table(target);
+            Set<PartId> all = model.parts()
+                    .values()
+                    .stream()
+                    .flatMap(part -> part.inserts().stream())
+                    .collect(Collectors.toSet());
+            boolean hasCopy = world.nodes()
+                    .stream()
+                    .anyMatch(other -> other != node && other.isUp() && other.reader().shown(target).equals(all)
+                            && model.publishedBy(other.name()) >= lost.view().appliedIndex());
+            if (!hasCopy || lost.storage().prepared().stream().anyMatch(part -> part.fact().level() == 0)) {
+                return false;
+            }
+        }
+        return true;
+    }
 
-/** What must still happen in the calm. */
-List<String> unfinished() {
-List<String> open = new ArrayList<>();
-world.nodes().forEach(node -> node.ifUp(process -> {
-process.merges().history().running().forEach(merge -> open.add(node + " merges " + merge.resultName()));
-process.merges().history().recent().forEach(merge -> merge.failure().ifPresent(this::requireForeseen));
-}));
-for (TableModel model : world.auditor().tables()) {
-long partitionCount = model.parts().values().stream().map(part -> part.fact().tablePartition()).distinct().count();
-if (mergesToTheEnd() && model.parts().size() > partitionCount) {
-open.add(model.path() + " still has " + model.parts().size() + " parts");
-}
-}
-return open;
-}
+    /** What must still happen in the calm. */
+    List<String> unfinished() {
+        List<String> open = new ArrayList<>();
+        world.nodes().forEach(node -> node.ifUp(process -> {
+            process.merges().history().running().forEach(merge -> open.add(node + " merges " + merge.resultName()));
+            process.merges().history().recent().forEach(merge -> merge.failure().ifPresent(this::requireForeseen));
+        }));
+        for (TableModel model : world.auditor().tables()) {
+            long partitionCount = model.parts()
+                    .values()
+                    .stream()
+                    .map(part -> part.fact().tablePartition())
+                    .distinct()
+                    .count();
+            if (mergesToTheEnd() && model.parts().size() > partitionCount) {
+                open.add(model.path() + " still has " + model.parts().size() + " parts");
+            }
+        }
+        return open;
+    }
 
-/** A node survives a bug in a background merge, so the simulation has to look for it. */
-private void requireForeseen(RuntimeException failure) {
-if (failure.getClass().getName().startsWith("java.")) {
-world.report(new Violation(Violation.Kind.BUG, "a merge failed: " + failure, failure));
-}
-}
+    /** A node survives a bug in a background merge, so the simulation has to look for it. */
+    private void requireForeseen(RuntimeException failure) {
+        if (failure.getClass().getName().startsWith("java.")) {
+            world.report(new Violation(Violation.Kind.BUG, "a merge failed: " + failure, failure));
+        }
+    }
 }

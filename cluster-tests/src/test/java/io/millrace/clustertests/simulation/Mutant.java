@@ -28,8 +28,8 @@ record Mutant(String name, String breaks, List<Edit> edits) {
     private static final String FENCE = "io.millrace.coordination.fence.WriterFence";
     private static final String REPLICA = "io.millrace.storage.replica.";
     private static final String COVER = "io.millrace.storage.table.PartCover";
-private static final String MERGING = "io.millrace.storage.merging.";
-private static final String MEMORY = "io.millrace.storage.memory.";
+    private static final String MERGING = "io.millrace.storage.merging.";
+    private static final String MEMORY = "io.millrace.storage.memory.";
     private static final String CONSUME = "io.millrace.ingest.consume.";
 
     Mutant {
@@ -109,17 +109,27 @@ private static final String MEMORY = "io.millrace.storage.memory.";
                 of("publish-before-durable", "a replica publishes what its disk does not have yet",
                         edit("io.millrace.storage.table.PartSetChange", "commit",
                                 MutantAdvice.SometimesNotDurable.class)),
-                of("sources-dropped-early", "sources go before the result is local", without(COVER, "replace", "hasBytes")),
-of("clone-drops-sources", "a clone keeps no stand-ins", without(COVER, "reset", "hasBytes")),
-of("sources-and-result-shown", "stand-ins stay when the result arrives", without(COVER, "arrive", "removeStandIns")),
-of("stand-ins-outlive-drop", "stand-ins stay when their part is dropped", without(COVER, "remove", "removeStandIns")),
-of("merge-without-version", "a merge commits although a merge or drop came after its check", edit(COMMIT + "TableChange", "structureVersions", MutantAdvice.MergeAtAnyVersion.class)),
-of("drop-without-version", "a drop commits although a merge came after its choice", edit(COMMIT + "TableChange", "structureVersions", MutantAdvice.DropAtAnyVersion.class)),
-of("merge-without-check", "a merge does not look whether its sources are still there", edit(MERGING + "MergePublisher", "requireNeighbours", MutantAdvice.Skip.class)),
-of("merge-of-no-neighbours", "a merge leaves out a part between its sources", edit(MERGING + "MergeRunner", "run", MutantAdvice.LeaveOutSecond.class), edit(MERGING + "MergePublisher", "requireNeighbours", MutantAdvice.SkipIfAllThere.class)),
-of("partial-cover-repaired", "any stand-ins count as a whole cover", edit(COVER, "isWhole", MutantAdvice.AlwaysTrue.class)),
-of("no-repair", "a result that nobody has is waited for forever", edit(REPLICA + "ReplicaChanges", "isUnavailable", MutantAdvice.Skip.class)),
-of("fetch-forgotten", "a fetch that failed is not tried again",
+                of("sources-dropped-early", "sources go before the result is local",
+                        without(COVER, "replace", "hasBytes")),
+                of("clone-drops-sources", "a clone keeps no stand-ins", without(COVER, "reset", "hasBytes")),
+                of("sources-and-result-shown", "stand-ins stay when the result arrives",
+                        without(COVER, "arrive", "removeStandIns")),
+                of("stand-ins-outlive-drop", "stand-ins stay when their part is dropped",
+                        without(COVER, "remove", "removeStandIns")),
+                of("merge-without-version", "a merge commits although a merge or drop came after its check",
+                        edit(COMMIT + "TableChange", "structureVersions", MutantAdvice.MergeAtAnyVersion.class)),
+                of("drop-without-version", "a drop commits although a merge came after its choice",
+                        edit(COMMIT + "TableChange", "structureVersions", MutantAdvice.DropAtAnyVersion.class)),
+                of("merge-without-check", "a merge does not look whether its sources are still there",
+                        edit(MERGING + "MergePublisher", "requireNeighbours", MutantAdvice.Skip.class)),
+                of("merge-of-no-neighbours", "a merge leaves out a part between its sources",
+                        edit(MERGING + "MergeRunner", "run", MutantAdvice.LeaveOutSecond.class),
+                        edit(MERGING + "MergePublisher", "requireNeighbours", MutantAdvice.SkipIfAllThere.class)),
+                of("partial-cover-repaired", "any stand-ins count as a whole cover",
+                        edit(COVER, "isWhole", MutantAdvice.AlwaysTrue.class)),
+                of("no-repair", "a result that nobody has is waited for forever",
+                        edit(REPLICA + "ReplicaChanges", "isUnavailable", MutantAdvice.Skip.class)),
+                of("fetch-forgotten", "a fetch that failed is not tried again",
                         edit(REPLICA + "FetchQueue", "retryLater", MutantAdvice.Skip.class)));
     }
 

@@ -78,16 +78,16 @@ public final class MutantActions {
     }
 
     public static Map<String, Integer> anyVersions(Map<String, Integer> versions) {
-Map<String, Integer> any = new HashMap<>(versions);
-any.replaceAll((_, _) -> Znodes.ANY_VERSION);
-return any;
-}
+        Map<String, Integer> any = new HashMap<>(versions);
+        any.replaceAll((_, _) -> Znodes.ANY_VERSION);
+        return any;
+    }
 
-public static boolean areAllIn(PartIndex index, List<PartFact> parts) {
-return parts.stream().allMatch(part -> index.find(part.partId()).isPresent());
-}
+    public static boolean areAllIn(PartIndex index, List<PartFact> parts) {
+        return parts.stream().allMatch(part -> index.find(part.partId()).isPresent());
+    }
 
-/** A field of any access. */
+    /** A field of any access. */
     public static void setInt(Object object, String name, int value) {
         try {
             field(object, name).setInt(object, value);

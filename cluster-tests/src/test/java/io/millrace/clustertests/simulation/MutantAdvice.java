@@ -35,48 +35,50 @@ final class MutantAdvice {
     }
 
     static final class MergeAtAnyVersion {
-@Advice.OnMethodExit
-static void exit(@Advice.FieldValue("entry") LogEntry entry, @Advice.Return(readOnly = false) Map<String, Integer> versions) {
-if (entry instanceof LogEntry.PartsReplaced) {
-versions = MutantActions.anyVersions(versions);
-}
-}
-}
+        @Advice.OnMethodExit
+        static void exit(@Advice.FieldValue("entry") LogEntry entry,
+                @Advice.Return(readOnly = false) Map<String, Integer> versions) {
+            if (entry instanceof LogEntry.PartsReplaced) {
+                versions = MutantActions.anyVersions(versions);
+            }
+        }
+    }
 
-static final class DropAtAnyVersion {
-@Advice.OnMethodExit
-static void exit(@Advice.FieldValue("entry") LogEntry entry, @Advice.Return(readOnly = false) Map<String, Integer> versions) {
-if (entry instanceof LogEntry.PartsDropped) {
-versions = MutantActions.anyVersions(versions);
-}
-}
-}
+    static final class DropAtAnyVersion {
+        @Advice.OnMethodExit
+        static void exit(@Advice.FieldValue("entry") LogEntry entry,
+                @Advice.Return(readOnly = false) Map<String, Integer> versions) {
+            if (entry instanceof LogEntry.PartsDropped) {
+                versions = MutantActions.anyVersions(versions);
+            }
+        }
+    }
 
-static final class LeaveOutSecond {
-@Advice.OnMethodEnter
-static void enter(@Advice.Argument(value = 1, readOnly = false) List<PartId> sources) {
-if (sources.size() > 2) {
-sources = new ArrayList<>(sources);
-sources.remove(1);
-}
-}
-}
+    static final class LeaveOutSecond {
+        @Advice.OnMethodEnter
+        static void enter(@Advice.Argument(value = 1, readOnly = false) List<PartId> sources) {
+            if (sources.size() > 2) {
+                sources = new ArrayList<>(sources);
+                sources.remove(1);
+            }
+        }
+    }
 
-static final class SkipIfAllThere {
-@Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
-static boolean enter(@Advice.Argument(0) PartIndex index, @Advice.Argument(1) List<PartFact> sources) {
-return MutantActions.areAllIn(index, sources);
-}
-}
+    static final class SkipIfAllThere {
+        @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+        static boolean enter(@Advice.Argument(0) PartIndex index, @Advice.Argument(1) List<PartFact> sources) {
+            return MutantActions.areAllIn(index, sources);
+        }
+    }
 
-static final class AlwaysTrue {
-@Advice.OnMethodExit
-static void exit(@Advice.Return(readOnly = false) boolean answer) {
-answer = true;
-}
-}
+    static final class AlwaysTrue {
+        @Advice.OnMethodExit
+        static void exit(@Advice.Return(readOnly = false) boolean answer) {
+            answer = true;
+        }
+    }
 
-static final class LedgerFirst {
+    static final class LedgerFirst {
         @Advice.OnMethodEnter
         static void enter(@Advice.This Object self,
                 @Advice.Argument(value = 0, readOnly = false, typing = DYNAMIC) Object ops) {

@@ -83,7 +83,7 @@ final class NodeProcess {
     private final Map<String, TableReplica> tables = new HashMap<>();
     private @Nullable PartStore store;
     private @Nullable Replicas replicas;
-private @Nullable Merges merges;
+    private @Nullable Merges merges;
     private @Nullable BlockInserter inserter;
     private @Nullable Committer committer;
     private @Nullable KafkaTableConsumer consumer;
@@ -130,7 +130,8 @@ private @Nullable Merges merges;
         PartStore open = store;
         return open != null && isReady() && open.records()
                 .stream()
-                .anyMatch(record -> record.partId().equals(part) && (record.state() == PartState.LOCAL || record.state() == PartState.STAND_IN));
+                .anyMatch(record -> record.partId().equals(part)
+                        && (record.state() == PartState.LOCAL || record.state() == PartState.STAND_IN));
     }
 
     Replicas replicas() {
@@ -138,10 +139,10 @@ private @Nullable Merges merges;
     }
 
     Merges merges() {
-return Objects.requireNonNull(merges);
-}
+        return Objects.requireNonNull(merges);
+    }
 
-Committer committer() {
+    Committer committer() {
         return Objects.requireNonNull(committer);
     }
 
@@ -212,8 +213,8 @@ Committer committer() {
             judgeStart(target, replica);
         }
         node.rejoined();
-merges = world.mergeWork().startOn(this, context);
-kept.push(merges());
+        merges = world.mergeWork().startOn(this, context);
+        kept.push(merges());
         KafkaTableConsumer made2 = newConsumer(ledgers, instance);
         consumer = made2;
         made2.start();

@@ -78,10 +78,10 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
     }
 
     boolean hasMerges() {
-return has(FaultKind.MERGE) || has(FaultKind.OPTIMIZE);
-}
+        return has(FaultKind.MERGE) || has(FaultKind.OPTIMIZE);
+    }
 
-boolean has(FaultKind kind) {
+    boolean has(FaultKind kind) {
         return faults.contains(kind);
     }
 }

@@ -63,14 +63,14 @@ final class SimulatedDisk {
     }
 
     void wipe() {
-disk = new MemoryDisk(node, this::before);
-}
+        disk = new MemoryDisk(node, this::before);
+    }
 
-Set<PartId> everDamaged() {
-return everDamaged;
-}
+    Set<PartId> everDamaged() {
+        return everDamaged;
+    }
 
-void crash() {
+    void crash() {
         disk.crash(dice);
         medium = null;
     }

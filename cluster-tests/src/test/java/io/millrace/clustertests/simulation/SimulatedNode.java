@@ -19,7 +19,7 @@ final class SimulatedNode {
     private final String name;
     private final Dice dice;
     private final SimulatedDisk disk;
-private final SteadyReader reader;
+    private final SteadyReader reader;
     private @Nullable NodeProcess running;
     private final List<NodeProcess> old = new ArrayList<>();
     private int starts;
@@ -33,7 +33,7 @@ private final SteadyReader reader;
         this.name = name;
         this.dice = world.dice("node " + name);
         this.disk = new SimulatedDisk(world, name);
-this.reader = new SteadyReader(world, this);
+        this.reader = new SteadyReader(world, this);
     }
 
     String name() {
@@ -41,19 +41,19 @@ this.reader = new SteadyReader(world, this);
     }
 
     SteadyReader reader() {
-return reader;
-}
+        return reader;
+    }
 
-/** Kills the node and gives it an empty disk. It may then publish less than before. */
-void wipe() {
-kill();
-disk.wipe();
-reader.forget();
-isForked = true;
-world.auditor().tables().forEach(table -> table.forked(name));
-}
+    /** Kills the node and gives it an empty disk. It may then publish less than before. */
+    void wipe() {
+        kill();
+        disk.wipe();
+        reader.forget();
+        isForked = true;
+        world.auditor().tables().forEach(table -> table.forked(name));
+    }
 
-SimulatedDisk disk() {
+    SimulatedDisk disk() {
         return disk;
     }
 

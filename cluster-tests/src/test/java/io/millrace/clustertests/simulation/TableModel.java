@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class TableModel {
     /** A part, the rows that must be in it, and the inserted parts that they came with. */
     record Part(PartFact fact, String origin, List<Message> rows, List<PartId> inserts) {
-Part {
-inserts = List.copyOf(inserts);
+        Part {
+            inserts = List.copyOf(inserts);
             rows = List.copyOf(rows);
         }
     }
@@ -35,7 +35,7 @@ inserts = List.copyOf(inserts);
     private final Map<String, Long> published = new HashMap<>();
     private final Set<String> forked = new HashSet<>();
     private final Set<PartId> droppedInserts = new HashSet<>();
-private long lastIndex = -1;
+    private long lastIndex = -1;
     private long high;
     private long low;
     private int entryCount;
@@ -101,16 +101,22 @@ private long lastIndex = -1;
         }
         switch (entry) {
             case LogEntry.PartsAdded e -> {
-                e.parts().forEach(part -> add(part, e.replica(), rows.getOrDefault(part.partId(), List.of()), List.of(part.partId())));
+                e.parts()
+                        .forEach(part -> add(part, e.replica(), rows.getOrDefault(part.partId(), List.of()),
+                                List.of(part.partId())));
                 e.blockHash().ifPresent(hash -> hashesOfEntries.put(hash.toString(), e.token()));
             }
             case LogEntry.PartsDropped e -> {
-if (e.reason().equals(MergeWork.DROP_REASON) && !parts.keySet().containsAll(e.parts())) {
-throw new Violation(Violation.Kind.ABORTED_READ, path + ": a drop names parts that are gone, so their rows may live on: " + e);
-}
-e.parts().stream().filter(parts::containsKey).forEach(id -> droppedInserts.addAll(parts.get(id).inserts()));
-e.parts().forEach(this::remove);
-}
+                if (e.reason().equals(MergeWork.DROP_REASON) && !parts.keySet().containsAll(e.parts())) {
+                    throw new Violation(Violation.Kind.ABORTED_READ,
+                            path + ": a drop names parts that are gone, so their rows may live on: " + e);
+                }
+                e.parts()
+                        .stream()
+                        .filter(parts::containsKey)
+                        .forEach(id -> droppedInserts.addAll(parts.get(id).inserts()));
+                e.parts().forEach(this::remove);
+            }
             case LogEntry.PartLost e -> remove(e.part());
             case LogEntry.PartsReplaced e -> replace(e);
             case LogEntry.SchemaChanged e -> {
@@ -123,29 +129,37 @@ e.parts().forEach(this::remove);
     }
 
     private void replace(LogEntry.PartsReplaced entry) {
-PartFact result = entry.result();
-if (!parts.keySet().containsAll(entry.sources())) {
-throw new Violation(Violation.Kind.DUPLICATE, path + ": a source of " + result.name() + " was merged or dropped before");
-}
-List<Part> inRange = parts.values().stream().filter(part -> part.fact().tablePartition().equals(result.tablePartition())
-&& part.fact().maxBlock() >= result.minBlock() && part.fact().minBlock() <= result.maxBlock()).sorted(Comparator.comparingLong(part -> part.fact().minBlock())).toList();
-if (!inRange.stream().map(part -> part.fact().partId()).toList().equals(entry.sources())) {
-throw new Violation(Violation.Kind.NONMONOTONIC, path + ": the sources of " + result.name() + " are not neighbours");
-}
-List<Message> rows = inRange.stream().flatMap(part -> part.rows().stream()).toList();
-if (rows.size() != result.rowCount()) {
-throw new Violation(rows.size() > result.rowCount() ? Violation.Kind.LOST_WRITE : Violation.Kind.DUPLICATE, path + ": " + result.name() + " has " + result.rowCount() + " rows, its sources have " + rows.size());
-}
-entry.sources().forEach(this::remove);
-add(result, entry.replica(), rows, inRange.stream().flatMap(part -> part.inserts().stream()).toList());
-}
+        PartFact result = entry.result();
+        if (!parts.keySet().containsAll(entry.sources())) {
+            throw new Violation(Violation.Kind.DUPLICATE,
+                    path + ": a source of " + result.name() + " was merged or dropped before");
+        }
+        List<Part> inRange = parts.values()
+                .stream()
+                .filter(part -> part.fact().tablePartition().equals(result.tablePartition())
+                        && part.fact().maxBlock() >= result.minBlock() && part.fact().minBlock() <= result.maxBlock())
+                .sorted(Comparator.comparingLong(part -> part.fact().minBlock()))
+                .toList();
+        if (!inRange.stream().map(part -> part.fact().partId()).toList().equals(entry.sources())) {
+            throw new Violation(Violation.Kind.NONMONOTONIC,
+                    path + ": the sources of " + result.name() + " are not neighbours");
+        }
+        List<Message> rows = inRange.stream().flatMap(part -> part.rows().stream()).toList();
+        if (rows.size() != result.rowCount()) {
+            throw new Violation(rows.size() > result.rowCount() ? Violation.Kind.LOST_WRITE : Violation.Kind.DUPLICATE,
+                    path + ": " + result.name() + " has " + result.rowCount() + " rows, its sources have "
+                            + rows.size());
+        }
+        entry.sources().forEach(this::remove);
+        add(result, entry.replica(), rows, inRange.stream().flatMap(part -> part.inserts().stream()).toList());
+    }
 
-/** Whether the rows of this inserted part were dropped. */
-boolean isDropped(PartId insert) {
-return droppedInserts.contains(insert);
-}
+    /** Whether the rows of this inserted part were dropped. */
+    boolean isDropped(PartId insert) {
+        return droppedInserts.contains(insert);
+    }
 
-private void add(PartFact part, String origin, List<Message> rows, List<PartId> inserts) {
+    private void add(PartFact part, String origin, List<Message> rows, List<PartId> inserts) {
         Part added = new Part(part, origin, rows, inserts);
         if (everParts.putIfAbsent(part.partId(), added) != null) {
             throw new Violation(Violation.Kind.DUPLICATE, path + ": part " + part.partId() + " was added twice");

@@ -41,7 +41,7 @@ final class Workload {
         }
         fibers.start(outside, "reader", this::query);
         // These drops check nothing. Beside merges, MergeWork drops as statements do.
-if (plan.has(FaultKind.DROP_PARTS) && !plan.hasMerges()) {
+        if (plan.has(FaultKind.DROP_PARTS) && !plan.hasMerges()) {
             fibers.start(outside, "dropper", this::drop);
         }
     }

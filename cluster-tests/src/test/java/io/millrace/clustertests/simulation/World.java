@@ -35,7 +35,7 @@ final class World {
     private final Network network;
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Ambush ambush;
-private final MergeWork mergeWork;
+    private final MergeWork mergeWork;
     private final @Nullable StringBuilder trace;
     private Phase phase = Phase.CHAOS;
     private @Nullable Violation violation;
@@ -66,7 +66,7 @@ private final MergeWork mergeWork;
         });
         this.network = new Network(this);
         this.ambush = new Ambush(this);
-this.mergeWork = new MergeWork(this);
+        this.mergeWork = new MergeWork(this);
         for (int i = 0; i < plan.nodes(); i++) {
             nodes.add(new SimulatedNode(this, "n" + i));
         }
@@ -80,8 +80,8 @@ this.mergeWork = new MergeWork(this);
         try {
             nodes.forEach(node -> fibers.after(root.between(0, 500) * 1_000_000L, node::start));
             new Workload(this).start();
-mergeWork.start();
-fibers.afterEachEvent(() -> judge(() -> nodes.forEach(node -> node.reader().look())));
+            mergeWork.start();
+            fibers.afterEachEvent(() -> judge(() -> nodes.forEach(node -> node.reader().look())));
             new FaultDriver(this).start();
             runUntil(START_NS + plan.chaos().toNanos());
             if (violation == null) {
@@ -226,10 +226,10 @@ fibers.afterEachEvent(() -> judge(() -> nodes.forEach(node -> node.reader().look
     }
 
     MergeWork mergeWork() {
-return mergeWork;
-}
+        return mergeWork;
+    }
 
-Ambush ambush() {
+    Ambush ambush() {
         return ambush;
     }
 
@@ -260,7 +260,7 @@ Ambush ambush() {
         return name -> {
             counts.reached(name);
             mergeWork.reached(node, process, name);
-ambush.reached(node, process, name);
+            ambush.reached(node, process, name);
         };
     }
 

@@ -103,10 +103,10 @@ public interface Medium extends AutoCloseable {
     /** Removes a part from the database; one that is not there is no failure. */
     void deleteIngested(PartId part);
 
-/** The same for many parts, at once where that is cheaper. */
-default void deleteIngested(List<PartId> parts) {
-parts.forEach(this::deleteIngested);
-}
+    /** The same for many parts, at once where that is cheaper. */
+    default void deleteIngested(List<PartId> parts) {
+        parts.forEach(this::deleteIngested);
+    }
 
     /** Gives a part in the database its lost name in {@link PartDirectory#PARTS} again; false when it is not there. */
     boolean relink(PartId part);

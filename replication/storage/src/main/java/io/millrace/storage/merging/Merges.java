@@ -35,7 +35,7 @@ public final class Merges implements AutoCloseable {
                 new MergeAgenda(replicas.ticker(), replicas.threads().newBell()), new MergeHistory(),
                 new InsertLoad(replicas.ticker().nanoTime()));
         threads.add(replicas.store().deletion().start(replicas.threads(), replicas.faults()));
-for (int i = 0; i < limits.threadCount(); i++) {
+        for (int i = 0; i < limits.threadCount(); i++) {
             threads.add(replicas.threads().start("merge-" + i, this::run));
         }
     }
@@ -92,7 +92,7 @@ for (int i = 0; i < limits.threadCount(); i++) {
     @Override
     public void close() {
         context.agenda().close();
-context.replicas().store().deletion().stop();
+        context.replicas().store().deletion().stop();
         all().forEach(TableMerges::cancel);
         Deadline deadline = context.deadline(STOP_TIMEOUT);
         try {

@@ -31,7 +31,7 @@
  *
  * <pre>
  * 1. Ask the live replicas; take part set and applied index of the one that has applied most.
- * 2. One synced batch of part set, applied index and state hash.
+ * 2. One synced batch of part set, applied index and state hash. Parts that were merged meanwhile stay as stand-ins.
  * </pre>
  *
  * <h2>Failpoints</h2> {@link io.millrace.storage.replica.ReplicaFailpoints}; step 2 of an insert is commit.3.

@@ -67,8 +67,8 @@ final class Database implements AutoCloseable {
                     .setKeepLogFileNum(3)
                     .setMaxLogFileSize(4 << 20)
                     // The manifest lists every file that ever came or went, and is read at startup.
-.setMaxManifestFileSize(64 << 20)
-.setMaxTotalWalSize(16 << 20)
+                    .setMaxManifestFileSize(64 << 20)
+                    .setMaxTotalWalSize(16 << 20)
                     .setStatsDumpPeriodSec(0)
                     .setWriteBufferManager(buffers);
             List<ColumnFamilyHandle> families = new ArrayList<>();

@@ -387,20 +387,20 @@ public final class RocksMedium implements Medium {
 
     @Override
     public void deleteIngested(PartId part) {
-deleteIngested(List.of(part));
-}
+        deleteIngested(List.of(part));
+    }
 
-@Override
-public void deleteIngested(List<PartId> parts) {
-List<byte[]> ranges = new ArrayList<>();
-for (PartId part : parts) {
-ranges.add(PartLayout.keyPrefix(part));
-ranges.add(PartLayout.key(part, PartLayout.MANIFEST_COLUMN_ID, -1));
-}
-try {
-database.db().deleteFilesInRanges(database.parts(), ranges, true);
-} catch (RocksDBException e) {
-throw failures.of(e, "deleting " + parts.size() + " parts");
+    @Override
+    public void deleteIngested(List<PartId> parts) {
+        List<byte[]> ranges = new ArrayList<>();
+        for (PartId part : parts) {
+            ranges.add(PartLayout.keyPrefix(part));
+            ranges.add(PartLayout.key(part, PartLayout.MANIFEST_COLUMN_ID, -1));
+        }
+        try {
+            database.db().deleteFilesInRanges(database.parts(), ranges, true);
+        } catch (RocksDBException e) {
+            throw failures.of(e, "deleting " + parts.size() + " parts");
         }
     }
 

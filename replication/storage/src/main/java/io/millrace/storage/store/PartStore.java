@@ -43,7 +43,7 @@ public final class PartStore implements AutoCloseable {
     private final Quarantine quarantine;
     private final DamageReports damage = new DamageReports();
     private final PartDeletion deletion = new PartDeletion(this);
-private final OperationGate gate = new OperationGate();
+    private final OperationGate gate = new OperationGate();
     private final Map<PartId, StoredPart> stored = new ConcurrentHashMap<>();
     private final Queue<Preparation.Scratch> scratches = new ConcurrentLinkedQueue<>();
 
@@ -203,9 +203,9 @@ private final OperationGate gate = new OperationGate();
 
     /** The last reference is gone. Until the bytes are, too, nobody may take the part in again. */
     void released(StoredPart part, boolean isDoomed) {
-if (isDoomed && !part.isDamaged() && deletion.defer(part)) {
-return;
-}
+        if (isDoomed && !part.isDamaged() && deletion.defer(part)) {
+            return;
+        }
         try {
             if (isDoomed && part.isDamaged()) {
                 quarantine.putAside(part.partId());
@@ -213,7 +213,7 @@ return;
                 deletion.delete(List.of(part.partId()));
             }
         } finally {
-forget(part);
+            forget(part);
         }
     }
 
@@ -331,12 +331,12 @@ forget(part);
     }
 
     public PartDeletion deletion() {
-return deletion;
-}
+        return deletion;
+    }
 
-void forget(StoredPart part) {
-stored.remove(part.partId(), part);
-}
+    void forget(StoredPart part) {
+        stored.remove(part.partId(), part);
+    }
 
     /**
      * Makes all changes of the batch durable together, or none.

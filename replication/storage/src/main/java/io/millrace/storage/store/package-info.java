@@ -4,7 +4,8 @@
  *
  * <h2>Terms</h2>
  * A part is <i>prepared</i> when its bytes are here and its insert is not known to be committed, <i>known</i> when the log
- * names it and its bytes are elsewhere, <i>local</i> when the log names it and its bytes are here.
+ * names it and its bytes are elsewhere, <i>local</i> when the log names it and its bytes are here. A <i>stand-in</i> was
+ * replaced in the log, and is kept until its replacement is local.
  *
  * <h2>Layout</h2>
  * <pre>
@@ -19,6 +20,7 @@
  * column family meta    write-ahead log, synced:
  *   'V'                              version of this layout: "1"
  *   'P' | tableId(16) | partId(16)   part record: "MPRR"(4) version(2) … CRC32C(4)
+ *                                    version 2, only for merged parts and stand-ins, has lineage(8) before the CRC
  *   'S' | length(1) name | key       entry of a {@link MetaSpace}, its bytes are its owner's
  * </pre>
  *
@@ -59,7 +61,7 @@
  * tried again.
  *
  * <h2>Guarantees</h2>
- * One {@link StoreBatch} is durable whole or not at all. A part's bytes are deleted after its record, with the last reference.
+ * One {@link StoreBatch} is durable whole or not at all. A part's bytes are deleted after its record and its last reference.
  * A damaged part is never read, served or deleted before there is a good copy, or the part itself is dropped.
  *
  * <h2>After a crash</h2>

@@ -19,75 +19,76 @@ import org.slf4j.LoggerFactory;
 
 /** Makes one change of a part set durable, then visible. Used once, by the thread that applies the log. */
 final class PartSetCommit {
-private static final Logger LOG = LoggerFactory.getLogger(PartSetCommit.class);
+    private static final Logger LOG = LoggerFactory.getLogger(PartSetCommit.class);
 
-private final TableStorage table;
-private final PartStore store;
-private final PartCover cover;
-private final Map<PartId, TableStorage.Prepared> prepared;
-private final long nowMs;
-/** Bytes that are new to the part set. */
-private final Map<PartId, StoredPart> came = new HashMap<>();
-/** Bytes that are no longer wanted. */
-private final List<StoredPart> gone = new ArrayList<>();
+    private final TableStorage table;
+    private final PartStore store;
+    private final PartCover cover;
+    private final Map<PartId, TableStorage.Prepared> prepared;
+    private final long nowMs;
+    /** Bytes that are new to the part set. */
+    private final Map<PartId, StoredPart> came = new HashMap<>();
+    /** Bytes that are no longer wanted. */
+    private final List<StoredPart> gone = new ArrayList<>();
 
-PartSetCommit(TableStorage table, PartStore store, PartCover cover, Map<PartId, TableStorage.Prepared> prepared, long nowMs) {
-this.table = table;
-this.store = store;
-this.cover = cover;
-this.prepared = prepared;
-this.nowMs = nowMs;
-}
+    PartSetCommit(TableStorage table, PartStore store, PartCover cover, Map<PartId, TableStorage.Prepared> prepared,
+            long nowMs) {
+        this.table = table;
+        this.store = store;
+        this.cover = cover;
+        this.prepared = prepared;
+        this.nowMs = nowMs;
+    }
 
-/** Returns the table partitions that have changed. */
-Set<String> run(List<PartSetChange.Op> ops, StoreBatch batch) {
-List<PartCover.Difference> differences = write(ops, batch);
-came.keySet().forEach(prepared::remove);
-show(differences);
-gone.forEach(StoredPart::doom);
-gone.forEach(part -> cleanUp(part::release));
-Set<String> partitions = new TreeSet<>();
-for (PartCover.Difference each : differences) {
-PartRecord part = each.after() == null ? each.before() : each.after();
-if (part != null) {
-partitions.add(part.fact().tablePartition());
-if (each.after() == null && part.state() == PartState.KNOWN) {
-cleanUp(() -> store.discardQuarantined(part.partId()));
-}
-}
-}
-return partitions;
-}
+    /** Returns the table partitions that have changed. */
+    Set<String> run(List<PartSetChange.Op> ops, StoreBatch batch) {
+        List<PartCover.Difference> differences = write(ops, batch);
+        came.keySet().forEach(prepared::remove);
+        show(differences);
+        gone.forEach(StoredPart::doom);
+        gone.forEach(part -> cleanUp(part::release));
+        Set<String> partitions = new TreeSet<>();
+        for (PartCover.Difference each : differences) {
+            PartRecord part = each.after() == null ? each.before() : each.after();
+            if (part != null) {
+                partitions.add(part.fact().tablePartition());
+                if (each.after() == null && part.state() == PartState.KNOWN) {
+                    cleanUp(() -> store.discardQuarantined(part.partId()));
+                }
+            }
+        }
+        return partitions;
+    }
 
-private List<PartCover.Difference> write(List<PartSetChange.Op> ops, StoreBatch batch) {
-try {
-ops.forEach(this::apply);
-List<PartCover.Difference> differences = cover.differences();
-for (PartCover.Difference each : differences) {
-if (each.after() == null) {
-batch.removePart(table.tableId(), each.part());
-} else {
-batch.putPart(each.after());
-}
-}
-store.commit(batch);
-cover.accept();
-return differences;
-} finally {
-cover.rollBack(); // nothing, once accepted
-}
-}
+    private List<PartCover.Difference> write(List<PartSetChange.Op> ops, StoreBatch batch) {
+        try {
+            ops.forEach(this::apply);
+            List<PartCover.Difference> differences = cover.differences();
+            for (PartCover.Difference each : differences) {
+                if (each.after() == null) {
+                    batch.removePart(table.tableId(), each.part());
+                } else {
+                    batch.putPart(each.after());
+                }
+            }
+            store.commit(batch);
+            cover.accept();
+            return differences;
+        } finally {
+            cover.rollBack(); // nothing, once accepted
+        }
+    }
 
-/** The change is durable by now, so it must not look failed: the caller would apply it again. */
-private void cleanUp(Runnable deletion) {
-try {
-deletion.run();
-} catch (RetriableException e) {
-LOG.warn("Table {}: a file stays until the next start: {}", table.tableId(), e.getMessage());
-}
-}
+    /** The change is durable by now, so it must not look failed: the caller would apply it again. */
+    private void cleanUp(Runnable deletion) {
+        try {
+            deletion.run();
+        } catch (RetriableException e) {
+            LOG.warn("Table {}: a file stays until the next start: {}", table.tableId(), e.getMessage());
+        }
+    }
 
-        private void apply(PartSetChange.Op op) {
+    private void apply(PartSetChange.Op op) {
         switch (op) {
             case PartSetChange.Add add -> cover.add(admit(add.fact(), add.origin()));
             case PartSetChange.Replace replace ->
@@ -135,7 +136,8 @@ LOG.warn("Table {}: a file stays until the next start: {}", table.tableId(), e.g
     private void show(List<PartCover.Difference> differences) {
         List<PartIndex.Member> members = new ArrayList<>();
         for (PartCover.Difference each : differences) {
-            StoredPart stored = came.containsKey(each.part()) ? came.get(each.part()) : table.index().stored(each.part());
+            StoredPart stored = came.containsKey(each.part()) ? came.get(each.part())
+                    : table.index().stored(each.part());
             PartRecord after = each.after();
             if (stored != null && (after == null || !after.state().hasBytes())) {
                 gone.add(stored);

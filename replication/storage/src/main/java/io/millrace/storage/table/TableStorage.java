@@ -263,7 +263,7 @@ public final class TableStorage implements AutoCloseable {
         }
         try {
             new PartSetCommit(this, store, cover, prepared, clock.millis()).run(ops, batch).forEach(listener);
-} finally {
+        } finally {
             isChanging.set(false);
         }
     }

@@ -16,20 +16,20 @@ import java.util.stream.IntStream;
 
 /** Merges a table whose sorting key is a list of columns, and keeps all rows. */
 public record LayoutRecipe(TableLayout layout, MergeSettings settings) implements MergeRecipe {
-@Override
-public SortedRows read(VisiblePart part) {
-Iterator<Integer> granules = IntStream.range(0, part.manifest().granuleCount()).iterator();
-return () -> {
-if (!granules.hasNext()) {
-return null;
-}
-Block block = TableScan.readGranule(new ReadRequest(layout.columns()), part, granules.next());
-return new KeyedBlock(block, SortKey.of(block, layout.sortingKey()));
-};
-}
+    @Override
+    public SortedRows read(VisiblePart part) {
+        Iterator<Integer> granules = IntStream.range(0, part.manifest().granuleCount()).iterator();
+        return () -> {
+            if (!granules.hasNext()) {
+                return null;
+            }
+            Block block = TableScan.readGranule(new ReadRequest(layout.columns()), part, granules.next());
+            return new KeyedBlock(block, SortKey.of(block, layout.sortingKey()));
+        };
+    }
 
-@Override
-public MergeRule rule() {
-return MergeRule.KEEP_ALL;
-}
+    @Override
+    public MergeRule rule() {
+        return MergeRule.KEEP_ALL;
+    }
 }
