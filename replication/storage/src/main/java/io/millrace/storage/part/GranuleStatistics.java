@@ -9,6 +9,7 @@ import io.millrace.values.column.FloatColumnBuilder;
 import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.column.Shape;
+import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.RowComparator;
@@ -190,10 +191,15 @@ final class GranuleStatistics {
     }
 
     Column min() {
-        return min.build();
+        return trimmed(min);
     }
 
     Column max() {
-        return max.build();
-    }
+        return trimmed(max); }
+
+/** A copy without the builder's spare room, for what stays in memory as long as the part. */
+static Column trimmed(ColumnBuilder builder) {
+Column column = builder.build();
+return column.gather(ColumnShapes.sequence(column.rowCount()), column.rowCount());
+}
 }

@@ -64,6 +64,6 @@ public final class GranuleWriter {
     public PartManifest finish(ChunkSink sink) {
         mark(lastKey);
         return PartWriter.writeManifest(spec, rowCount, columns.stream().map(ColumnChunks::finish).toList(), lastKey,
-                marks.stream().map(ColumnBuilder::build).toList(), sink);
+                marks.stream().map(GranuleStatistics::trimmed).toList(), sink);
     }
 }

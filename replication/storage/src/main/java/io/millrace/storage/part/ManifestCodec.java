@@ -10,7 +10,9 @@ import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +20,11 @@ import org.jspecify.annotations.Nullable;
 public final class ManifestCodec {
     private static final int MAGIC = 0x5450524D; // "MRPT"
 
-    private ManifestCodec() {}
+    private static final int MAX_SHARED_TYPES = 1024;
+/** Manifests stay in memory, and those of one table repeat the same types. */
+private static final Map<String, DataType> SHARED_TYPES = new ConcurrentHashMap<>();
+
+private ManifestCodec() {}
 
     public static byte[] encode(PartManifest m) {
         ByteWriter out = new ByteWriter(1024);
@@ -104,8 +110,8 @@ public final class ManifestCodec {
         List<ManifestColumn> columns = new ArrayList<>();
         for (int i = 0; i < columnCount; i++) {
             int id = in.u16();
-            String name = in.text();
-            DataType type = DataTypes.parse(in.text());
+            String name = in.text().intern();
+            DataType type = sharedType(in.text());
             ContentChecksum checksum = checksum(in);
             long encodedBytes = in.i64();
             long sizeBytes = in.i64();
@@ -118,8 +124,8 @@ public final class ManifestCodec {
         List<DataType> keyTypes = new ArrayList<>();
         List<Column> marks = new ArrayList<>();
         for (int i = 0; i < keys; i++) {
-            keyNames.add(in.text());
-            DataType type = DataTypes.parse(in.text());
+            keyNames.add(in.text().intern());
+            DataType type = sharedType(in.text());
             keyTypes.add(type);
             marks.add(chunks.decode(type, in, rowCount == 0 ? 0 : granules + 1));
         }
@@ -133,7 +139,12 @@ public final class ManifestCodec {
         out.i64(checksum.low());
     }
 
-    private static ContentChecksum checksum(ByteReader in) {
+    private static DataType sharedType(String text) {
+if (SHARED_TYPES.size() >= MAX_SHARED_TYPES) { SHARED_TYPES.clear(); }
+return SHARED_TYPES.computeIfAbsent(text, DataTypes::parse);
+}
+
+private static ContentChecksum checksum(ByteReader in) {
         return new ContentChecksum(in.i64(), in.i64());
     }
 

@@ -109,7 +109,7 @@ public final class PartWriter {
             for (int row : rows) {
                 copy.appendFrom(column, row);
             }
-            marks.add(copy.build());
+            marks.add(GranuleStatistics.trimmed(copy));
         }
         return marks;
     }
