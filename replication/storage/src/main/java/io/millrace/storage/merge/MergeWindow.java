@@ -44,8 +44,8 @@ final class MergeWindow {
         return newestMs;
     }
 
-    /** A granule of each source and its copy for sorting; a granule of the result in pieces, in one piece, and encoded. */
+    /** A granule of each source; the rows being sorted; a granule of the result, in pieces and in one piece. */
     long memoryBytes() {
-        return count * READER_BYTES + 2 * sourceGranuleBytes + 3 * Math.min(sourceGranuleBytes, widestGranuleBytes);
+        return count * READER_BYTES + sourceGranuleBytes + 3 * Math.min(sourceGranuleBytes, widestGranuleBytes);
     }
 }

@@ -91,7 +91,8 @@ public final class PartMerger {
                 .apply(MergedRows
                         .of(sources.stream().<SortedRows> map(part -> new CountedRows(recipe.read(part))).toList()));
         for (KeyedBlock block = rows.next(); block != null; block = rows.next()) {
-            append(block, result);
+            check();
+append(block, result);
         }
         flush(result);
         if (result.rowCount() == 0) {
