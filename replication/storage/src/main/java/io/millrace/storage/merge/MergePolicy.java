@@ -30,7 +30,9 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
     /** The bar falls between these ages for a merge of up to 1 MiB. Larger merges wait longer, by the root of their size. */
     private static final long FRESH_MS = 60_000;
     private static final long SETTLED_MS = 600_000;
-    /** In a longer run only some parts are tried as the first source. */
+    /** Of merges that cost about the same the first is taken: one from the middle would leave small parts between large ones. */
+private static final double LATER_ADVANTAGE = 0.9;
+/** In a longer run only some parts are tried as the first source. */
     private static final int MAX_STARTS = 500;
 
     /** See {@link #select(List, Function, int, long)}. */
@@ -50,7 +52,7 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
             List<MergeCandidate> parts = run.stream().map(describe).toList();
             for (int from = 0; from < parts.size() - 1; from += 1 + parts.size() / MAX_STARTS) {
                 Choice choice = bestPrefix(parts.subList(from, parts.size()), partCount, nowMs);
-                if (choice.cost() < leastCost) {
+                if (choice.cost() < leastCost * LATER_ADVANTAGE) {
                     leastCost = choice.cost();
                     best = run.subList(from, from + choice.count());
                 }
