@@ -15,6 +15,7 @@ import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Ticker;
@@ -34,11 +35,14 @@ import io.millrace.server.table.definition.Macros;
 import io.millrace.server.table.definition.MergeServices;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.insert.TableFixture;
+import io.millrace.server.table.insert.TableWriter;
+import io.millrace.server.table.mergetree.BackPressure;
 import io.millrace.server.table.retention.Retention;
 import io.millrace.server.watch.TableGauges;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.memory.MemoryDisk;
+import io.millrace.storage.merge.MergeSettings;
 import io.millrace.storage.merging.MergeLimits;
 import io.millrace.storage.merging.Merges;
 import io.millrace.storage.part.SortKey;
@@ -156,6 +160,26 @@ final class LiveTablesTest {
         while (!condition.getAsBoolean()) {
             assertThat(System.nanoTime()).as("the condition within 120 s").isLessThan(deadline);
             Thread.onSpinWait();
+        }
+    }
+
+    @Test
+    void tooManyPartsMakeAConsumerOfferItsBlockAgain() {
+        Catalog catalog = Catalogs.after("CREATE TABLE default.a (x UInt64) ENGINE = MergeTree ORDER BY x");
+        TableEntry entry = Catalogs.table(catalog, "a");
+        try (Run run = new Run()) {
+            run.tables.start(catalog);
+            TableWriter writer = run.tables.writer(entry, new TableWriter.Options(false, "", 0, false, TIMEOUT));
+            writer.write(TableFixture.row(Map.of("x", 1L)), null);
+            writer.write(TableFixture.row(Map.of("x", 2L)), null);
+            BackPressure pressure = new BackPressure("default.a",
+                    run.replicas.find(entry.uuid()).orElseThrow().storage().index(),
+                    new MergeSettings(100, 1 << 20, 0, 0, 2),
+                    new MergeServices(run.merges, MergeLimits.ofMachine(), () -> true, new Counter(), new Counter()),
+                    Ticker.SYSTEM);
+            assertThatThrownBy(() -> pressure.admit(List.of(PartitionIds.ALL), true))
+                    .isInstanceOf(RetriableException.class)
+                    .hasMessageContaining("Too many parts (2)");
         }
     }
 

@@ -31,8 +31,8 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
     private static final long FRESH_MS = 60_000;
     private static final long SETTLED_MS = 600_000;
     /** Of merges that cost about the same the first is taken: one from the middle would leave small parts between large ones. */
-private static final double LATER_ADVANTAGE = 0.9;
-/** In a longer run only some parts are tried as the first source. */
+    private static final double LATER_ADVANTAGE = 0.9;
+    /** In a longer run only some parts are tried as the first source. */
     private static final int MAX_STARTS = 500;
 
     /** See {@link #select(List, Function, int, long)}. */

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 /** Several sorted streams as one. Stable: of rows with equal keys, those of an earlier source come first. Owned by one thread. */
 public final class MergedRows implements SortedRows {
     /** Rows of several sources are copied twice to be sorted, so only about this many are taken at a time. */
-private static final int STRETCH_ROWS = 4096;
-/** With very many sources, smaller pieces would cost more than their rows. */
-private static final int MIN_PIECE_ROWS = 128;
+    private static final int STRETCH_ROWS = 4096;
+    /** With very many sources, smaller pieces would cost more than their rows. */
+    private static final int MIN_PIECE_ROWS = 128;
 
-/** A source, with the block that is being taken from it. */
+    /** A source, with the block that is being taken from it. */
     private static final class Head {
         private final SortedRows source;
         private KeyedBlock block;
@@ -26,7 +26,8 @@ private static final int MIN_PIECE_ROWS = 128;
             this.block = block;
         }
 
-        int lastRow(int maxRows) { return fromRow + Math.min(maxRows, block.rowCount() - fromRow) - 1;
+        int lastRow(int maxRows) {
+            return fromRow + Math.min(maxRows, block.rowCount() - fromRow) - 1;
         }
 
         /** Moves on to a row that was not taken; false at the end of the source. */
@@ -62,7 +63,6 @@ private static final int MIN_PIECE_ROWS = 128;
 
     private final Queue<SortedRows> unopened;
     private final List<Head> heads = new ArrayList<>();
-    
 
     private MergedRows(List<SortedRows> sources) {
         this.unopened = new ArrayDeque<>(sources);
@@ -90,8 +90,8 @@ private static final int MIN_PIECE_ROWS = 128;
             return pieces.getFirst();
         }
         KeyedBlock stretch = KeyedBlock.concat(pieces);
-int[] order = RowOrder.sort(stretch.key(), stretch.rowCount());
-return order == null ? stretch : stretch.gather(order, order.length);
+        int[] order = RowOrder.sort(stretch.key(), stretch.rowCount());
+        return order == null ? stretch : stretch.gather(order, order.length);
     }
 
     /** Takes rows that no other row can come before. */
@@ -104,7 +104,9 @@ return order == null ? stretch : stretch.gather(order, order.length);
             sourceCount += rows > 0 ? 1 : 0;
             rowCount += rows;
         }
-        if (sourceCount > 1 && rowCount > STRETCH_ROWS) { ends = ends(Math.max(MIN_PIECE_ROWS, STRETCH_ROWS / sourceCount)); }
+        if (sourceCount > 1 && rowCount > STRETCH_ROWS) {
+            ends = ends(Math.max(MIN_PIECE_ROWS, STRETCH_ROWS / sourceCount));
+        }
         List<KeyedBlock> pieces = new ArrayList<>();
         for (int i = 0; i < ends.length; i++) {
             Head head = heads.get(i);
@@ -122,7 +124,9 @@ return order == null ? stretch : stretch.gather(order, order.length);
         for (int i = 1; i < heads.size(); i++) {
             Head head = heads.get(i);
             Head bound = heads.get(least);
-            if (head.block.keyComparator(bound.block).compare(head.lastRow(maxRows), bound.lastRow(maxRows)) < 0) { least = i; }
+            if (head.block.keyComparator(bound.block).compare(head.lastRow(maxRows), bound.lastRow(maxRows)) < 0) {
+                least = i;
+            }
         }
         Head bound = heads.get(least);
         int boundRow = bound.lastRow(maxRows);

@@ -92,7 +92,7 @@ public final class PartMerger {
                         .of(sources.stream().<SortedRows> map(part -> new CountedRows(recipe.read(part))).toList()));
         for (KeyedBlock block = rows.next(); block != null; block = rows.next()) {
             check();
-append(block, result);
+            append(block, result);
         }
         flush(result);
         if (result.rowCount() == 0) {

@@ -195,11 +195,12 @@ final class GranuleStatistics {
     }
 
     Column max() {
-        return trimmed(max); }
+        return trimmed(max);
+    }
 
-/** A copy without the builder's spare room, for what stays in memory as long as the part. */
-static Column trimmed(ColumnBuilder builder) {
-Column column = builder.build();
-return column.gather(ColumnShapes.sequence(column.rowCount()), column.rowCount());
-}
+    /** A copy without the builder's spare room, for what stays in memory as long as the part. */
+    static Column trimmed(ColumnBuilder builder) {
+        Column column = builder.build();
+        return column.gather(ColumnShapes.sequence(column.rowCount()), column.rowCount());
+    }
 }

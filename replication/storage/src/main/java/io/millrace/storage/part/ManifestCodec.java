@@ -21,10 +21,10 @@ public final class ManifestCodec {
     private static final int MAGIC = 0x5450524D; // "MRPT"
 
     private static final int MAX_SHARED_TYPES = 1024;
-/** Manifests stay in memory, and those of one table repeat the same types. */
-private static final Map<String, DataType> SHARED_TYPES = new ConcurrentHashMap<>();
+    /** Manifests stay in memory, and those of one table repeat the same types. */
+    private static final Map<String, DataType> SHARED_TYPES = new ConcurrentHashMap<>();
 
-private ManifestCodec() {}
+    private ManifestCodec() {}
 
     public static byte[] encode(PartManifest m) {
         ByteWriter out = new ByteWriter(1024);
@@ -140,11 +140,13 @@ private ManifestCodec() {}
     }
 
     private static DataType sharedType(String text) {
-if (SHARED_TYPES.size() >= MAX_SHARED_TYPES) { SHARED_TYPES.clear(); }
-return SHARED_TYPES.computeIfAbsent(text, DataTypes::parse);
-}
+        if (SHARED_TYPES.size() >= MAX_SHARED_TYPES) {
+            SHARED_TYPES.clear();
+        }
+        return SHARED_TYPES.computeIfAbsent(text, DataTypes::parse);
+    }
 
-private static ContentChecksum checksum(ByteReader in) {
+    private static ContentChecksum checksum(ByteReader in) {
         return new ContentChecksum(in.i64(), in.i64());
     }
 

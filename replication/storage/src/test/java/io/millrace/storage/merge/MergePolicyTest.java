@@ -116,10 +116,14 @@ class MergePolicyTest {
     }
 
     @Test
-void ofSimilarMergesTheOldestPartsGoFirst() { insert(3, MIB); insert(150, MIB - 1000); assertThat(select()).startsWith(0); }
+    void ofSimilarMergesTheOldestPartsGoFirst() {
+        insert(3, MIB);
+        insert(150, MIB - 1000);
+        assertThat(select()).startsWith(0);
+    }
 
-@Test
-void partsOfDifferentRunsAreNotMerged() {
+    @Test
+    void partsOfDifferentRunsAreNotMerged() {
         insert(100, 1000);
         assertThat(policy.select(parts.stream().map(List::of).toList(), part -> part, 100, DAY_MS)).isEmpty();
     }
