@@ -17,6 +17,9 @@ import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.znode.ZnodeOp;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -69,7 +72,17 @@ class DroppedBlocksTest {
     }
 
     @Test
-    void hashesOfOtherPartitionsStay() {
+void aMarkedHashHasTheBytesOfItsGoldenFile() throws IOException {
+BlockRecord block = new BlockRecord("t", List.of("a", "b"), List.of("a"), 7);
+try (InputStream file = getClass().getResourceAsStream("/golden/block-dropped-v1.txt")) {
+String golden = new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
+assertThat(block.encode()).isEqualTo(golden);
+assertThat(BlockRecord.decode(golden, "golden")).isEqualTo(block);
+}
+}
+
+@Test
+void hashesOfOtherPartitionsStay() {
         insert(1, "a");
         insert(2, "b");
         blocks.forgetPartition(Optional.of("a"), insert(3, "a", "b"), List.of());
