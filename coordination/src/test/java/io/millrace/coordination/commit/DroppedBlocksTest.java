@@ -72,17 +72,17 @@ class DroppedBlocksTest {
     }
 
     @Test
-void aMarkedHashHasTheBytesOfItsGoldenFile() throws IOException {
-BlockRecord block = new BlockRecord("t", List.of("a", "b"), List.of("a"), 7);
-try (InputStream file = getClass().getResourceAsStream("/golden/block-dropped-v1.txt")) {
-String golden = new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
-assertThat(block.encode()).isEqualTo(golden);
-assertThat(BlockRecord.decode(golden, "golden")).isEqualTo(block);
-}
-}
+    void aMarkedHashHasTheBytesOfItsGoldenFile() throws IOException {
+        BlockRecord block = new BlockRecord("t", List.of("a", "b"), List.of("a"), 7);
+        try (InputStream file = getClass().getResourceAsStream("/golden/block-dropped-v1.txt")) {
+            String golden = new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
+            assertThat(block.encode()).isEqualTo(golden);
+            assertThat(BlockRecord.decode(golden, "golden")).isEqualTo(block);
+        }
+    }
 
-@Test
-void hashesOfOtherPartitionsStay() {
+    @Test
+    void hashesOfOtherPartitionsStay() {
         insert(1, "a");
         insert(2, "b");
         blocks.forgetPartition(Optional.of("a"), insert(3, "a", "b"), List.of());

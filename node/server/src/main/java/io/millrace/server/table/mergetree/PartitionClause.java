@@ -32,7 +32,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
-/** Finds the table partition that a PARTITION clause names. A value is never rounded or wrapped: that would name another partition. */
+/** Finds the table partition that a PARTITION clause names. A number or date that does not fit is refused, not wrapped. */
 public final class PartitionClause {
 
     private static final Expression VALUE = Expression.Identifier.of("value");
@@ -61,7 +61,7 @@ public final class PartitionClause {
         return switch (choice) {
             case DdlStatement.PartitionChoice.All _ -> Optional.empty();
             case DdlStatement.PartitionChoice.ById(String id) -> {
-                if (!id.matches("[-\\w]+")) {
+                if (!id.matches("[-a-zA-Z0-9]+")) {
                     throw new UserException(ErrorCode.INVALID_PARTITION_VALUE,
                             "'" + id + "' is not a partition id; see partition_id in system.parts");
                 }
@@ -114,7 +114,8 @@ public final class PartitionClause {
             if (isWhole ? !WHOLE.matcher(text).matches() : isDate && text.length() > DATE_LENGTH) {
                 throw misfit(ErrorCode.TYPE_MISMATCH, written, type);
             }
-            isExact = !isWhole || new BigInteger(text).toString().equals(text(cast, value));
+            isExact = isDate ? digitsOf(text).equals(digitsOf(text(cast, value)))
+                    : !isWhole || new BigInteger(text).toString().equals(text(cast, value));
         } else {
             Expression result = isDate && from instanceof NumberType ? call("toInt64", cast) : cast;
             isExact = type instanceof StringType
@@ -124,6 +125,11 @@ public final class PartitionClause {
             throw misfit(ErrorCode.ARGUMENT_OUT_OF_BOUND, written, type);
         }
         return evaluate(cast, value).column(0);
+    }
+
+    /** A date as YYYYMMDD. */
+    private static String digitsOf(String date) {
+        return date.replaceAll("\\b\\d\\b", "0$0").replaceAll("\\D", "");
     }
 
     private static UserException misfit(ErrorCode code, Expression written, DataType type) {

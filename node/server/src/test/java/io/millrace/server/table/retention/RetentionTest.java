@@ -62,6 +62,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -300,6 +301,17 @@ final class RetentionTest {
         atStep.put(MergeFailpoints.BEFORE_CHOICE, () -> insertAt(2));
         tableMerges().drops().dropPartition(Optional.empty(), "TRUNCATE", TIMEOUT);
         assertThat(value("groupArray(k)")).isEqualTo("[2]");
+    }
+
+    @Test
+    void truncateTakesSeveralStepsForManyPartitions() {
+        create("", "PARTITION BY k", "");
+        for (int from = 0; from <= 1000; from += 100) {
+            insertAt(LongStream.range(from, from + 100).toArray());
+        }
+        assertThat(levels()).hasSize(1100);
+        tableMerges().drops().dropPartition(Optional.empty(), "TRUNCATE", TIMEOUT);
+        assertThat(levels()).isEmpty();
     }
 
     @Test
