@@ -228,7 +228,7 @@ final class FetchQueue implements AutoCloseable {
         String why = answers.errors.isEmpty() ? "no live replica to ask"
                 : "no live replica gave a good copy: " + String.join("; ", answers.errors);
         fetch.answered(!answers.isSomeoneUncertain);
-        if (answers.isSomeoneUncertain || fetch.isCovered()) {
+        if (answers.isSomeoneUncertain || answers.canSomeoneRepair || fetch.isCovered()) {
             fetch.mayBeSomewhere();
             return why;
         }
@@ -273,11 +273,14 @@ final class FetchQueue implements AutoCloseable {
         private final List<String> errors = new ArrayList<>();
         /** Somebody did not say that it has no copy. */
         private boolean isSomeoneUncertain;
+        private boolean canSomeoneRepair;
 
         void add(String replica, Exception why) {
-            boolean isAbsent = why instanceof RefusedException refused
-                    && refused.reason() == RefusedException.Reason.NOT_HERE;
-            isSomeoneUncertain |= !isAbsent;
+            switch (why instanceof RefusedException refused ? refused.reason() : RefusedException.Reason.FAILED) {
+                case NOT_HERE -> {}
+                case COVERED -> canSomeoneRepair = true;
+                case WRONG_CLUSTER, NOT_UNDERSTOOD, FAILED -> isSomeoneUncertain = true;
+            }
             errors.add(replica + ": " + why.getMessage());
         }
     }

@@ -176,6 +176,11 @@ public final class Replicas implements AutoCloseable {
             }
 
             @Override
+            public boolean isCovered(PartId part) {
+                return fetches.find(part).filter(Fetch::isCovered).isPresent();
+            }
+
+            @Override
             public Optional<TableState> state(UUID tableId) {
                 return find(tableId).flatMap(TableReplica::state);
             }

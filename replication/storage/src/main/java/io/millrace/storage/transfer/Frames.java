@@ -33,6 +33,7 @@ final class Frames {
     static final byte NOT_UNDERSTOOD = 3;
     static final byte FAILED = 4;
     static final byte NOT_PROVEN = 5;
+    static final byte COVERED = 6;
 
     private Frames() {}
 
@@ -111,6 +112,7 @@ final class Frames {
     private static RefusedException refused(byte reason, String message) {
         return new RefusedException(switch (reason) {
             case NOT_HERE -> RefusedException.Reason.NOT_HERE;
+            case COVERED -> RefusedException.Reason.COVERED;
             case WRONG_CLUSTER -> RefusedException.Reason.WRONG_CLUSTER;
             case NOT_UNDERSTOOD -> RefusedException.Reason.NOT_UNDERSTOOD;
             default -> RefusedException.Reason.FAILED;

@@ -6,7 +6,9 @@ public final class RefusedException extends Exception {
 
     /** Why. */
     public enum Reason {
-        NOT_HERE, WRONG_CLUSTER, NOT_UNDERSTOOD, FAILED
+        NOT_HERE, WRONG_CLUSTER, NOT_UNDERSTOOD, FAILED,
+        /** Not here, but the peer can make the part again from its stand-ins. */
+        COVERED
     }
 
     private final Reason reason;

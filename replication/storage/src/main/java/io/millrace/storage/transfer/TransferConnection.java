@@ -147,6 +147,10 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
     private void sendPart(ChannelHandlerContext ctx, PartId part, long offset) {
         Optional<ServedFile> found = source.part(part);
+        if (found.isEmpty() && source.isCovered(part)) {
+            refuse(ctx, Frames.COVERED, "part " + part + " is not here, but its source parts are");
+            return;
+        }
         if (found.isEmpty()) {
             refuse(ctx, Frames.NOT_HERE, "part " + part + " is not here");
             return;
@@ -253,7 +257,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
         ByteBuf frame = frame(ctx, Frames.REFUSED, 1 + 2 + text.length);
         frame.writeByte(reason).writeShort(text.length).writeBytes(text);
         ChannelFuture sent = ctx.writeAndFlush(frame);
-        if (reason != Frames.NOT_HERE) {
+        if (reason != Frames.NOT_HERE && reason != Frames.COVERED) {
             sent.addListener(ChannelFutureListener.CLOSE);
         }
     }

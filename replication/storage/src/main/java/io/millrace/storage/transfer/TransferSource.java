@@ -9,6 +9,11 @@ public interface TransferSource {
     /** The part's file, held; empty when it is not here. The server closes it. */
     Optional<ServedFile> part(PartId part);
 
+    /** Whether the part is missing here, but this node has all its sources and can merge them again. */
+    default boolean isCovered(PartId part) {
+        return false;
+    }
+
     /** The table's state; empty when the table is not here, or not whole yet. */
     Optional<TableState> state(UUID tableId);
 }

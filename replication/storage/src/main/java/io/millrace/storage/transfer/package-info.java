@@ -15,7 +15,8 @@
  *               the offset to its end, as they are on disk
  * 4 STATE       applied index i64 | part count u32 | state hash (u16 + UTF-8); then part count frames of type 5
  * 5 STATE_PART  one encoded part record
- * 6 REFUSED     reason u8 (1 not here, 2 wrong cluster, 3 not understood, 4 failed, 5 not proven) | text (u16 + UTF-8)
+ * 6 REFUSED     reason u8 (1 not here, 2 wrong cluster, 3 not understood, 4 failed, 5 not proven, 6 not here but covered by
+ *               stand-ins; an unknown reason means failed) | text (u16 + UTF-8)
  * 7 HELLO       cluster id (u16 + UTF-8) | client's nonce, 32 bytes
  * 8 CHALLENGE   server's nonce, 32 bytes
  * 9 PROOF       cluster id (u16 + UTF-8) | count u8 | count codes of the client, 32 bytes each

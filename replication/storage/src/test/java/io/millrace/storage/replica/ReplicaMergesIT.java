@@ -34,6 +34,7 @@ import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -223,6 +224,28 @@ final class ReplicaMergesIT {
                 return b.shown().size() == 1 && b.fileCount("parts") == 1;
             });
             assertThat(b.replica.view().queueSize()).isZero();
+        }
+    }
+
+    @Test
+    void aPartIsNotLostWhileAnotherReplicaCanRepairIt() throws IOException {
+        try (Node b = new Node("b")) {
+            b.table.stop();
+            try (Node a = new Node("a")) {
+                a.insert(2);
+                await(() -> b.shown().size() == 2);
+                b.refuseFetches();
+                a.optimize(MergeRule.KEEP_ALL);
+            }
+            await(() -> b.replica.view().queueSize() == 1);
+            Files.move(dir.resolve("a"), dir.resolve("lost disk"));
+            try (Node a = new Node("a")) {
+                await(() -> a.node.replicas.fetches().stream().anyMatch(fetch -> fetch.tries() > 3));
+                assertThat(a.node.replicas.fetches()).noneMatch(Fetch::isLost);
+                b.hooks.clear();
+                b.table.start();
+                await(() -> a.replica.storage().rowCount() == 2);
+            }
         }
     }
 
