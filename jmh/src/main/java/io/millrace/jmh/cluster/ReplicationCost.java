@@ -191,7 +191,8 @@ public final class ReplicationCost {
         NodeSql sql = all.getFirst();
         String topic = topic(number).topic();
         String target = DATABASE + "." + topic;
-        sql.run(workload.createTarget(target));
+        // No merges: any node may run them, and they would count as the cost of fetching.
+        sql.run(workload.createTarget(target) + " SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0");
         sql.run(workload.createQueue(target + "_queue", cluster.bootstrap(), topic,
                 List.of("kafka_flush_interval_ms = " + flushIntervalMs)));
         List<ThreadUsage> threads = new ArrayList<>();

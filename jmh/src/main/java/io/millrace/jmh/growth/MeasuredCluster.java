@@ -24,7 +24,7 @@ import java.util.function.Consumer;
  * @param idlePerSecond
  *            requests while nothing was ingested, pings included
  * @param operationsABlock
- *            requests for one block beyond these
+ *            requests for one block beyond these, with its share of the merges
  * @param blocks
  *            committed
  * @param idleZnodes
@@ -84,8 +84,7 @@ record MeasuredCluster(int nodes, int topicPartitions, long blocks, double block
             double busySeconds = (System.nanoTime() - busyNs) / 1e9;
             ZooKeeperCounters busy = ZooKeeperCounters.of(cluster.zooKeeperConnect());
             // a table partition is one part of a block; these events are of one month
-            long blocks = sql.numbers("SELECT count() FROM system.parts WHERE active AND database = 'growth' "
-                    + "AND table = 'events'").getFirst();
+            long blocks = NodeSql.insertedParts(cluster);
             return new MeasuredCluster(cluster.nodes().size(), topicPartitions, blocks, blocks / busySeconds,
                     idlePerSecond,
                     (busy.received() - idle.received() - idlePerSecond * busySeconds) / Math.max(1, blocks),

@@ -1,6 +1,8 @@
 package io.millrace.jmh.measure;
 
 import io.millrace.deploy.cli.CommandException;
+import io.millrace.deploy.local.LocalCluster;
+import io.millrace.deploy.local.LocalNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -46,6 +48,22 @@ public final class NodeSql implements AutoCloseable {
     /** The one row of a query, whose values are whole numbers. */
     public List<Long> numbers(String query) throws IOException, InterruptedException {
         return List.of(run(query + " FORMAT TabSeparated").strip().split("\t")).stream().map(Long::valueOf).toList();
+    }
+
+    /** How many parts the inserts on this node have written since it started. Merges do not change that. */
+    public long insertedParts() throws IOException, InterruptedException {
+        return numbers("SELECT sum(value) FROM system.events WHERE event = 'MergeTreeDataWriterBlocks'").getFirst();
+    }
+
+    /** The same of all nodes. */
+    public static long insertedParts(LocalCluster cluster) throws IOException, InterruptedException {
+        long parts = 0;
+        for (LocalNode node : cluster.nodes()) {
+            try (NodeSql sql = new NodeSql(node.http())) {
+                parts += sql.insertedParts();
+            }
+        }
+        return parts;
     }
 
     @Override

@@ -119,6 +119,7 @@ final class SweepRun {
             throws IOException, InterruptedException {
         TopicReading reading = reading(variant, round);
         reading.prepare(sql);
+        long partsBefore = sql.insertedParts();
         ProcessUsage before = node.usage();
         double broker = brokerCpuSeconds();
         Arrivals arrivals = reading.read(sql, node::demandAlive);
@@ -127,7 +128,7 @@ final class SweepRun {
         TopicReading.Stored stored = reading.finish(sql);
         sql.run("DROP TABLE " + DATABASE + "." + reading.table());
         return new Reading(variant, round, payload(variant), after.cpuSeconds() - before.cpuSeconds(), broker,
-                arrivals.lastSeconds(), stored.partCount(), stored.sizeBytes(), after.peakBytes());
+                arrivals.lastSeconds(), sql.insertedParts() - partsBefore, stored.sizeBytes(), after.peakBytes());
     }
 
     /** By a fresh node with that heap. */
@@ -145,7 +146,7 @@ final class SweepRun {
             broker = brokerCpuSeconds() - broker;
             TopicReading.Stored stored = reading.finish(sql);
             return new Reading(variant, round, payload(variant), after.cpuSeconds(), broker, arrivals.lastSeconds(),
-                    stored.partCount(), stored.sizeBytes(), after.peakBytes());
+                    sql.insertedParts(), stored.sizeBytes(), after.peakBytes());
         } finally {
             scratch.discard(directory);
         }
@@ -184,7 +185,7 @@ final class SweepRun {
                 broker = brokerCpuSeconds() - broker;
                 TopicReading.Stored stored = reading.finish(sql);
                 return new Reading(variant, round, payload(variant), cpuSeconds, broker, wallSeconds,
-                        stored.partCount(), stored.sizeBytes(), peakBytes);
+                        NodeSql.insertedParts(cluster), stored.sizeBytes(), peakBytes);
             }
         } finally {
             teardown.close(cluster);
