@@ -37,7 +37,7 @@ public final class Calm {
     public static Checked check(Rig rig) throws Exception {
         rig.producer().quiesce(ACKNOWLEDGE_TIMEOUT);
         long startNs = System.nanoTime();
-        List<String> violations = new ArrayList<>();
+        List<String> violations = new ArrayList<>(rig.violations());
         try {
             awaitRows(rig);
         } catch (AssertionError late) {

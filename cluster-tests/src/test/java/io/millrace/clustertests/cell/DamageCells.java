@@ -6,6 +6,7 @@ import io.millrace.clustertests.sql.SqlException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ final class DamageCells {
                 aside("aside.1.before"), aside("aside.1.after"), aside("aside.2.after"),
                 new Cell("L3.flip", "a bit of part files flipped on disk", true,
                         (rig, random) -> damage(rig, random, DamageCells::flip)),
+                new Cell("L3.merge", "a merge reads part files with a flipped bit", false, DamageCells::merged),
                 new Cell("L3.truncate", "part files cut short on disk", false,
                         (rig, random) -> damage(rig, random, DamageCells::truncate)),
                 new Cell("L3.delete", "part files deleted on disk, under all their names", false,
@@ -49,9 +51,27 @@ final class DamageCells {
                 rig.say("  " + victim + " does not answer: " + refused.getMessage().lines().findFirst().orElse(""));
             }
             rig.awaitHalt(victim, failpoint);
-            rig.comeBack(victim);
+            // A restart forgets STOP MERGES.
+            Path overlay = Files.createDirectories(victim.directory().resolve("conf.d")).resolve("armed.yaml");
+            Files.writeString(overlay, "test:\n  arm: \"merge.1.before=error@every\"\n");
+            try {
+                rig.comeBack(victim);
+            } finally {
+                Files.delete(overlay);
+            }
             awaitGood(victim, good);
         });
+    }
+
+    /** The merge may fail until the parts are fetched again. The comparison afterwards shows that no damage got into its result. */
+    private static void merged(Rig rig, RandomGenerator random) throws Exception {
+        Node victim = rig.nodes().get(random.nextInt(rig.nodes().size()));
+        Map<Path, byte[]> good = hit(rig, victim, random, DamageCells::flip);
+        victim.sql().run("SYSTEM START MERGES");
+        Await.until(victim + " has merged the damaged parts", TIMEOUT, () -> {
+            victim.sql().run("OPTIMIZE TABLE " + Rig.TABLE + " FINAL");
+            return good.keySet().stream().noneMatch(Files::exists);
+        }, () -> victim.explain(15));
     }
 
     private static void damage(Rig rig, RandomGenerator random, Damage damage) throws Exception {
@@ -66,17 +86,19 @@ final class DamageCells {
         awaitGood(victim, good);
     }
 
-    /** Damages files of parts that another node has too; the result is what was in them. */
+    /** Damages files of parts that all nodes have, and returns what was in them. Stops the merges, so that these parts stay. */
     private static Map<Path, byte[]> hit(Rig rig, Node victim, RandomGenerator random, Damage damage) throws Exception {
-        Node peer = rig.others(victim).getFirst();
+        rig.stopMerges();
         Map<Path, byte[]> good = new LinkedHashMap<>();
         List<List<String>> parts = new ArrayList<>();
-        Await.until(victim + " and " + peer + " have parts in common", TIMEOUT, () -> {
-            List<String> theirs = names(peer);
+        Await.until("all nodes have parts in common", TIMEOUT, () -> {
             parts.clear();
             parts.addAll(victim.sql()
                     .rows("SELECT name, path FROM system.parts WHERE active AND table = '" + Rig.TABLE + "'"));
-            parts.removeIf(part -> !theirs.contains(part.getFirst()));
+            for (Node peer : rig.others(victim)) {
+                List<String> theirs = names(peer);
+                parts.removeIf(part -> !theirs.contains(part.getFirst()));
+            }
             return parts.size() >= 3 * DAMAGED;
         });
         for (int i = 0; i < DAMAGED; i++) {
@@ -126,11 +148,19 @@ final class DamageCells {
         Object inode = Files.getAttribute(file, "unix:ino");
         try (Stream<Path> files = Files.list(file.getParent().resolveSibling("db"))) {
             for (Path each : files.toList()) {
-                if (Files.getAttribute(each, "unix:ino").equals(inode)) {
+                if (hasInode(each, inode)) {
                     Files.delete(each);
                 }
             }
         }
         Files.delete(file);
+    }
+
+    private static boolean hasInode(Path file, Object inode) throws IOException {
+        try {
+            return Files.getAttribute(file, "unix:ino").equals(inode);
+        } catch (NoSuchFileException mergedAway) {
+            return false;
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.clustertests.cell;
 
 import io.millrace.clustertests.fault.FaultProxy.Mode;
 import io.millrace.clustertests.fault.MultiFault;
+import io.millrace.clustertests.oracle.IdenticalReplicas;
 import io.millrace.clustertests.process.Await;
 import io.millrace.clustertests.process.Cluster;
 import io.millrace.clustertests.process.Node;
@@ -177,10 +178,15 @@ final class KillCells {
 
     private static void duringDrop(Rig rig, RandomGenerator random, String failpoint) throws Exception {
         Node victim = rig.nodes().get(random.nextInt(rig.nodes().size()));
+        rig.settle(); // merges delete parts too
+        for (Node node : rig.nodes()) {
+            IdenticalReplicas.checkNothingElse(node);
+        }
+        rig.producer().resume();
         String table = "dropped_" + random.nextInt(1_000_000);
         victim.sql().run("CREATE TABLE " + table + " (a UInt64) ENGINE = MergeTree PARTITION BY a % 3 ORDER BY a");
         victim.sql().run("INSERT INTO " + table + " VALUES (1), (2), (3), (4)");
-        Rig.arm(victim, failpoint + "=halt@" + (1 + random.nextInt(2)));
+        Rig.arm(victim, failpoint + "=halt");
         try {
             rig.others(victim).getFirst().sql().run("DROP TABLE " + table);
         } catch (IOException late) {
@@ -216,6 +222,7 @@ final class KillCells {
     }
 
     private static void sourceInTransfer(Rig rig, RandomGenerator random) throws Exception {
+        rig.stopMerges(); // they ask for lists of parts on the same port
         Node source = rig.owner(random.nextInt(Rig.PARTITIONS));
         long before = rig.network(source).parts().byteCount();
         rig.network(source).parts().throttle(400);

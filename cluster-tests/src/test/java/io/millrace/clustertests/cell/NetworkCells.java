@@ -167,6 +167,7 @@ final class NetworkCells {
     }
 
     private static void shoot(Rig rig, RandomGenerator random, boolean isFlip) throws Exception {
+        rig.stopMerges(); // they ask for lists of parts on the same port
         for (long position : BYTE_CLASSES) {
             Node source = rig.owner(random.nextInt(Rig.PARTITIONS));
             FaultProxy parts = rig.network(source).parts();

@@ -62,7 +62,7 @@ final class OperationCells {
         Cluster.deleteTree(victim.data());
         Files.createDirectories(victim.data());
         rig.fired();
-        rig.producer().resume();
+        rig.resume();
         rig.comeBack(victim);
         Await.until(victim + " has fetched everything again", REFETCH_TIMEOUT, () -> isReady(victim),
                 () -> victim.explain(20));
@@ -72,7 +72,7 @@ final class OperationCells {
         }
     }
 
-    private static boolean isReady(Node node) throws InterruptedException {
+    static boolean isReady(Node node) throws InterruptedException {
         try (HttpClient http = HttpClient.newHttpClient()) {
             return http.send(HttpRequest.newBuilder(node.http().resolve("/ready")).build(),
                     HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
@@ -213,7 +213,7 @@ final class OperationCells {
             node.process().terminate();
             node.process().awaitExit(STOP_DEADLINE);
             rig.fired();
-            rig.producer().resume();
+            rig.resume();
             rig.awaitOwners(rig.nodes());
         }
         rig.awaitProgress(rig.nodes().getFirst());

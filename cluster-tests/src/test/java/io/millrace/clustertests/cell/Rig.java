@@ -2,6 +2,7 @@ package io.millrace.clustertests.cell;
 
 import io.millrace.clustertests.fault.FailpointClient;
 import io.millrace.clustertests.fault.NodeNetwork;
+import io.millrace.clustertests.oracle.IdenticalReplicas;
 import io.millrace.clustertests.oracle.Ownership;
 import io.millrace.clustertests.oracle.ProducerRecordBook;
 import io.millrace.clustertests.oracle.RecordingProducer;
@@ -20,7 +21,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster under load, and what cells do to it. Owned by the test's thread. */
@@ -46,6 +49,7 @@ public final class Rig implements AutoCloseable {
     private final long startNs = System.nanoTime();
     /** Nodes that must be up when all is calm. */
     private final List<Node> nodes = new ArrayList<>();
+    private final List<String> violations = new CopyOnWriteArrayList<>();
     private int firedCount;
     private int flushMs;
     private final Set<String> reached = new TreeSet<>();
@@ -136,6 +140,15 @@ public final class Rig implements AutoCloseable {
         int count = firedCount;
         firedCount = 0;
         return count;
+    }
+
+    /** Notes a broken guarantee, from any thread. The next comparison fails with it. */
+    void violated(String what) {
+        violations.add(what);
+    }
+
+    List<String> violations() {
+        return List.copyOf(violations);
     }
 
     public static long rows(Node node) throws IOException, InterruptedException {
@@ -295,10 +308,11 @@ public final class Rig implements AutoCloseable {
         }
         restoreQueue(nodes.getFirst());
         dismissSpares();
+        resume();
     }
 
     /** What only a spare has must be elsewhere before it goes. */
-    private void dismissSpares() throws InterruptedException {
+    private void dismissSpares() throws IOException, InterruptedException {
         List<Node> alive = cluster.spares().stream().filter(spare -> spare.process().isAlive()).toList();
         if (alive.isEmpty()) {
             return;
@@ -307,11 +321,34 @@ public final class Rig implements AutoCloseable {
         for (Node spare : alive) {
             spare.process().stop(STOP_TIMEOUT);
         }
+    }
+
+    /** Until {@link #resume}, {@link #heal} or a node's restart. For faults that a merge would take away from their target. */
+    void stopMerges() throws IOException, InterruptedException {
+        for (Node node : running()) {
+            node.sql().run("SYSTEM STOP MERGES");
+            Await.until(node + " runs no merge", FIRE_TIMEOUT,
+                    () -> node.sql().number("SELECT count() FROM system.merges") == 0);
+        }
+    }
+
+    /** Lets the load and the merges go on. */
+    void resume() throws IOException, InterruptedException {
+        for (Node node : running()) {
+            node.sql().run("SYSTEM START MERGES");
+        }
         producer.resume();
     }
 
-    /** Stops the load and waits until every node has everything, in both tables. */
-    void settle() throws InterruptedException {
+    private List<Node> running() {
+        return Stream.concat(cluster.nodes().stream(), cluster.spares().stream())
+                .filter(node -> node.process().isAlive())
+                .toList();
+    }
+
+    /** Stops the load and the merges, and waits until every node has all parts of both tables. */
+    void settle() throws IOException, InterruptedException {
+        stopMerges();
         producer.quiesce(QUIESCE_TIMEOUT);
         long wanted = book.count();
         for (Node node : nodes) {
@@ -319,6 +356,8 @@ public final class Rig implements AutoCloseable {
                     () -> rows(node) >= wanted && node.sql().number("SELECT count() FROM " + OFFSETS) >= wanted,
                     () -> node.explain(20));
         }
+        IdenticalReplicas.check(nodes, "default", TABLE);
+        IdenticalReplicas.check(nodes, "default", OFFSETS);
     }
 
     private void restoreQueue(Node node) throws IOException, InterruptedException {

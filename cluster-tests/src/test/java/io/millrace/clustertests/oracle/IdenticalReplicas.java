@@ -5,6 +5,7 @@ import io.millrace.clustertests.process.Node;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -27,32 +28,69 @@ public final class IdenticalReplicas {
     private IdenticalReplicas() {}
 
     /** A replica's own statement of its state. */
-    private record State(String appliedIndex, String stateHash, String agree, String queueSize) {}
+    private record State(String appliedIndex, String stateHash, String agree, String queueSize, String logEnd) {}
 
     /**
      * Waits until all replicas of a table have applied the same index, then compares state hashes, part lists, and the files on disk.
+     * It starts again if a merge is committed meanwhile.
      *
      * @return the number of files compared on each node
      * @throws AssertionError
      *             saying what differs
      */
     public static int check(List<Node> nodes, String database, String table) throws IOException, InterruptedException {
+        long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
+            Map<String, State> before = awaitSameStates(nodes, database, table);
+            try {
+                return compareParts(nodes, database, table);
+            } catch (PartsDifferException | NoSuchFileException differs) {
+                if (states(nodes, database, table).equals(before) || System.nanoTime() > deadlineNs) {
+                    throw new AssertionError(differs + "; " + before, differs);
+                }
+            }
+        }
+    }
+
+    /** A difference that a merge during the comparison would explain. */
+    private static final class PartsDifferException extends IOException {
+        PartsDifferException(String message) {
+            super(message);
+        }
+    }
+
+    private static Map<String, State> states(List<Node> nodes, String database, String table)
+            throws IOException, InterruptedException {
+        Map<String, State> states = new LinkedHashMap<>();
+        for (Node node : nodes) {
+            List<String> row = node.sql()
+                    .rows("SELECT applied_index, state_hash, replicas_agree, queue_size, log_max_index FROM system.replicas"
+                            + " WHERE database = '" + database + "' AND table = '" + table + "'")
+                    .getFirst();
+            states.put(node.name(), new State(row.get(0), row.get(1), row.get(2), row.get(3), row.get(4)));
+        }
+        return states;
+    }
+
+    private static Map<String, State> awaitSameStates(List<Node> nodes, String database, String table)
+            throws InterruptedException {
         Map<String, State> states = new LinkedHashMap<>();
         Await.until("all replicas of " + table + " have applied the same entries and all parts", PATIENCE, () -> {
-            states.clear();
-            for (Node node : nodes) {
-                List<String> row = node.sql()
-                        .rows("SELECT applied_index, state_hash, replicas_agree, queue_size FROM system.replicas WHERE database = '"
-                                + database + "' AND table = '" + table + "'")
-                        .getFirst();
-                states.put(node.name(), new State(row.get(0), row.get(1), row.get(2), row.get(3)));
-            }
+            states.putAll(states(nodes, database, table));
             return states.values().stream().map(State::appliedIndex).distinct().count() == 1
-                    && states.values().stream().allMatch(state -> state.queueSize().equals("0"));
+                    && states.values()
+                            .stream()
+                            .allMatch(state -> state.queueSize().equals("0")
+                                    && Long.parseLong(state.appliedIndex()) >= Long.parseLong(state.logEnd()));
         }, () -> states.toString());
         demand(states.values().stream().map(State::stateHash).distinct().count() == 1
                 && states.values().stream().allMatch(state -> state.agree().equals("1")),
                 "state hashes differ: " + states);
+        return states;
+    }
+
+    private static int compareParts(List<Node> nodes, String database, String table)
+            throws IOException, InterruptedException {
         Map<String, Map<String, String>> parts = new LinkedHashMap<>();
         Map<String, Map<String, String>> files = new LinkedHashMap<>();
         for (Node node : nodes) {
@@ -74,6 +112,10 @@ public final class IdenticalReplicas {
         demand(!first.isEmpty(), table + " has no parts");
         String firstNode = nodes.getFirst().name();
         for (Node node : nodes) {
+            if (!first.keySet().equals(parts.get(node.name()).keySet())) {
+                throw new PartsDifferException("parts of " + table + ": " + first.keySet() + " on " + firstNode + ", "
+                        + parts.get(node.name()).keySet() + " on " + node);
+            }
             demandEqual("part lists", table, firstNode, first, node.name(), parts.get(node.name()));
             demandEqual("files", table, firstNode, files.get(firstNode), node.name(), files.get(node.name()));
         }
