@@ -40,9 +40,6 @@ class CellsIT {
               max_poll_interval_ms: 8000
             """.formatted(OperationCells.KEPT_ENTRIES, OperationCells.MAX_HASHES, OperationCells.QUOTA_BYTES);
 
-    /** Until something but inserts changes the log of a table. */
-    private static final Set<String> UNREACHABLE = Set.of("change.3.before", "change.3.after");
-
     private final List<String> failures = new ArrayList<>();
     private int clusterCount;
     private @Nullable Cluster cluster;
@@ -78,7 +75,6 @@ class CellsIT {
                 System.out.println("  failpoints that no node came by: " + rig.neverReached());
                 boolean isWhole = ONLY.isEmpty() && done == cells.size() && failures.isEmpty();
                 Set<String> missed = rig.neverReached();
-                missed.removeAll(UNREACHABLE);
                 if (isWhole && !missed.isEmpty()) {
                     failures.add("failpoints that no cell reaches: " + missed);
                 }
