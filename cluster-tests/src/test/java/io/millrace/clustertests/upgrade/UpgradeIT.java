@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -39,7 +41,12 @@ class UpgradeIT {
     private static final List<String> NEW_FEATURES = List.of(
             "CREATE TABLE addresses (ip IPv4) ENGINE = MergeTree ORDER BY ip",
             "CREATE TABLE inferred ENGINE = Memory AS SELECT toIPv4('10.0.0.1') AS ip",
-            "CREATE VIEW computed AS SELECT toString(toIPv4('10.0.0.1')) AS ip");
+            "CREATE VIEW computed AS SELECT toString(toIPv4('10.0.0.1')) AS ip",
+            "OPTIMIZE TABLE stored FINAL");
+    /** So many that the upgraded node is the executor of some. */
+    private static final int OLD_PARTITIONS = 12;
+    /** Enough for a merge to be due at once. */
+    private static final int OLD_INSERTS = 10;
 
     @RegisterExtension
     static final ClusterFixture FIXTURE = ClusterFixture.started(new Cluster.Spec("upgrade", 2, 5_000, 6_000));
@@ -54,7 +61,9 @@ class UpgradeIT {
 
     private Node restart(int number, Distribution with, String what) throws Exception {
         Node before = cluster.nodes().get(number);
-        before.process().stop(STOP_TIMEOUT);
+        if (before.process().isAlive()) {
+            before.process().stop(STOP_TIMEOUT);
+        }
         Node after = cluster.with(with, before);
         after.process().start();
         after.awaitReady(Cluster.START_TIMEOUT);
@@ -97,6 +106,40 @@ class UpgradeIT {
         }
     }
 
+    private void writeOldParts(Node node) throws Exception {
+        run(node, "CREATE TABLE old_parts (a UInt64, b String) ENGINE = MergeTree PARTITION BY a % " + OLD_PARTITIONS
+                + " ORDER BY b");
+        for (int i = 0; i < OLD_INSERTS; i++) {
+            run(node, "INSERT INTO old_parts VALUES " + IntStream.range(i * OLD_PARTITIONS, (i + 1) * OLD_PARTITIONS)
+                    .mapToObj(a -> "(" + a + ", 'b" + a + "')")
+                    .collect(Collectors.joining(", ")));
+        }
+    }
+
+    private static void demandNoMerges(List<Node> nodes) throws Exception {
+        // nothing to wait for: a merge that is due starts within a second
+        Thread.sleep(3_000);
+        for (Node node : nodes) {
+            assertThat(node.sql().rows("SELECT table, name FROM system.parts WHERE level > 0"))
+                    .as("merged parts on %s", node)
+                    .isEmpty();
+        }
+        System.out.println("upgrade: nothing is merged on " + nodes);
+    }
+
+    private void awaitOldPartsMerged() throws Exception {
+        for (Node node : cluster.nodes()) {
+            Await.until(node + " has a merged part in each partition of old_parts", DRAIN_TIMEOUT, () -> node.sql()
+                    .number("SELECT uniqExact(partition) FROM system.parts WHERE table = 'old_parts' AND level > 0") == OLD_PARTITIONS);
+            assertThat(node.sql().rows("SELECT a, b FROM old_parts ORDER BY a")).isEqualTo(
+                    IntStream.range(0, OLD_INSERTS * OLD_PARTITIONS)
+                            .mapToObj(a -> List.of(Integer.toString(a), "b" + a))
+                            .toList());
+        }
+        System.out.println("upgrade: " + OLD_INSERTS * OLD_PARTITIONS + " parts of the older release are merged into "
+                + IdenticalReplicas.check(cluster.nodes(), "default", "old_parts"));
+    }
+
     private void awaitShare(ProducerRecordBook book, double share) throws InterruptedException {
         Await.until("part of the messages is sent", DRAIN_TIMEOUT, () -> book.count() >= MESSAGES * share);
     }
@@ -114,6 +157,7 @@ class UpgradeIT {
                 + " kafka_format = 'JSONEachRow', kafka_max_block_size = 1000, kafka_flush_interval_ms = 400");
         run(first, "CREATE MATERIALIZED VIEW mv TO stored AS"
                 + " SELECT sequence, body, _partition AS partition, _offset AS offset FROM queue");
+        writeOldParts(first);
         ProducerRecordBook book = new ProducerRecordBook(PARTITIONS);
         try (RecordingProducer producer = new RecordingProducer(cluster.bootstrap(), "upgrade", book, new Random(1),
                 MESSAGES, RATE)) {
@@ -124,12 +168,17 @@ class UpgradeIT {
             makeTables("mixed");
             refuseNewFeatures();
             awaitShare(book, 0.3);
+            demandNoMerges(cluster.nodes());
             restart(0, older, "is back at the older release");
             awaitShare(book, 0.5);
             restart(0, newer, "is upgraded again");
+            // a stopped node counts too: it may come back with the older release
+            cluster.nodes().getLast().process().stop(STOP_TIMEOUT);
+            demandNoMerges(List.of(cluster.nodes().getFirst()));
             restart(1, newer, "is upgraded");
             makeTables("upgraded");
             acceptNewFeatures();
+            awaitOldPartsMerged();
             awaitShare(book, 1);
             producer.check();
         }
