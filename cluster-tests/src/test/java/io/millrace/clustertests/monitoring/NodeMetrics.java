@@ -56,7 +56,8 @@ public final class NodeMetrics {
                 + " 'millrace_ready')")).isEqualTo("2\n");
     }
 
-    static String page(Node node) throws IOException, InterruptedException {
+    /** The text of {@code /metrics}. */
+    public static String page(Node node) throws IOException, InterruptedException {
         try (HttpClient http = HttpClient.newHttpClient()) {
             HttpResponse<String> response = http.send(
                     HttpRequest.newBuilder(node.http().resolve("/metrics")).build(),
