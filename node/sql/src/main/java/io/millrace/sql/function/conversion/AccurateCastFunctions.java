@@ -48,6 +48,14 @@ import org.jspecify.annotations.Nullable;
 /** accurateCast and its kin: CAST that does not wrap, round or cut numbers. */
 public final class AccurateCastFunctions implements FunctionFamily {
 
+    /** Whose rules say what fits. */
+    enum Fit {
+        /** Numbers must stay exact. A time may be written in any usual way. */
+        ACCURATE_CAST,
+        /** Unlike in ClickHouse, a float may be rounded or lose its fraction: stored views rely on it. */
+        OR_DEFAULT
+    }
+
     @Override
     public void register(FunctionRegistry.Registration r) {
         r.add("accurateCast", (a, c) -> strict(a, c), Trait.HANDLES_NULLS, Trait.MAY_THROW);
@@ -63,15 +71,15 @@ public final class AccurateCastFunctions implements FunctionFamily {
     }
 
     /** Values of which some may have become NULL, as they did not fit. */
-    private static Conversion attempt(DataType from, NullableType to, ZoneId zone, boolean isBestEffort) {
+    private static Conversion attempt(DataType from, NullableType to, ZoneId zone, Fit fit) {
         if (StringType.isStringLike(from) && !(to.inner() instanceof EnumType)) {
-            return TextCasts.fromTextOrNull(to, zone, true, isBestEffort);
+            return TextCasts.fromTextOrNull(to, zone, true, fit == Fit.ACCURATE_CAST);
         }
         Conversion conversion = from instanceof TupleType ? strict(from, to.inner(), zone)
                 : Casts.of(from, to.inner(), zone);
         if (NumberRules.isNumber(from) && (to.inner() instanceof NumberType || to.inner() instanceof DateTimeType
                 || to.inner() == IpType.IPV4)) {
-            return column -> fitting(conversion, column, from, to.inner());
+            return column -> fitting(conversion, column, from, to.inner(), fit);
         }
         Conversion orNull = column -> {
             try {
@@ -87,9 +95,9 @@ public final class AccurateCastFunctions implements FunctionFamily {
     }
 
     /** Numbers that do not fit become NULL. The conversion does not see such floats, because it rejects NaN. */
-    private static Column fitting(Conversion conversion, Column column, DataType from, DataType to) {
+    private static Column fitting(Conversion conversion, Column column, DataType from, DataType to, Fit fit) {
         byte[] misfits = misfits(column, from, to instanceof NumberType n ? n : NumberType.UINT32,
-                to instanceof DateTimeType);
+                to instanceof DateTimeType, fit == Fit.OR_DEFAULT);
         if (!NumberRules.isFloating(from)) {
             return ColumnShapes.withMask(conversion.apply(column), misfits);
         }
@@ -124,14 +132,14 @@ public final class AccurateCastFunctions implements FunctionFamily {
         return out.build();
     }
 
-    private static byte[] misfits(Column column, DataType from, NumberType to, boolean cutsFraction) {
+    private static byte[] misfits(Column column, DataType from, NumberType to, boolean cutsFraction, boolean mayRound) {
         byte[] out = new byte[column.rowCount()];
         if (NumberRules.isFloating(from)) {
             DoubleInput in = DoubleInput.of(column, from);
             double end = Math.scalb(1.0, to.widthBytes() * 8 - (to.isSigned() ? 1 : 0));
             double start = to.isSigned() ? -end : 0;
             for (int i = 0; i < out.length; i++) {
-                double v = in.at(i);
+                double v = mayRound ? rounded(in.at(i), to) : in.at(i);
                 boolean fits = to.isFloating() ? to.widthBytes() == 8 || Double.isNaN(v) || (float) v == v
                         : v >= start && v < end && (cutsFraction || v == Math.rint(v));
                 out[i] = (byte) (fits ? 0 : 1);
@@ -141,10 +149,18 @@ public final class AccurateCastFunctions implements FunctionFamily {
         LongInput in = LongInput.of(column, from);
         boolean unsigned = !TypeTraits.isSigned(from);
         for (int i = 0; i < out.length; i++) {
-            out[i] = (byte) (fits(in.at(i), unsigned, to) ? 0 : 1);
+            out[i] = (byte) ((mayRound && to.isFloating()) || fits(in.at(i), unsigned, to) ? 0 : 1);
         }
         return out;
     }
+
+    /** Drops the digits that the type cannot keep. A value outside of its range stays outside. */
+private static double rounded(double value, NumberType to) {
+if (!to.isFloating()) {
+return value < 0 ? Math.ceil(value) : Math.floor(value);
+}
+return to == NumberType.FLOAT32 && Float.isFinite((float) value) ? (float) value : value;
+}
 
     private static boolean fits(long value, boolean unsigned, NumberType to) {
         boolean huge = unsigned && value < 0;
@@ -188,7 +204,7 @@ public final class AccurateCastFunctions implements FunctionFamily {
                 || plain == StringType.STRING || plain instanceof EnumType || !plain.canBeNullable()) {
             return Casts.of(from, to, zone);
         }
-        Conversion attempt = attempt(TypeTraits.plain(from), new NullableType(plain), zone, true);
+        Conversion attempt = attempt(TypeTraits.plain(from), new NullableType(plain), zone, Fit.ACCURATE_CAST);
         Conversion finish = Casts.of(from.isNullable() ? new NullableType(plain) : plain, to, zone);
         Conversion explain = Casts.of(TypeTraits.plain(from), plain, zone);
         return column -> {
@@ -236,15 +252,14 @@ public final class AccurateCastFunctions implements FunctionFamily {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Type " + to.text() + " is not supported for "
                     + name + " because it cannot be inside Nullable");
         }
-        return orNull(a.getFirst().type(), new NullableType(to), c.serverZone(), true);
+        return orNull(a.getFirst().type(), new NullableType(to), c.serverZone(), Fit.ACCURATE_CAST);
     }
 
-    /** @param isBestEffort whether a time may be written in any usual way */
-    static Resolved orNull(DataType from, NullableType type, ZoneId zone, boolean isBestEffort) {
+    static Resolved orNull(DataType from, NullableType type, ZoneId zone, Fit fit) {
         if (NothingType.isNothing(from)) {
             return new Resolved(type, (columns, n) -> Columns.defaults(type, n));
         }
-        Conversion attempt = attempt(TypeTraits.withoutNullable(from), type, zone, isBestEffort);
+        Conversion attempt = attempt(TypeTraits.withoutNullable(from), type, zone, fit);
         return new Resolved(type, (columns, n) -> {
             Column full = Columns.full(columns[0]);
             byte[] nulls = ColumnShapes.nullMask(full);
