@@ -82,8 +82,8 @@ final class FromAnalyzer {
         if (stored.supportsFinal() && (t.isFinal() || analyzer.isOn("final"))) {
             return scan(stored, "table", t.alias(), qualifiers, true);
         }
-        // As in ClickHouse, FINAL after a plain view is accepted and does not reach its tables.
-        if (t.isFinal() && stored.viewQuery().isEmpty() && !analyzer.isMaterializedView()) {
+        // Other engines ignore FINAL, because stored views may have it. After a plain view it does not reach the view's tables.
+        if (t.isFinal() && stored.definition().engine().endsWith("MergeTree") && !analyzer.isMaterializedView()) {
             throw new UserException(ErrorCode.ILLEGAL_FINAL, "Storage " + stored.definition().engine()
                     + " doesn't support FINAL: table " + stored.definition().fullName());
         }
