@@ -19,6 +19,8 @@ import io.millrace.storage.store.PartState;
 import io.millrace.storage.table.PartIndex;
 import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,6 +67,8 @@ final class MergeScheduler {
     private final Map<String, Expected> expected = new ConcurrentHashMap<>();
     /** Table partitions that this replica merges in place of a stuck one, until it loses a race. */
     private final Set<String> takenOver = ConcurrentHashMap.newKeySet();
+    /** Sources of failed merges, and until when they are left out. */
+    private final Map<PartId, Deadline> setAside = new ConcurrentHashMap<>();
 
     MergeScheduler(MergeContext context, TableReplica replica, Supplier<MergeRecipe> recipe, MergeClaims claims,
             MergeRunner runner) {
@@ -81,6 +85,7 @@ final class MergeScheduler {
         if (!claims.isRunning()) {
             return Optional.empty();
         }
+        setAside.values().removeIf(Deadline::isPassed);
         BackOff backOff = backOffs.get(partition);
         if (backOff != null && !backOff.end().isPassed()) {
             return Optional.of(Duration.ofNanos(backOff.end().remainingNs()));
@@ -152,7 +157,27 @@ final class MergeScheduler {
             backOffs.put(partition, new BackOff(0, context.deadline(LATER)));
             return LATER;
         }
-        return takeTurn(partition, sources) ? run(RunningMerge.Reason.BACKGROUND, sources) : SOON;
+        return takeTurn(partition, sources) ? mergeOrSetAside(partition, sources, failureCount) : SOON;
+    }
+
+    /**
+     * Some rows fail every merge: they are too wide, or an expression rejects them. The policy would choose them again and again, until
+     * inserts are refused. So each repeated failure leaves the older half of its sources out for a while.
+     */
+    private Duration mergeOrSetAside(String partition, List<PartFact> sources, int failureCount) {
+        try {
+            return run(RunningMerge.Reason.BACKGROUND, sources);
+        } catch (UserException e) {
+            if (failureCount == 0 || e.code() == ErrorCode.ABORTED || e.code() == ErrorCode.NOT_ENOUGH_SPACE) {
+                throw e;
+            }
+            List<PartFact> older = sources.subList(0, sources.size() / 2);
+            older.forEach(part -> setAside.put(part.partId(), context.deadline(LONGEST_PAUSE)));
+            LOG.warn("Merging partition {} of {} failed again; parts {} to {} are left out for {} s: {}", partition,
+                    replica.path(), older.getFirst().name(), older.getLast().name(), LONGEST_PAUSE.toSeconds(),
+                    e.describe());
+            return backOff(partition, failureCount + 1, SOON);
+        }
     }
 
     /** The policy accepts more merges as parts get older, but ever more slowly. */
@@ -187,7 +212,7 @@ final class MergeScheduler {
         runs.add(new ArrayList<>());
         for (PartRecord part : parts) {
             Optional<VisiblePart> here = index.describe(part.partId());
-            if (here.isPresent() && claims.isFree(part.fact())
+            if (here.isPresent() && claims.isFree(part.fact()) && !setAside.containsKey(part.partId())
                     && part.fact().schemaVersion() <= current.layout().schemaVersion()) {
                 runs.getLast().add(here.get());
             } else if (!runs.getLast().isEmpty()) {

@@ -155,6 +155,22 @@ final class ReplicaMergesIT {
     }
 
     @Test
+    void aPartThatFailsEveryMergeDoesNotHoldUpTheOthers() throws IOException {
+        try (Node a = new Node("a")) {
+            a.insert(3);
+            a.hooks.put(MergeFailpoints.BEFORE_WRITE, () -> {
+                if (a.merges.history().running().stream().anyMatch(merge -> merge.resultName().startsWith("all_0_"))) {
+                    throw new UserException(ErrorCode.CANNOT_PARSE_TEXT, "a DEFAULT fails for a row of the first part");
+                }
+            });
+            a.settings = EAGER;
+            a.table.reconsider();
+
+            await(() -> a.shown().equals(List.of("all_0_0_0", "all_1_2_1")));
+        }
+    }
+
+    @Test
     void insertsGoOnWhileADeletionHangs() throws IOException {
         try (Node a = new Node("a")) {
             AtomicBoolean mayDelete = new AtomicBoolean();
