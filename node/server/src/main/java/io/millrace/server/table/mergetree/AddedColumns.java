@@ -3,7 +3,9 @@ package io.millrace.server.table.mergetree;
 import io.millrace.server.catalog.CatalogColumn;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.AliasColumns;
+import io.millrace.server.table.definition.ExpressionTraits;
 import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.function.Trait;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
@@ -71,6 +73,10 @@ public final class AddedColumns {
     }
 
     private void compile(CatalogColumn column, Expression expression, Supplier<QueryContext> contexts) {
+        if (ExpressionTraits.find(expression, Trait.VOLATILE).isPresent()) {
+            computed(column, expression, contexts); // each row gets a value of its own
+            return;
+        }
         try {
             constants.put(column.name(),
                     CompiledExpressions.compile(List.of(expression), List.of(column.type()), NO_COLUMNS, contexts)
