@@ -155,12 +155,12 @@ public final class AccurateCastFunctions implements FunctionFamily {
     }
 
     /** Drops the digits that the type cannot keep. A value outside of its range stays outside. */
-private static double rounded(double value, NumberType to) {
-if (!to.isFloating()) {
-return value < 0 ? Math.ceil(value) : Math.floor(value);
-}
-return to == NumberType.FLOAT32 && Float.isFinite((float) value) ? (float) value : value;
-}
+    private static double rounded(double value, NumberType to) {
+        if (!to.isFloating()) {
+            return value < 0 ? Math.ceil(value) : Math.floor(value);
+        }
+        return to == NumberType.FLOAT32 && Float.isFinite((float) value) ? (float) value : value;
+    }
 
     private static boolean fits(long value, boolean unsigned, NumberType to) {
         boolean huge = unsigned && value < 0;

@@ -266,7 +266,8 @@ public final class ConversionFunctions implements FunctionFamily {
         // ClickHouse rejects a Nullable default. Stored views may have one.
         boolean isDefaultNullable = hasDefault && a.getLast().type().isNullable();
         return AccurateCastFunctions.withDefault(
-                AccurateCastFunctions.orNull(from, new NullableType(to), c.serverZone(), AccurateCastFunctions.Fit.OR_DEFAULT),
+                AccurateCastFunctions.orNull(from, new NullableType(to), c.serverZone(),
+                        AccurateCastFunctions.Fit.OR_DEFAULT),
                 isDefaultNullable ? new NullableType(to) : to, hasDefault ? column -> column : null);
     }
 
