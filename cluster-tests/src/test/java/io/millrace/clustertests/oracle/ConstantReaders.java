@@ -20,6 +20,7 @@ import java.util.function.LongPredicate;
 public final class ConstantReaders implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final int PAUSE_MS = 50;
+    private static final int LONGEST_PAUSE_MS = 1_000;
     private static final int UNAVAILABLE = 503;
 
     private record NodeReader(Thread thread, AtomicLong answerCount) {}
@@ -46,12 +47,14 @@ public final class ConstantReaders implements AutoCloseable {
         Optional<String> wrong = Optional.empty();
         try {
             while (!isClosed && wrong.isEmpty()) {
+                long startNs = System.nanoTime();
                 Optional<String> answer = ask(node);
                 if (answer.isPresent()) {
                     wrong = seen.accept(answer.get().lines().mapToInt(Integer::parseInt).toArray());
                     answerCount.incrementAndGet();
                 }
-                Thread.sleep(PAUSE_MS);
+                // longer after a slow answer, so that readers do not starve a busy machine
+                Thread.sleep(Math.clamp((System.nanoTime() - startNs) / 1_000_000, PAUSE_MS, LONGEST_PAUSE_MS));
             }
         } catch (SqlException | RuntimeException failed) {
             wrong = Optional.of(failed.toString());
