@@ -66,7 +66,7 @@ final class Expiry {
                     "TTL expression " + SqlText.format(expression) + " has type " + type.text()
                             + ", but must be Date, Date32, DateTime or DateTime64");
         }
-        Expression yes = Literal.IntegerLiteral.of(1);
+        Expression yes = doesNotWrap(expression);
         Expression holds = where == null ? yes
                 : Expression.FunctionCall.of("if", where, yes, Literal.IntegerLiteral.of(0));
         requireDeterministic(holds);
@@ -77,6 +77,19 @@ final class Expiry {
         this.isDate = type instanceof DateType;
         this.zone = contexts.get().serverZone();
         this.risesWith = risesWith(expression, layout);
+    }
+
+    /** A condition that is false where a time plus an interval passes the end of its type, and so lands before that time. */
+    private static Expression doesNotWrap(Expression expression) {
+        if (expression instanceof Expression.FunctionCall sum && sum.name().equals("plus")
+                && sum.arguments().getLast() instanceof Expression.FunctionCall interval
+                && interval.name().startsWith("toInterval")) {
+            Expression amount = Expression.FunctionCall.of("toInt64", interval.arguments().getFirst());
+            return Expression.FunctionCall.of("or",
+                    Expression.FunctionCall.of("lessOrEquals", amount, Literal.IntegerLiteral.of(0)),
+                    Expression.FunctionCall.of("greaterOrEquals", sum, sum.arguments().getFirst()));
+        }
+        return Literal.IntegerLiteral.of(1);
     }
 
     /** Every replica must come to the same rows, at any time. */
