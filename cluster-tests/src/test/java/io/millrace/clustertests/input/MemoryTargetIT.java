@@ -86,6 +86,38 @@ class MemoryTargetIT {
                 List.of("('b',0)", "{'k':'w'}", "[]", "[]"));
     }
 
+    @Test
+    @Timeout(900)
+    void messagesAreReplacedAndAggregatedOverManyBlocks() throws Exception {
+        SqlClient sql = cluster.nodes().getFirst().sql();
+        Topics.create(cluster.bootstrap(), "prices", 1);
+        sql.run("CREATE TABLE latest (item UInt8, price UInt32) ENGINE = ReplacingMergeTree(price) ORDER BY item");
+        sql.run("CREATE TABLE totals (item UInt8, n SimpleAggregateFunction(sum, UInt64),"
+                + " prices AggregateFunction(uniq, UInt32)) ENGINE = AggregatingMergeTree ORDER BY item");
+        sql.run("CREATE TABLE prices (item UInt8, price UInt32) ENGINE = Kafka('" + cluster.bootstrap()
+                + "', 'prices', 'prices', 'CSV') SETTINGS kafka_flush_interval_ms = 100");
+        sql.run("CREATE MATERIALIZED VIEW latest_mv TO latest AS SELECT * FROM prices");
+        sql.run("CREATE MATERIALIZED VIEW totals_mv TO totals AS"
+                + " SELECT item, count() AS n, uniqState(price) AS prices FROM prices GROUP BY item");
+        try (Messages messages = new Messages(cluster.bootstrap(), "prices")) {
+            for (int block = 1; block <= BLOCKS; block++) {
+                for (int price = (block - 1) * ROWS; price < block * ROWS; price++) {
+                    messages.send(0, price % 2 + "," + price);
+                }
+                messages.flush();
+                int wanted = block * ROWS;
+                Await.until(wanted + " rows", TIMEOUT, () -> sql.number("SELECT sum(n) FROM totals") == wanted
+                        && sql.number("SELECT max(price) FROM latest") == wanted - 1);
+            }
+        }
+
+        assertThat(sql.rows("SELECT * FROM latest FINAL ORDER BY item")).containsExactly(List.of("0", "398"),
+                List.of("1", "399"));
+        sql.run("OPTIMIZE TABLE totals FINAL");
+        assertThat(sql.rows("SELECT item, n, finalizeAggregation(prices) FROM totals ORDER BY item"))
+                .containsExactly(List.of("0", "200", "200"), List.of("1", "200", "200"));
+    }
+
     /** Here because this node ingests, and has nothing else to do. */
     @Test
     @Order(Integer.MAX_VALUE)
