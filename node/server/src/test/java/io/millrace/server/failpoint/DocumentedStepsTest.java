@@ -75,6 +75,7 @@ final class DocumentedStepsTest {
             "told from the replica's side as insert", "replication/transfer",
             "a conversation: who does not hear its end begins anew, and a part counts only when it is taken in",
             "node/table/insert", "planning is in memory; the other steps are those of insert, produce and commit",
+            "node/table/retention", "a check between two steps of merge or drop, which have the failpoints",
             "node/initial", "each statement is a ddl, and the note of it one write; the one in hand is repeated");
 
     @Test
