@@ -73,15 +73,17 @@ public final class AddedColumns {
     }
 
     private void compile(CatalogColumn column, Expression expression, Supplier<QueryContext> contexts) {
-        if (ExpressionTraits.find(expression, Trait.VOLATILE).isPresent()) {
-            computed(column, expression, contexts); // each row gets a value of its own
-            return;
-        }
+        // Computed once in any case, so that an expression that always fails is refused with its statement.
         try {
-            constants.put(column.name(),
-                    CompiledExpressions.compile(List.of(expression), List.of(column.type()), NO_COLUMNS, contexts)
-                            .apply(new Block(NO_COLUMNS, List.of(), 1))
-                            .getFirst());
+            Column value = CompiledExpressions
+                    .compile(List.of(expression), List.of(column.type()), NO_COLUMNS, contexts)
+                    .apply(new Block(NO_COLUMNS, List.of(), 1))
+                    .getFirst();
+            if (ExpressionTraits.find(expression, Trait.VOLATILE).isPresent()) {
+                computed(column, expression, contexts); // each row gets a value of its own
+            } else {
+                constants.put(column.name(), value);
+            }
         } catch (UserException e) {
             if (e.code() != ErrorCode.UNKNOWN_IDENTIFIER) {
                 throw e;
