@@ -10,8 +10,12 @@ public final class FormatLevel {
 
     /** Statements name the level that they need, so a node never skips one. The DDL log may be truncated. */
     public static final int SECOND = 2;
-    /** Of this release. 3: IP addresses, wide integers, Tuple, Map, Nested, aggregate states, and more functions. */
-    public static final int CURRENT = 3;
+    /** Merges, TTL and drops; IP addresses, wide integers, Tuple, Map, Nested and aggregate states. */
+    public static final int THIRD = 3;
+    /** Mutations, changed columns, codecs, skip indexes and more engines. */
+    public static final int FOURTH = 4;
+    /** Of this release. */
+    public static final int CURRENT = FOURTH;
 
     private FormatLevel() {}
 }

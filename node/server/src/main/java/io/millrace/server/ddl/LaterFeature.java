@@ -10,8 +10,17 @@ import java.util.stream.Stream;
  * @param formatLevel the least level that has it
  */
 record LaterFeature(String name, int formatLevel) {
+    /** Empty for the first level. */
+    static Stream<LaterFeature> since(int formatLevel, String name) {
+        return formatLevel > FormatLevel.FIRST ? Stream.of(new LaterFeature(name, formatLevel)) : Stream.empty();
+    }
+
     static Stream<LaterFeature> second(boolean isUsed, String name) {
         return isUsed ? Stream.of(new LaterFeature(name, FormatLevel.SECOND)) : Stream.empty();
+    }
+
+    static Stream<LaterFeature> third(boolean isUsed, String name) {
+        return isUsed ? since(FormatLevel.THIRD, name) : Stream.empty();
     }
 
     /** For everything that no older level is known to have. */

@@ -2,6 +2,7 @@ package io.millrace.server.ddl;
 
 import static io.millrace.server.ddl.LaterFeature.newest;
 import static io.millrace.server.ddl.LaterFeature.second;
+import static io.millrace.server.ddl.LaterFeature.third;
 
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.server.catalog.ColumnTypes;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -32,6 +34,8 @@ import java.util.stream.Stream;
  */
 final class LaterFeatures {
     private static final Set<String> ENGINES = Set.of("MergeTree", "ReplicatedMergeTree", "Kafka", "Null", "Memory");
+    private static final Pattern THIRD_ENGINES = Pattern
+            .compile("(Replicated)?(Replacing|Summing|Aggregating|Collapsing|VersionedCollapsing)MergeTree");
     private static final Map<String, Set<String>> TABLE_SETTINGS = Map.of("index_granularity", Set.of("8192"),
             "non_replicated_deduplication_window", Set.of("0", "10000"),
             "replicated_deduplication_window", Set.of("0", "10000"));
@@ -51,7 +55,8 @@ final class LaterFeatures {
             default -> Stream.empty();
         };
         return Stream
-                .of(clauses(statement), LaterNames.in(statement), keys, syntax.stream().flatMap(s -> newest(s.text())))
+                .of(clauses(statement), LaterNames.in(statement), keys,
+                        syntax.stream().flatMap(s -> third(true, s.text())))
                 .flatMap(features -> features)
                 .reduce((first, next) -> next.formatLevel() > first.formatLevel() ? next : first);
     }
@@ -108,8 +113,22 @@ final class LaterFeatures {
         if (action instanceof AlterAction.ModifyQuery modify) {
             return source(modify.query());
         }
+        if (changesOnlyTtl(action)) {
+            return third(true, "ALTER TABLE … " + words(action));
+        }
         boolean isKnown = action instanceof AlterAction.CommentColumn;
         return isKnown ? Stream.empty() : newest("ALTER TABLE … " + words(action));
+    }
+
+    private static boolean changesOnlyTtl(AlterAction action) {
+        if (action instanceof AlterAction.ModifyColumn modify) {
+            ColumnDefinition column = modify.column();
+            return modify.place() == null && column
+                    .equals(new ColumnDefinition(column.name(), null, null, null, null, null, List.of(), column.ttl()));
+        }
+        return action instanceof AlterAction.ModifyTtl || action instanceof AlterAction.RemoveTtl
+                || (action instanceof AlterAction.RemoveColumnProperty remove
+                        && remove.property() == AlterAction.ColumnProperty.TTL);
     }
 
     private static Stream<LaterFeature> source(Query query) {
@@ -126,7 +145,7 @@ final class LaterFeatures {
                 newest(!definition.indexes().isEmpty(), "INDEX"),
                 newest(!definition.constraints().isEmpty(), "CONSTRAINT"),
                 newest(storage.sampleBy() != null, "SAMPLE BY"),
-                newest(!storage.ttl().isEmpty(), "TTL"),
+                third(!storage.ttl().isEmpty(), "TTL"),
                 engine(storage),
                 second(storage.orderBy() != null && storage.orderBy().hasDescending(), "DESC in a sorting key"),
                 columns(definition.columns().stream()))
@@ -138,9 +157,14 @@ final class LaterFeatures {
         if (engine == null) {
             return Stream.empty();
         }
-        if (!ENGINES.contains(engine.name())) {
+        boolean isThird = THIRD_ENGINES.matcher(engine.name()).matches();
+        if (!isThird && !ENGINES.contains(engine.name())) {
             return newest("ENGINE = " + engine.name());
         }
+        return Stream.concat(third(isThird, "ENGINE = " + engine.name()), settings(engine, storage));
+    }
+
+    private static Stream<LaterFeature> settings(Engine engine, Storage storage) {
         return engine.name().endsWith("MergeTree")
                 ? Settings.texts(storage.settings())
                         .entrySet()
@@ -153,6 +177,6 @@ final class LaterFeatures {
 
     private static Stream<LaterFeature> columns(Stream<ColumnDefinition> columns) {
         return columns.flatMap(column -> Stream.concat(second(!column.codecs().isEmpty(), "CODEC"),
-                newest(column.ttl() != null, "TTL")));
+                third(column.ttl() != null, "TTL")));
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.server.ddl;
 
 import static io.millrace.server.ddl.LaterFeature.newest;
+import static io.millrace.server.ddl.LaterFeature.since;
 
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.sql.parser.SqlParser;
@@ -24,7 +25,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the types and functions that format level 2 lacks, wherever they stand in a statement. */
+/** Finds the types and functions that older format levels lack, wherever they stand in a statement. */
 final class LaterNames {
     /** Of level 1. In upper case, since some of them are known in any case. */
     private static final Set<String> TYPES = Set.of("UINT8", "UINT16", "UINT32", "UINT64", "INT8", "INT16", "INT32",
@@ -39,6 +40,11 @@ final class LaterNames {
     /** Words that level 2 added to the names of the same types. */
     private static final Set<String> SYNONYMS = Set.of("FIXED", "BIT", "YEAR", "VARCHAR2", "NCHAR", "NVARCHAR",
             "VARBINARY", "PRECISION", "VARYING");
+
+    private static final Set<String> THIRD_TYPES = Set.of("IPV4", "IPV6", "INET4", "INET6", "INT128", "INT256",
+            "UINT128", "UINT256", "TUPLE", "MAP", "NESTED");
+    /** Of level 3 too. Their first argument is a function, which the parser reads as a type. */
+    private static final Set<String> STATE_TYPES = Set.of("AGGREGATEFUNCTION", "SIMPLEAGGREGATEFUNCTION");
 
     private LaterNames() {}
 
@@ -55,7 +61,8 @@ final class LaterNames {
     }
 
     static Stream<LaterFeature> in(TypeName type) {
-        return nodesOf(type).stream().flatMap(LaterNames::type);
+        return nodesOf(type).stream()
+                .flatMap(node -> node instanceof Expression.FunctionCall call ? call(call, Map.of()) : type(node));
     }
 
     private static Stream<LaterFeature> type(Record node) {
@@ -64,14 +71,24 @@ final class LaterNames {
         }
         return Pattern.compile(" ")
                 .splitAsStream(type.name().toUpperCase(Locale.ROOT))
-                .filter(word -> !TYPES.contains(word))
-                .map(word -> new LaterFeature("the type " + type.name(),
-                        SYNONYMS.contains(word) ? FormatLevel.SECOND : FormatLevel.CURRENT));
+                .flatMap(word -> since(typeLevel(word), "the type " + type.name()));
+    }
+
+    private static int typeLevel(String word) {
+        if (THIRD_TYPES.contains(word) || STATE_TYPES.contains(word)) {
+            return FormatLevel.THIRD;
+        }
+        if (SYNONYMS.contains(word)) {
+            return FormatLevel.SECOND;
+        }
+        return TYPES.contains(word) ? FormatLevel.FIRST : FormatLevel.CURRENT;
     }
 
     private static Stream<LaterFeature> call(Expression.FunctionCall call, Map<String, Expression> aliases) {
-        if (!LevelTwoFunctions.has(call.name())) {
-            return newest(!(aliases.get(call.name()) instanceof Expression.Lambda), "the function " + call.name());
+        int level = ReleasedFunctions.levelOf(call.name());
+        if (level > FormatLevel.FIRST) {
+            return aliases.get(call.name()) instanceof Expression.Lambda ? Stream.empty()
+                    : since(level, "the function " + call.name());
         }
         List<Expression> arguments = call.arguments()
                 .stream()
@@ -103,7 +120,7 @@ final class LaterNames {
 
     private static Stream<LaterFeature> functionArgument(Expression argument) {
         Optional<String> name = text(argument).map(text -> text.replaceFirst("(?s)\\(.*", "").strip());
-        return newest(name.filter(LevelTwoFunctions::has).isEmpty(),
+        return since(name.map(ReleasedFunctions::levelOf).orElse(FormatLevel.CURRENT),
                 "the function " + name.orElseGet(() -> SqlText.format(argument)));
     }
 
@@ -140,6 +157,14 @@ final class LaterNames {
         } else if (tree instanceof ColumnDefinition column) {
             // Not its codecs: they look like calls, but are no functions.
             collect(Arrays.asList(column.type(), column.defaultExpression(), column.ttl()), nodes);
+        } else if (tree instanceof TypeName type && STATE_TYPES.contains(type.name().toUpperCase(Locale.ROOT))) {
+            nodes.add(type);
+            List<TypeName> inner = type.arguments()
+                    .stream()
+                    .flatMap(a -> a instanceof TypeName.Argument.Type t ? Stream.of(t.type()) : Stream.empty())
+                    .toList();
+            inner.stream().limit(1).forEach(function -> nodes.add(Expression.FunctionCall.of(function.name())));
+            inner.stream().skip(1).forEach(argument -> collect(argument, nodes));
         } else if (tree instanceof Record node) {
             nodes.add(node);
             for (RecordComponent component : node.getClass().getRecordComponents()) {

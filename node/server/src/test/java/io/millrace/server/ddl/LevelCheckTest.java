@@ -165,7 +165,9 @@ final class LevelCheckTest {
         "CREATE TABLE t (a UInt8) ENGINE = MergeTree PARTITION BY (a, tuple(a)) ORDER BY a | the type Tuple",
         "CREATE TABLE t (a UInt8, d Date) ENGINE = MergeTree(d, (a, (a, d)), 8192) | the type Tuple",
         "CREATE TABLE t (a String DEFAULT toString(toIPv4(1))) ENGINE = Null | the function toIPv4",
-        "CREATE TABLE t (a UInt8) ENGINE = Log | ENGINE = Log",
+        "CREATE TABLE t (a UInt8) ENGINE = SummingMergeTree ORDER BY a | ENGINE = SummingMergeTree",
+        "CREATE TABLE t (a AggregateFunction(quantilesIf(0.5), UInt8, Bool)) ENGINE = Null | the type AggregateFunction",
+        "ALTER TABLE t MODIFY COLUMN a TTL d + 1 | ALTER TABLE … MODIFY COLUMN",
         "ALTER TABLE t ADD COLUMN m Map(String, UInt8) | the type Map",
         "ALTER TABLE t MODIFY QUERY SELECT sumStateIf(a, b) FROM u | the function sumStateIf",
         "CREATE VIEW v AS SELECT 1 FROM u JOIN w ON a IN (SELECT b::UInt128 FROM x) | the type UInt128",
@@ -173,7 +175,7 @@ final class LevelCheckTest {
         "CREATE VIEW v AS SELECT JSONExtract(j, 'Tuple(a UInt8)') FROM u | the type Tuple",
         "CREATE VIEW v AS SELECT arrayReduce('sumForEach', a) FROM u | the function sumForEach",
         "CREATE VIEW v AS SELECT * FROM values('a UInt8, b IPv4', (1, 2)) | the type IPv4",
-        "CREATE VIEW v AS SELECT 1 FROM u ORDER BY notInventedYet(a) | the function notInventedYet"})
+        "CREATE VIEW v AS SELECT 1 FROM u ORDER BY mapKeys(a) | the function mapKeys"})
     void whatLevelTwoLacksWaitsForItsUpgrade(String statement, String feature) {
         assertNeedsLevelThree(Catalogs.parse(statement), feature);
     }
@@ -186,6 +188,17 @@ final class LevelCheckTest {
         assertNeedsLevelThree(
                 new Completion(Catalog.EMPTY, "default", UUID::randomUUID, TYPES).complete(Catalogs.parse(statement)),
                 "the type Tuple");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
+        "CREATE TABLE t (a IPv4) ENGINE = Log | ENGINE = Log",
+        "CREATE TABLE t (a AggregateFunction(notInventedYet, UInt8)) ENGINE = Null | the function notInventedYet",
+        "ALTER TABLE t MODIFY COLUMN a String TTL d + 1 | ALTER TABLE … MODIFY COLUMN",
+        "CREATE VIEW v AS SELECT notInventedYetState(a) FROM u | the function notInventedYetState"})
+    void whatLevelThreeLacksWaitsForItsUpgrade(String statement, String feature) {
+        register("n1", FormatLevel.THIRD);
+        assertThatThrownBy(() -> require(statement)).hasMessageStartingWith(feature + " can be used");
     }
 
     private void assertNeedsLevelThree(DdlStatement statement, String feature) {

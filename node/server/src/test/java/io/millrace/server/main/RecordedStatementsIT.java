@@ -33,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class RecordedStatementsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
+    /** {@code -Dstatements=ttl.*} runs only some files. */
+    private static final String ONLY_FILES = System.getProperty("statements", ".*");
     private static final Pattern CODE = Pattern.compile("Code: (\\d+)\\.");
 
     @TempDir
@@ -60,7 +62,7 @@ final class RecordedStatementsIT {
     Stream<DynamicTest> answersAsRecorded() throws Exception {
         List<DynamicTest> tests = new ArrayList<>();
         Path files = Path.of(RecordedStatementsIT.class.getResource("statements").toURI());
-        try (Stream<Path> all = Files.list(files)) {
+        try (Stream<Path> all = Files.list(files).filter(file -> file.getFileName().toString().matches(ONLY_FILES))) {
             for (Path file : all.sorted().toList()) {
                 for (StatementRecords.Case recorded : StatementRecords.read(file)) {
                     String database = "case" + tests.size();

@@ -1,5 +1,6 @@
 package io.millrace.storage.merging;
 
+import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.storage.replica.ReplicaContext;
@@ -12,7 +13,7 @@ import java.time.Duration;
 record MergeContext(ReplicaContext replicas, MergeLimits limits, MemoryBudget memory, ClusterLevel level,
         MergeAgenda agenda, MergeHistory history, InsertLoad load) {
     /** The format level that knows stand-ins. */
-    static final int FORMAT_LEVEL = 3;
+    static final int FORMAT_LEVEL = FormatLevel.THIRD;
 
     long nowNs() {
         return replicas.ticker().nanoTime();

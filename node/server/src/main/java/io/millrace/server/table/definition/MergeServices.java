@@ -1,5 +1,6 @@
 package io.millrace.server.table.definition;
 
+import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
@@ -14,7 +15,7 @@ import java.util.function.BooleanSupplier;
  */
 public record MergeServices(Merges merges, MergeLimits limits, BooleanSupplier isClusterReady, Counter delayedInserts,
         Counter rejectedInserts) {
-    private static final int FORMAT_LEVEL = 3;
+    private static final int FORMAT_LEVEL = FormatLevel.THIRD;
 
     public static MergeServices of(Merges merges, MergeLimits limits, ClusterLevel level, Meters meters) {
         return new MergeServices(merges, limits, () -> level.has(FORMAT_LEVEL),
