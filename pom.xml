@@ -84,6 +84,8 @@
     <skipTests>false</skipTests>
     <skipUTs>${skipTests}</skipUTs>
     <skipITs>${skipTests}</skipITs>
+    <!-- Integration tests mostly wait, so two classes run at a time. -->
+    <it.forks>2</it.forks>
     <test.logLevel>WARN</test.logLevel>
     <!-- Stacks as deep as a node has them. Native access for RocksDB and netty; Unsafe for netty and the Kafka broker. -->
     <test.jvmArgs>-Xmx1g -Xss8m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.logLevel=${test.logLevel} -Dlogback.configurationFile=${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</test.jvmArgs>
@@ -545,7 +547,7 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- Error Prone needs the -J flags below, so javac runs in its own process. -->
+          <!-- Error Prone needs the -J flags below, so javac runs in its own process. It ends too soon to gain from the optimizing JIT. -->
           <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
@@ -583,6 +585,8 @@
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
                 <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseParallelGC</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -607,6 +611,8 @@
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
                 <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseParallelGC</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -625,6 +631,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <forkCount>${it.forks}</forkCount>
           <argLine>@{argLine} ${test.jvmArgs}</argLine>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
