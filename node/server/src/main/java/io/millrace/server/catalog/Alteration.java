@@ -25,10 +25,8 @@ final class Alteration {
             case AlterAction.ModifyOrderBy a -> throw unsupported("MODIFY ORDER BY");
             case AlterAction.ModifyTtl a -> ClauseAlteration.withTtl(table, a.ttl());
             case AlterAction.RemoveTtl a -> ClauseAlteration.removeTtl(table);
-            case AlterAction.MaterializeTtl _,AlterAction.DropPart _,AlterAction.DropPartition _ ->
+            case AlterAction.MaterializeTtl _,AlterAction.DropPart _,AlterAction.DropPartition _,AlterAction.OnPartition _ ->
                 throw new UserException(ErrorCode.NOT_IMPLEMENTED, "A change of parts cannot be run from the DDL log");
-            case AlterAction.DetachPartition a -> throw unsupported("DETACH PARTITION");
-            case AlterAction.AttachPartition a -> throw unsupported("ATTACH PARTITION");
             case AlterAction.DeleteRows a -> throw unsupported("DELETE");
             case AlterAction.UpdateRows a -> throw unsupported("UPDATE");
         };

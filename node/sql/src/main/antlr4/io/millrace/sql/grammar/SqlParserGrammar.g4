@@ -199,11 +199,22 @@ alterAction
     | MATERIALIZE TTL (IN PARTITION partition)? # materializeTtl
     | DROP PART STRING # dropPart
     | DROP PARTITION partition # dropPartition
-    | DETACH PARTITION partition # detachPartition
-    | ATTACH PARTITION partition # attachPartition
+    | partitionCommand # alterPartition
     | DELETE (IN PARTITION partition)? WHERE aliasedExpression # deleteRows
     | UPDATE assignment (COMMA assignment)* (IN PARTITION partition)? WHERE aliasedExpression # updateRows
     ;
+
+partitionCommand
+    : DETACH partChoice # detachParts
+    | ATTACH partChoice # attachParts
+    | DROP DETACHED partChoice # dropDetached
+    | (ATTACH | REPLACE) PARTITION partition FROM qualifiedName # copyPartition
+    | MOVE PARTITION partition TO TABLE qualifiedName # movePartition
+    | FREEZE (PARTITION partition)? (WITH NAME STRING)? # freeze
+    | UNFREEZE (PARTITION partition)? WITH NAME STRING # unfreeze
+    ;
+
+partChoice: PART STRING | PARTITION partition;
 
 columnPlace: FIRST | AFTER columnName;
 
@@ -402,6 +413,7 @@ typeWord
     | PIPELINE | PLAN | POPULATE | PRECISION | PROJECTION | QUERY | RECOMPRESS | REFRESH | RENAME | ROLLUP | SECURITY | SETTING | SHOW
     | SIGNED | SQL | SUBSTRING | SYNC | SYNTAX | SYSTEM | TABLE | TABLES | TEMPORARY | TEST | TIMESTAMP | TO
     | TOTALS | TRAILING | TRIM | TRUNCATE | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
+    | DETACHED | FREEZE | MOVE | NAME | UNFREEZE
     ;
 
 // -------------------------------------------------------------------------------------------------------- identifiers
@@ -422,6 +434,7 @@ freeWord
     | POPULATE | PRECISION | PRIMARY | PROJECTION | QUERY | RECOMPRESS | REFRESH | REMOVE | RENAME | RESET | ROLLUP | SECURITY | SETTING
     | SHOW | SIGNED | SQL | SUBSTRING | SYNC | SYNTAX | SYSTEM | TABLE | TABLES | TEMPORARY | TEST | TIMESTAMP
     | TO | TOTALS | TRAILING | TRIM | TRUNCATE | TTL | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
+    | DETACHED | FREEZE | MOVE | NAME | UNFREEZE
     ;
 
 clauseWord

@@ -4,12 +4,11 @@ import io.millrace.sql.grammar.SqlParserGrammar.AddColumnContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AlterActionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AlterColumnTypeContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AlterItemContext;
-import io.millrace.sql.grammar.SqlParserGrammar.AttachPartitionContext;
+import io.millrace.sql.grammar.SqlParserGrammar.AlterPartitionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ClearColumnContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ColumnPlaceContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CommentColumnContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DeleteRowsContext;
-import io.millrace.sql.grammar.SqlParserGrammar.DetachPartitionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropColumnContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropPartContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropPartitionContext;
@@ -86,8 +85,8 @@ final class AlterReader {
                 new AlterAction.MaterializeTtl(partitionOrNull(materialize.partition()));
             case DropPartContext drop -> new AlterAction.DropPart(DdlReader.text(drop.STRING()));
             case DropPartitionContext drop -> new AlterAction.DropPartition(partition(drop.partition()));
-            case DetachPartitionContext detach -> new AlterAction.DetachPartition(partition(detach.partition()));
-            case AttachPartitionContext attach -> new AlterAction.AttachPartition(partition(attach.partition()));
+            case AlterPartitionContext alter ->
+                new AlterAction.OnPartition(new PartitionCommandReader(tree, this).read(alter.partitionCommand()));
             case DeleteRowsContext delete -> new AlterAction.DeleteRows(partitionOrNull(delete.partition()),
                     tree.expressions().aliased(delete.aliasedExpression()));
             case UpdateRowsContext update -> new AlterAction.UpdateRows(

@@ -62,9 +62,7 @@ public sealed interface AlterAction {
 
     record DropPartition(PartitionChoice partition) implements AlterAction {}
 
-    record DetachPartition(PartitionChoice partition) implements AlterAction {}
-
-    record AttachPartition(PartitionChoice partition) implements AlterAction {}
+    record OnPartition(PartitionCommand command) implements AlterAction {}
 
     /** @param partition null: in all */
     record DeleteRows(@Nullable PartitionChoice partition, Expression where) implements AlterAction {}

@@ -75,8 +75,7 @@ final class AlterText {
             case AlterAction.MaterializeTtl materialize -> { out.text("MATERIALIZE TTL"); in(materialize.partition()); }
             case AlterAction.DropPart drop -> out.text("DROP PART ").text(SqlText.string(drop.name()));
             case AlterAction.DropPartition drop -> partition("DROP ", drop.partition());
-            case AlterAction.DetachPartition detach -> partition("DETACH ", detach.partition());
-            case AlterAction.AttachPartition attach -> partition("ATTACH ", attach.partition());
+            case AlterAction.OnPartition on -> new PartitionCommandText(out, ddl).write(on.command());
             case AlterAction.DeleteRows delete -> {
                 out.text("DELETE");
                 in(delete.partition());
