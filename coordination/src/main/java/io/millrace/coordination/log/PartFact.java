@@ -22,7 +22,7 @@ public record PartFact(PartId partId, String tablePartition, long rowCount, long
 
     public PartFact {
         Objects.requireNonNull(partId, "partId");
-        Objects.requireNonNull(tablePartition, "tablePartition");
+        tablePartition = Objects.requireNonNull(tablePartition, "tablePartition").intern();
         Objects.requireNonNull(contentChecksum, "contentChecksum");
         Objects.requireNonNull(fileChecksum, "fileChecksum");
         sourceRanges = List.copyOf(sourceRanges);

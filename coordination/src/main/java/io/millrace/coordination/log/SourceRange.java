@@ -12,8 +12,9 @@ import java.util.Objects;
 public record SourceRange(String topicId, String topic, int topicPartition, long firstOffset,
         long endOffsetExclusive) {
     public SourceRange {
-        Objects.requireNonNull(topicId, "topicId");
-        Objects.requireNonNull(topic, "topic");
+        // Many parts stay in memory with the same names.
+        topicId = Objects.requireNonNull(topicId, "topicId").intern();
+        topic = Objects.requireNonNull(topic, "topic").intern();
         if (topicPartition < 0 || firstOffset < 0 || endOffsetExclusive < firstOffset) {
             throw new IllegalArgumentException("not a range of offsets: " + topic + "-" + topicPartition + " ["
                     + firstOffset + ", " + endOffsetExclusive + ")");

@@ -63,7 +63,7 @@ final class MergeTables {
                 merge.sources().size(), merge.sources().stream().map(PartFact::name).toList(), merge.resultName(),
                 sources.stream().flatMap(part -> part.stored().file().stream()).toList(), merge.partition(),
                 PartTables.partitionText(merge.partition()), false,
-                merge.sourceBytes(), sources.stream().mapToLong(part -> part.manifest().sizeBytes()).sum(),
+                merge.sourceBytes(), sources.stream().mapToLong(part -> part.stored().valueBytes()).sum(),
                 merge.sources().stream().mapToLong(part -> PartLayout.granuleCount(part.rowCount())).sum(),
                 done.bytesRead(), done.rowsRead(), done.bytesWritten(), done.rowsWritten(), done.memoryBytes(),
                 "Regular", "Horizontal");

@@ -2,12 +2,12 @@ package io.millrace.server.system;
 
 import io.millrace.coordination.log.PartFact;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.PartitionIds;
 import io.millrace.storage.table.VisiblePart;
-import io.millrace.values.column.Column;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,14 +103,14 @@ final class PartTables {
                 PartFact f = part.fact();
                 sink.row(partitionText(f.tablePartition()), part.name(),
                         new java.util.UUID(f.partId().high(), f.partId().low()), "SST", 1,
-                        part.manifest().granuleCount(),
+                        PartLayout.granuleCount(f.rowCount()),
                         f.rowCount(), f.sizeBytes(), Instant.ofEpochMilli(part.changedAtMs()), f.tablePartition(),
                         f.minBlock(),
                         f.maxBlock(), f.level(), t.database(), t.name().name(), t.engineName(),
                         part.stored().file().map(Path::toString).orElse(""),
                         f.fileChecksum(), f.contentChecksum().toString(), part.origin(), f.sizeBytes(),
-                        part.manifest().sizeBytes(),
-                        part.manifest().marks().stream().mapToLong(Column::sizeBytes).sum(), f.minBlock(), "default");
+                        part.stored().valueBytes(),
+                        part.stored().markBytes(), f.minBlock(), "default");
             }
         }
     }

@@ -27,7 +27,7 @@ public final class ChunkDecoder {
     /** More elements than any granule has: damaged lengths must not take all memory. */
     private static final int MAX_ELEMENTS = 1 << 28;
 
-    private long[] longs = new long[PartLayout.GRANULE_ROWS];
+    private long[] longs = new long[0];
 
     /**
      * Reads a whole chunk.

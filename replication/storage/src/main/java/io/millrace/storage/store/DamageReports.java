@@ -33,7 +33,7 @@ public final class DamageReports {
 
     void report(StoredPart part, CorruptionException cause) {
         partCount.incrementAndGet();
-        UUID table = part.manifest().tableId();
+        UUID table = part.tableId();
         LOG.error("Part {} of table {} is damaged here; it is quarantined and fetched again: {}", part.partId(), table,
                 cause.getMessage());
         Listener listener = listeners.get(table);

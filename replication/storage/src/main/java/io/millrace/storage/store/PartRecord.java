@@ -107,7 +107,7 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
         UUID tableId = new UUID(in.i64(), in.i64());
         PartState state = PartState.of(in.u8());
         String token = in.text();
-        String origin = in.text();
+        String origin = in.text().intern();
         long changedAtMs = in.i64();
         PartFact fact;
         try {

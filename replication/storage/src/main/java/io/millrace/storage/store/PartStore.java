@@ -43,6 +43,7 @@ public final class PartStore implements AutoCloseable {
     private final Quarantine quarantine;
     private final DamageReports damage = new DamageReports();
     private final PartDeletion deletion = new PartDeletion(this);
+    private final ManifestCache manifests = new ManifestCache();
     private final OperationGate gate = new OperationGate();
     private final Map<PartId, StoredPart> stored = new ConcurrentHashMap<>();
     private final Queue<Preparation.Scratch> scratches = new ConcurrentLinkedQueue<>();
@@ -197,8 +198,13 @@ public final class PartStore implements AutoCloseable {
 
     StoredPart remember(PartFact fact, PartManifest manifest) {
         StoredPart part = new StoredPart(this, fact, manifest);
+        manifests.add(part, manifest);
         stored.put(fact.partId(), part);
         return part;
+    }
+
+    ManifestCache manifests() {
+        return manifests;
     }
 
     /** The last reference is gone. Until the bytes are, too, nobody may take the part in again. */

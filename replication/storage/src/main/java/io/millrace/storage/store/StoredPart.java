@@ -1,15 +1,22 @@
 package io.millrace.storage.store;
 
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.PartFile;
+import io.millrace.storage.part.ManifestCodec;
+import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartReader;
+import io.millrace.values.column.Column;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A part whose bytes are here. Counted: it starts with one reference, its owner's; readers and senders hold others for as long
@@ -19,7 +26,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class StoredPart {
     private final PartStore store;
     private final PartFact fact;
-    private final PartManifest manifest;
+    private final UUID tableId;
+    private final long valueBytes;
+    private final long markBytes;
+    private final MergeNotes mergeNotes = new MergeNotes();
+    /** Null after the {@link ManifestCache} took it away. */
+    private volatile @Nullable PartManifest kept;
+    /** Finds it even then while a reader has it, so that a full cache does not cause a load for each granule. */
+    private volatile WeakReference<PartManifest> latest;
     private final AtomicInteger references = new AtomicInteger(1);
     private final AtomicBoolean isDamaged = new AtomicBoolean();
     private volatile boolean isDoomed;
@@ -27,11 +41,14 @@ public final class StoredPart {
     StoredPart(PartStore store, PartFact fact, PartManifest manifest) {
         this.store = store;
         this.fact = fact;
-        this.manifest = manifest;
+        this.tableId = manifest.tableId();
+        this.valueBytes = manifest.sizeBytes();
+        this.markBytes = manifest.marks().stream().mapToLong(Column::sizeBytes).sum();
+        this.latest = new WeakReference<>(manifest);
     }
 
     public PartId partId() {
-        return manifest.partId();
+        return fact.partId();
     }
 
     /** What is to be written to the log, or was when the part came; block numbers may be missing. */
@@ -39,8 +56,55 @@ public final class StoredPart {
         return fact;
     }
 
+    public UUID tableId() {
+        return tableId;
+    }
+
+    /** The size of all its values in memory, roughly. */
+    public long valueBytes() {
+        return valueBytes;
+    }
+
+    /** The size of its marks in memory, while the manifest is loaded. */
+    public long markBytes() {
+        return markBytes;
+    }
+
+    public MergeNotes mergeNotes() {
+        return mergeNotes;
+    }
+
+    /**
+     * Read from the disk unless it is cached; ask only while holding a reference.
+     *
+     * @throws CorruptionException when it is damaged; the part is put aside then
+     */
     public PartManifest manifest() {
-        return manifest;
+        PartManifest manifest = kept;
+        if (manifest == null) {
+            manifest = latest.get();
+        }
+        return manifest == null ? loadManifest() : manifest;
+    }
+
+    private PartManifest loadManifest() {
+        if (!tryRetain()) {
+            throw new RetriableException("part " + partId() + " was removed, or its table was closed");
+        }
+        try {
+            PartManifest manifest = ManifestCodec.decode(chunk(partId(), PartLayout.MANIFEST_COLUMN_ID, 0));
+            latest = new WeakReference<>(manifest);
+            store.manifests().add(this, manifest);
+            return manifest;
+        } catch (CorruptionException e) {
+            throw damaged(e);
+        } finally {
+            release();
+        }
+    }
+
+    void keep(@Nullable PartManifest manifest) {
+        kept = manifest;
     }
 
     /** The whole part as one file of the file system, where there is one; there while a reference is held. */
@@ -64,7 +128,7 @@ public final class StoredPart {
 
     /** For one thread; use it only while holding a reference. */
     public PartReader newReader() {
-        return new PartReader(manifest, this::chunk, this::damaged);
+        return new PartReader(manifest(), this::chunk, this::damaged);
     }
 
     private byte[] chunk(PartId part, int columnId, int granule) {
@@ -113,7 +177,7 @@ public final class StoredPart {
 
     private CorruptionException damaged(CorruptionException cause) {
         report(cause);
-        return new CorruptionException("part " + fact.name() + " (" + partId() + ") of table " + manifest.tableId()
+        return new CorruptionException("part " + fact.name() + " (" + partId() + ") of table " + tableId
                 + " is damaged on this replica: " + cause.getMessage()
                 + "; it is quarantined and fetched from another replica, repeat the"
                 + " query when system.replication_queue no longer has it", cause);
@@ -138,6 +202,7 @@ public final class StoredPart {
             throw new IllegalStateException("part " + partId() + " released more often than retained");
         }
         if (left == 0) {
+            store.manifests().remove(this);
             store.released(this, isDoomed);
         }
     }

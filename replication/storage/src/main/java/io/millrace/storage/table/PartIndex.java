@@ -135,7 +135,7 @@ public final class PartIndex {
         return member == null || member.visible() == null ? null : member.visible().stored();
     }
 
-    /** A visible part, for its fact and manifest. To read its rows, take a snapshot. */
+    /** A visible part, for its fact and sizes. To read its manifest or rows, take a snapshot. */
     public synchronized Optional<VisiblePart> describe(PartId part) {
         return Optional.ofNullable(members.get(part)).map(Member::visible);
     }

@@ -1,6 +1,6 @@
 package io.millrace.storage.table;
 
-import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.part.PartLayout;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -68,8 +68,7 @@ public final class PartSnapshot implements AutoCloseable {
     }
 
     private static int[] granules(VisiblePart part, GranulePruner pruner) {
-        PartManifest manifest = part.manifest();
-        int[] out = new int[manifest.granuleCount()];
+        int[] out = new int[PartLayout.granuleCount(part.fact().rowCount())];
         int count = 0;
         for (int granule = 0; granule < out.length; granule++) {
             if (pruner.mayMatch(part, granule)) {
