@@ -9,7 +9,8 @@ import java.util.function.Function;
 /**
  * Chooses the parts to merge. A pure function of its arguments.
  *
- * <p>The <i>growth</i> of a merge is the size of all its sources divided by the size of the largest. With growth g a row is written
+ * <p>The <i>growth</i> of a merge is the size of all its sources divided by the size of the largest. It counts values, not files: a small
+ * file is mostly fixed bytes, and a merged one is compressed better. With growth g a row is written
  * about log(total / insert) / log(g) times. Fresh parts must reach a high growth. The bar falls as parts get older and as the
  * partition fills. Of the merges that pass it, the one that writes the fewest bytes for each part it removes is chosen.
  *
@@ -21,8 +22,8 @@ import java.util.function.Function;
 public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxMemoryBytes) {
     private static final double FRESH_GROWTH = 8;
     private static final double LEAST_GROWTH = 1.5;
-    /** Added to the size of every part, so that tiny parts count as equal. */
-    private static final long PART_OVERHEAD_BYTES = 16 << 10;
+    /** Added to the size of settled parts, so that tiny ones count as equal in the end. */
+    private static final long PART_OVERHEAD_BYTES = 64 << 10;
     /** What publishing and fetching a result costs, as bytes written. */
     private static final long MERGE_OVERHEAD_BYTES = 1 << 20;
     /** The bar falls between a quarter of this number of parts and all of it. */
@@ -75,7 +76,7 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
             if (i > 0) {
                 boolean isFull = window.count() == most && most < parts.size();
                 double cost = (double) (window.fileBytes() + MERGE_OVERHEAD_BYTES) / i;
-                if (cost < best.cost() && growth(window) >= bar(window, isFull, partCount, nowMs)) {
+                if (cost < best.cost() && growth(window, nowMs) >= bar(window, isFull, partCount, nowMs)) {
                     best = new Choice(window.count(), cost);
                 }
             }
@@ -94,9 +95,16 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
         return parts.size();
     }
 
-    private static double growth(MergeWindow window) {
-        return (double) (window.fileBytes() + window.count() * PART_OVERHEAD_BYTES)
-                / (window.largestFileBytes() + PART_OVERHEAD_BYTES);
+    private static double growth(MergeWindow window, long nowMs) {
+        long overheadBytes = 1 + (long) (PART_OVERHEAD_BYTES * settling(window, nowMs));
+        return (double) (window.valueBytes() + window.count() * overheadBytes)
+                / (window.largestValueBytes() + overheadBytes);
+    }
+
+    /** From 0 for fresh parts to 1 for old ones. */
+    private static double settling(MergeWindow window, long nowMs) {
+        double patience = Math.sqrt(Math.max(1, window.fileBytes() / (double) (1 << 20)));
+        return Math.clamp(((nowMs - window.newestMs()) / patience - FRESH_MS) / (SETTLED_MS - FRESH_MS), 0, 1);
     }
 
     /** A full merge can take no more sources, so waiting would not make it better. While inserts wait, any merge will do. */
@@ -108,10 +116,8 @@ public record MergePolicy(MergeSettings settings, long maxResultBytes, long maxM
                 || partCount >= settings.insertLimit()) {
             return 1;
         }
-        double patience = Math.sqrt(Math.max(1, window.fileBytes() / (double) (1 << 20)));
-        double settling = Math.clamp((ageMs / patience - FRESH_MS) / (SETTLED_MS - FRESH_MS), 0, 1);
         double highest = isFull ? Math.clamp(window.count() * 0.6, LEAST_GROWTH, FRESH_GROWTH) : FRESH_GROWTH;
-        return highest - (highest - LEAST_GROWTH) * Math.max(crowding, settling);
+        return highest - (highest - LEAST_GROWTH) * Math.max(crowding, settling(window, nowMs));
     }
 
     /**

@@ -9,7 +9,8 @@ final class MergeWindow {
 
     private int count;
     private long fileBytes;
-    private long largestFileBytes;
+    private long valueBytes;
+    private long largestValueBytes;
     private long newestMs = Long.MIN_VALUE;
     private long sourceGranuleBytes;
     private long widestGranuleBytes;
@@ -21,10 +22,11 @@ final class MergeWindow {
         }
         count++;
         fileBytes += part.fileBytes();
-        largestFileBytes = Math.max(largestFileBytes, part.fileBytes());
+        valueBytes += part.memoryBytes();
+        largestValueBytes = Math.max(largestValueBytes, part.memoryBytes());
         newestMs = Math.max(newestMs, part.sinceMs());
-        sourceGranuleBytes += granuleBytes;
-        widestGranuleBytes = Math.max(widestGranuleBytes,
+        sourceGranuleBytes += Math.max(granuleBytes, part.widestGranuleBytes());
+        widestGranuleBytes = Math.max(Math.max(widestGranuleBytes, part.widestGranuleBytes()),
                 Math.ceilDiv(part.memoryBytes(), Math.max(1, part.rowCount())) * PartLayout.GRANULE_ROWS);
     }
 
@@ -36,8 +38,12 @@ final class MergeWindow {
         return fileBytes;
     }
 
-    long largestFileBytes() {
-        return largestFileBytes;
+    long valueBytes() {
+        return valueBytes;
+    }
+
+    long largestValueBytes() {
+        return largestValueBytes;
     }
 
     long newestMs() {

@@ -20,6 +20,9 @@ class MergePolicyTest {
     private long nowMs;
     private long insertedBytes;
     private long mergedBytes;
+    private long mergedRows;
+    /** What a file takes without rows. */
+    private long fixedBytes;
 
     private void insert(int count, long fileBytes) {
         for (int i = 0; i < count; i++) {
@@ -38,11 +41,12 @@ class MergePolicyTest {
             List<MergeCandidate> sources = parts.subList(chosen.getFirst(), chosen.getLast() + 1);
             assertThat(chosen.size()).isEqualTo(sources.size()).isBetween(2, policy.settings().maxSourceCount());
             MergeCandidate result = new MergeCandidate(sources.stream().mapToLong(MergeCandidate::rowCount).sum(),
-                    sources.stream().mapToLong(MergeCandidate::fileBytes).sum(),
+                    sources.stream().mapToLong(MergeCandidate::fileBytes).sum() - fixedBytes * (sources.size() - 1),
                     sources.stream().mapToLong(MergeCandidate::memoryBytes).sum(), nowMs);
             sources.clear();
             sources.add(result);
             mergedBytes += result.fileBytes();
+            mergedRows += result.rowCount();
         }
     }
 
@@ -67,6 +71,27 @@ class MergePolicyTest {
             mergeAll();
         }
         assertThat(parts).hasSizeLessThanOrEqualTo(maxQuietParts);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"400", "34500"})
+    void rowsOfTinyPartsAreRewrittenSeldom(int insertCount) {
+        fixedBytes = 1500;
+        for (int i = 0; i < insertCount; i++) {
+            nowMs += 10;
+            parts.add(new MergeCandidate(1, fixedBytes + 5, 16, nowMs));
+            mergeAll();
+            assertThat(parts.size()).isLessThan(40);
+        }
+        assertThat((double) mergedRows / insertCount).isLessThan(Math.log(insertCount) / Math.log(2));
+    }
+
+    @Test
+    void aSmallTableEndsAsOnePart() {
+        insert(1, 10_000);
+        insert(1, 10);
+        nowMs = 600_000;
+        assertThat(select()).hasSize(2);
     }
 
     @Test
