@@ -7,6 +7,7 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartSpec;
+import io.millrace.storage.store.MergeNotes;
 import io.millrace.storage.store.PartStore;
 import io.millrace.storage.store.Preparation;
 import io.millrace.storage.store.StoredPart;
@@ -89,7 +90,7 @@ public final class PartMerger {
     private Optional<PartFact> copy(List<VisiblePart> sources, StreamedPart result) {
         SortedRows rows = recipe.rule()
                 .apply(MergedRows
-                        .of(sources.stream().<SortedRows> map(part -> new CountedRows(recipe.read(part))).toList()));
+                        .of(sources.stream().map(part -> read(part, sources.size())).toList()));
         for (KeyedBlock block = rows.next(); block != null; block = rows.next()) {
             check();
             append(block, result);
@@ -100,6 +101,12 @@ public final class PartMerger {
         }
         return Optional.of(
                 result.finish(sources.getFirst().fact().minBlock(), sources.getLast().fact().maxBlock(), this::check));
+    }
+
+    /** A single part keeps its order whatever it is, so that its rows can always be deleted. */
+    private SortedRows read(VisiblePart part, int sourceCount) {
+        SortedRows rows = new CountedRows(recipe.read(part), part.stored().mergeNotes());
+        return sourceCount == 1 ? rows : new OrderCheck(part, rows);
     }
 
     private void append(KeyedBlock block, StreamedPart result) {
@@ -159,9 +166,11 @@ public final class PartMerger {
     /** A source whose latest block counts as held. */
     private final class CountedRows implements SortedRows {
         private final SortedRows source;
+        private final MergeNotes notes;
         private long blockBytes;
 
-        CountedRows(SortedRows source) {
+        CountedRows(SortedRows source, MergeNotes notes) {
+            this.notes = notes;
             this.source = source;
         }
 
@@ -170,6 +179,7 @@ public final class PartMerger {
             check();
             KeyedBlock next = source.next();
             long sizeBytes = next == null ? 0 : next.block().sizeBytes();
+            notes.noteGranule(sizeBytes);
             hold(sizeBytes - blockBytes);
             blockBytes = sizeBytes;
             progress.read(next == null ? 0 : next.rowCount(), sizeBytes);

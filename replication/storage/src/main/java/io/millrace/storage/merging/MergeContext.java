@@ -11,7 +11,7 @@ import java.time.Duration;
 
 /** What the merges of all tables of a node share. */
 record MergeContext(ReplicaContext replicas, MergeLimits limits, MemoryBudget memory, ClusterLevel level,
-        MergeAgenda agenda, MergeHistory history, InsertLoad load) {
+        MergeAgenda agenda, MergeHistory history, InsertLoad load, MergeMemory planned) {
     /** The format level that knows stand-ins. */
     static final int FORMAT_LEVEL = FormatLevel.THIRD;
 

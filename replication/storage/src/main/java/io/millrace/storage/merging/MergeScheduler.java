@@ -165,18 +165,26 @@ final class MergeScheduler {
      * inserts are refused. So each repeated failure leaves the older half of its sources out for a while.
      */
     private Duration mergeOrSetAside(String partition, List<PartFact> sources, int failureCount) {
+        List<VisiblePart> here = sources.stream().flatMap(part -> index.describe(part.partId()).stream()).toList();
+        long estimateBytes = MergePolicy.memoryBytes(here);
+        if (!context.planned().tryReserve(estimateBytes)) {
+            return SOON;
+        }
         try {
             return run(RunningMerge.Reason.BACKGROUND, sources);
         } catch (UserException e) {
             if (failureCount == 0 || e.code() == ErrorCode.ABORTED || e.code() == ErrorCode.NOT_ENOUGH_SPACE) {
                 throw e;
             }
+            here.forEach(part -> part.stored().mergeNotes().noteRepeatedFailure());
             List<PartFact> older = sources.subList(0, sources.size() / 2);
             older.forEach(part -> setAside.put(part.partId(), context.deadline(LONGEST_PAUSE)));
             LOG.warn("Merging partition {} of {} failed again; parts {} to {} are left out for {} s: {}", partition,
                     replica.path(), older.getFirst().name(), older.getLast().name(), LONGEST_PAUSE.toSeconds(),
                     e.describe());
             return backOff(partition, failureCount + 1, SOON);
+        } finally {
+            context.planned().release(estimateBytes);
         }
     }
 
@@ -205,14 +213,15 @@ final class MergeScheduler {
                 : mostBytes;
     }
 
-    /** After a failure it prefers a merge that needs less memory. */
+    /** After a failure it prefers a merge that needs less memory. A wide merge is the last choice. */
     private List<PartFact> select(List<PartRecord> parts, long maxResultBytes, int failureCount) {
         MergeRecipe current = recipe.get();
         List<List<VisiblePart>> runs = new ArrayList<>();
         runs.add(new ArrayList<>());
         for (PartRecord part : parts) {
             Optional<VisiblePart> here = index.describe(part.partId());
-            if (here.isPresent() && claims.isFree(part.fact()) && !setAside.containsKey(part.partId())
+            if (here.isPresent() && !here.get().stored().mergeNotes().isUnsorted() && claims.isFree(part.fact())
+                    && !setAside.containsKey(part.partId())
                     && part.fact().schemaVersion() <= current.layout().schemaVersion()) {
                 runs.getLast().add(here.get());
             } else if (!runs.getLast().isEmpty()) {
@@ -223,6 +232,10 @@ final class MergeScheduler {
         for (int halvings = Math.min(failureCount, 4); halvings >= 0 && sources.isEmpty(); halvings--) {
             sources = new MergePolicy(current.settings(), maxResultBytes, context.limits().memoryBytes() >> halvings)
                     .select(runs, parts.size(), context.replicas().clock().millis());
+        }
+        if (sources.isEmpty()) {
+            sources = new MergePolicy(current.settings(), maxResultBytes, context.limits().totalBytes()).select(runs,
+                    parts.size(), context.replicas().clock().millis());
         }
         return sources.stream().map(VisiblePart::fact).toList();
     }
@@ -268,7 +281,7 @@ final class MergeScheduler {
 
     private Duration run(RunningMerge.Reason reason, List<PartFact> sources) {
         String partition = sources.getFirst().tablePartition();
-        try (Allowance allowance = new Allowance(context.memory(), context.limits().memoryBytes(), 0, false)) {
+        try (Allowance allowance = new Allowance(context.memory(), context.limits().totalBytes(), 0, false)) {
             switch (runner.run(reason, sources.stream().map(PartFact::partId).toList(), MergeRule.KEEP_ALL,
                     allowance)) {
                 case COMMITTED -> backOffs.remove(partition);

@@ -33,7 +33,7 @@ public final class Merges implements AutoCloseable {
         this.context = new MergeContext(replicas, limits, memory,
                 new ClusterLevel(replicas.znodes(), replicas.members()),
                 new MergeAgenda(replicas.ticker(), replicas.threads().newBell()), new MergeHistory(),
-                new InsertLoad(replicas.ticker().nanoTime()));
+                new InsertLoad(replicas.ticker().nanoTime()), new MergeMemory(limits));
         threads.add(replicas.store().deletion().start(replicas.threads(), replicas.faults()));
         for (int i = 0; i < limits.threadCount(); i++) {
             threads.add(replicas.threads().start("merge-" + i, this::run));
@@ -66,7 +66,7 @@ public final class Merges implements AutoCloseable {
 
     /** The memory of one background merge. The caller closes it. */
     public Allowance newAllowance() {
-        return new Allowance(context.memory(), context.limits().memoryBytes(), 0, false);
+        return new Allowance(context.memory(), context.limits().totalBytes(), 0, false);
     }
 
     public MergeHistory history() {

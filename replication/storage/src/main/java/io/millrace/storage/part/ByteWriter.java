@@ -12,6 +12,8 @@ public final class ByteWriter {
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final int MAX_LENGTH = Integer.MAX_VALUE - 16;
+    /** From here on the array does not double: a few bytes after a giant value would take as much again. */
+    private static final int LARGE_BYTES = 4 << 20;
 
     private byte[] bytes;
     private int length;
@@ -48,7 +50,9 @@ public final class ByteWriter {
 
     private void ensure(int more) {
         if (bytes.length - length < more) {
-            long wanted = Math.max((long) length + more, Math.min(bytes.length * 2L, MAX_LENGTH));
+            long needed = (long) length + more;
+            long roomy = needed < LARGE_BYTES ? bytes.length * 2L : needed + needed / 8;
+            long wanted = Math.max(needed, Math.min(roomy, MAX_LENGTH));
             if (wanted > MAX_LENGTH) {
                 throw new IllegalStateException("more than 2 GiB in one piece: length=" + length + " more=" + more);
             }

@@ -26,6 +26,8 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.column.ColumnFixtures;
 import io.millrace.values.column.LongColumn;
+import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
@@ -41,12 +43,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PartMergerTest {
     private static final PartId RESULT = new PartId(7, 7);
@@ -232,6 +236,35 @@ class PartMergerTest {
                 store.close();
             }
         })).isInstanceOf(RetriableException.class).hasMessageContaining("closed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, PartLayout.GRANULE_ROWS})
+    void aSourceThatIsNotSortedByTheKeyIsRefused(int wrongRow) {
+        long[] keys = LongStream.rangeClosed(1, 10_000).toArray();
+        keys[wrongRow] = 0;
+        Block rows = new Block(new Schema(List.of(new Field("k", NumberType.UINT64))),
+                List.of(new LongColumn(keys, 0, keys.length)), keys.length);
+        Recipe unsorted = new Recipe(TableLayout.of(rows.schema(), List.of()), false, MergeRule.KEEP_ALL);
+        List<VisiblePart> sources = List.of(insert(Recipe.of(rows), rows), insert(unsorted, rows));
+        assertThatThrownBy(() -> merge(Recipe.of(rows), sources, () -> {}))
+                .hasMessageContaining("all_1_1_0: row " + (wrongRow + 1) + " is not in the order");
+        assertThat(sources).map(part -> part.stored().mergeNotes().isStuck()).containsExactly(false, true);
+    }
+
+    @Test
+    void afterAFailureTheEstimateKnowsOfUnevenRows() {
+        StringColumnBuilder keys = new StringColumnBuilder(400_000);
+        for (int row = 0; row < 400_000; row++) {
+            keys.append(row < 2000 ? row + "x".repeat(1000) : "");
+        }
+        Block rows = new Block(new Schema(List.of(new Field("k", DataTypes.parse("String")))), List.of(keys.build()),
+                keys.rowCount());
+        Recipe recipe = Recipe.of(rows);
+        List<VisiblePart> sources = List.of(insert(recipe, rows), insert(recipe, rows));
+        allowance = new Allowance(new MemoryBudget(Long.MAX_VALUE), MergePolicy.memoryBytes(sources), 0, false);
+        assertThatThrownBy(() -> merge(recipe, sources, () -> {})).hasMessageContaining("memory limit exceeded");
+        assertThat(MergePolicy.memoryBytes(sources)).isGreaterThan(8_000_000);
     }
 
     @Test

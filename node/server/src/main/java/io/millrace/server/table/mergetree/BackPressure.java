@@ -8,10 +8,12 @@ import io.millrace.storage.merge.MergeCandidate;
 import io.millrace.storage.merge.MergePolicy;
 import io.millrace.storage.merge.MergeSettings;
 import io.millrace.storage.table.PartIndex;
+import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Delays and refuses inserts into one table while its merges fall behind. Any thread. */
@@ -67,14 +69,25 @@ public final class BackPressure {
         }
     }
 
-    /** Parts that are too large to merge do not count: an insert would wait for them for ever. */
+    /** Parts that are too large to merge, or fail their merges, do not count: an insert would wait for them for ever. */
     private int mergeableCount(String partition) {
-        List<MergeCandidate> here = parts.inPartition(partition)
+        // Wide merges run one at a time, so inserts do not wait for them either.
+        MergePolicy policy = new MergePolicy(settings, Long.MAX_VALUE, merging.limits().memoryBytes());
+        List<VisiblePart> here = parts.inPartition(partition)
                 .stream()
                 .flatMap(part -> parts.describe(part.partId()).stream())
-                .map(MergeCandidate::of)
                 .toList();
-        return new MergePolicy(settings, Long.MAX_VALUE, merging.limits().memoryBytes()).mergeableCount(here);
+        List<MergeCandidate> run = new ArrayList<>();
+        int count = 0;
+        for (VisiblePart part : here) {
+            if (part.stored().mergeNotes().isStuck()) {
+                count += policy.mergeableCount(run);
+                run.clear();
+            } else {
+                run.add(MergeCandidate.of(part));
+            }
+        }
+        return count + policy.mergeableCount(run);
     }
 
     private long delayMs(int count) {
