@@ -100,6 +100,14 @@ public interface Medium extends AutoCloseable {
     /** One value of a part in the database, its checksum compared; null when there is no such pair. */
     byte @Nullable [] chunk(PartId part, int columnId, int granule);
 
+    /**
+     * About how many bytes of its file each of these columns takes. A block that columns share counts for the last of them. All zeros
+     * for a medium without blocks.
+     */
+    default long[] blockBytes(PartId part, List<Integer> columnIds) {
+        return new long[columnIds.size()];
+    }
+
     /** Removes a part from the database; one that is not there is no failure. */
     void deleteIngested(PartId part);
 

@@ -1,6 +1,8 @@
 package io.millrace.storage.medium;
 
 import io.millrace.storage.part.ChunkSink;
+import io.millrace.storage.part.ColumnCodec;
+import java.util.Map;
 
 /** A part file being written. Owned by one thread; close it in any case. */
 public interface PartOutput extends ChunkSink, AutoCloseable {
@@ -10,6 +12,9 @@ public interface PartOutput extends ChunkSink, AutoCloseable {
      * @param checksum as {@link io.millrace.storage.part.FileHash} prints it
      */
     record Finished(long sizeBytes, String checksum) {}
+
+    /** Sets the compression by column id, before the first pair; other ids get LZ4. A medium that does not compress ignores it. */
+    default void compressWith(Map<Integer, ColumnCodec> codecs) {}
 
     /** Ends the file; its bytes are durable when this returns. */
     Finished finish();

@@ -27,6 +27,11 @@ public final class ByteWriter {
         length = 0;
     }
 
+    /** Forgets what was written after the first {@code count} bytes. */
+    void truncate(int count) {
+        length = count;
+    }
+
     public int length() {
         return length;
     }

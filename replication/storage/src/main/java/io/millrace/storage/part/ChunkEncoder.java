@@ -29,6 +29,11 @@ public final class ChunkEncoder {
     private int[] remap = new int[0];
     private int[] used = new int[0];
 
+    /** Its transform is tried on all numbers that follow. */
+    void use(ColumnCodec codec) {
+        ints.use(codec);
+    }
+
     /** Appends the encoded rows to {@code out}. */
     public void encode(Column column, ByteWriter out) {
         int count = column.rowCount();

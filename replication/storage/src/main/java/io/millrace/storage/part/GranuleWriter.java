@@ -15,13 +15,16 @@ public final class GranuleWriter {
     }
 
     private final PartSpec spec;
+    private final boolean usesTransforms;
     private final PartScratch scratch = new PartScratch();
     private final List<ColumnChunks> columns;
     private final List<ColumnBuilder> marks = new ArrayList<>();
     private SortKey lastKey = SortKey.NONE;
     private long rowCount;
 
-    public GranuleWriter(PartSpec spec) {
+    /** @param usesTransforms whether the transforms of the columns' codecs may be written */
+    public GranuleWriter(PartSpec spec, boolean usesTransforms) {
+        this.usesTransforms = usesTransforms;
         this.spec = spec;
         this.columns = spec.layout()
                 .columns()
@@ -43,6 +46,7 @@ public final class GranuleWriter {
         }
         for (int i = 0; i < columns.size(); i++) {
             TableColumn column = spec.layout().columns().get(i);
+            scratch.encoder().use(usesTransforms ? column.codec().orElse(ColumnCodec.ZSTD) : ColumnCodec.DEFAULT);
             ByteWriter chunk = columns.get(i).encode(PartWriter.values(spec, granule, column), scratch);
             to.add(column.id(), chunk.bytes(), chunk.length());
         }

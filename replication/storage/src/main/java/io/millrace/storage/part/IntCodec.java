@@ -13,6 +13,7 @@ final class IntCodec {
     static final int PACKED = 2;
     static final int DELTA = 3;
     static final int RUNS = 4;
+    static final int PLANES = 5;
 
     /** Values of the runs, and their lengths. */
     private final long[][] runs = {new long[0], new long[0]};
@@ -22,9 +23,23 @@ final class IntCodec {
     private long minDelta;
     private long maxDelta;
     private int runCount;
+    private ColumnCodec codec = ColumnCodec.DEFAULT;
+
+    /** Its transform is tried on all that follows. */
+    void use(ColumnCodec next) {
+        codec = next;
+    }
 
     /** Writes {@code values[0, count)}. */
     void encode(long[] values, int count, int width, ByteWriter out) {
+        int start = out.length();
+        encodeSmallest(values, count, width, out);
+        if (codec.transform() != ColumnCodec.Transform.NONE) {
+            BytePlanes.replaceIfSmaller(codec, values, count, width, out, start);
+        }
+    }
+
+    private void encodeSmallest(long[] values, int count, int width, ByteWriter out) {
         if (count == 0) {
             out.u8(PLAIN);
             return;
@@ -186,6 +201,7 @@ final class IntCodec {
                     values[i] = sum;
                 }
             }
+            case PLANES -> BytePlanes.decode(in, count, width, values);
             case RUNS -> decodeRuns(in, count, width, values);
             default -> throw new CorruptionException("unknown encoding of numbers " + encoding
                     + "; the data is damaged or was written by a newer version");

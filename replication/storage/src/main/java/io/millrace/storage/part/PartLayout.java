@@ -34,6 +34,10 @@ public final class PartLayout {
         return key.length == KEY_BYTES && other.length == KEY_BYTES && key[16] == other[16] && key[17] == other[17];
     }
 
+    public static int columnOf(byte[] key) {
+        return (key[16] & 0xFF) << 8 | (key[17] & 0xFF);
+    }
+
     public static PartId partOf(byte[] key) {
         ByteBuffer b = ByteBuffer.wrap(key);
         return new PartId(b.getLong(), b.getLong());

@@ -2,7 +2,9 @@ package io.millrace.storage.part;
 
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 
 /**
@@ -18,5 +20,17 @@ public record PartSpec(PartId partId, UUID tableId, String tablePartition, Table
         if (tablePartition.isEmpty() || level < 0) {
             throw new IllegalArgumentException("part=" + partId + " partition='" + tablePartition + "' level=" + level);
         }
+    }
+
+    /** Whether a column's codec has one. */
+    public boolean hasTransforms() {
+        return layout.columns().stream().anyMatch(column -> column.codec().transform() != ColumnCodec.Transform.NONE);
+    }
+
+    /** By column id. {@code usual} is for columns that name no compression. */
+    public Map<Integer, ColumnCodec> codecs(ColumnCodec usual) {
+        Map<Integer, ColumnCodec> codecs = new HashMap<>();
+        layout.columns().forEach(column -> codecs.put(column.id(), column.codec().orElse(usual)));
+        return codecs;
     }
 }

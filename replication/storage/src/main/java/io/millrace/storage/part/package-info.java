@@ -30,6 +30,9 @@
  *            2 packed   base(8) bits(1) values - base, packed
  *            3 delta    first(8) base(8) bits(1) differences - base, packed
  *            4 runs     runCount(4) numbers of width w, numbers of width 4: the lengths
+ *            5 planes   transform(1), the lowest byte of each rest, the second byte of each, and so on. Format level 4.
+ *                       With a and b the last two values (0 at first), the rest of value v is, in w bytes:
+ *                       0 zigzag(v), 1 zigzag(v - a), 2 zigzag(v - 2a + b), 3 v xor a
  *   strings  0 plain    numbers of width 4: the lengths; bytes
  *            1 dictionary  count(4) as plain without its tag; numbers of width 4: the codes
  *   fixed    0 plain    bytes

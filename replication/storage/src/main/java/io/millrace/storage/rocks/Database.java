@@ -1,5 +1,7 @@
 package io.millrace.storage.rocks;
 
+import io.millrace.coordination.log.PartId;
+import io.millrace.storage.part.PartLayout;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,8 +17,11 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
+import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SizeApproximationFlag;
+import org.rocksdb.Slice;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBufferManager;
 import org.rocksdb.WriteOptions;
@@ -102,6 +107,23 @@ final class Database implements AutoCloseable {
     private <T extends AutoCloseable> T own(T handle) {
         handles.add(handle);
         return handle;
+    }
+
+    /** See {@link RocksMedium#blockBytes}. Reads only the index of the file. */
+    long[] blockBytes(PartId part, List<Integer> columnIds) {
+        List<Slice> keys = new ArrayList<>();
+        try {
+            List<Range> ranges = new ArrayList<>();
+            for (int id : columnIds) {
+                Slice first = new Slice(PartLayout.key(part, id, 0));
+                keys.add(first);
+                keys.add(new Slice(PartLayout.key(part, id + 1, 0)));
+                ranges.add(new Range(first, keys.getLast()));
+            }
+            return db.getApproximateSizes(parts, ranges, SizeApproximationFlag.INCLUDE_FILES);
+        } finally {
+            keys.forEach(Slice::close);
+        }
     }
 
     boolean isStrict() {

@@ -386,6 +386,11 @@ public final class RocksMedium implements Medium {
     }
 
     @Override
+    public long[] blockBytes(PartId part, List<Integer> columnIds) {
+        return database.blockBytes(part, columnIds);
+    }
+
+    @Override
     public void deleteIngested(PartId part) {
         deleteIngested(List.of(part));
     }

@@ -1,12 +1,14 @@
 package io.millrace.storage.rocks;
 
 import io.millrace.storage.medium.PartOutput;
+import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.FileHash;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
 import java.util.Queue;
 
 /** Writes one part file. Owned by one thread; close it in any case. */
@@ -48,6 +50,11 @@ final class SstOutput implements PartOutput {
             throw failures.of(e, "writing " + path.getFileName());
         }
         buffers.table.put(key, value, length, this::append);
+    }
+
+    @Override
+    public void compressWith(Map<Integer, ColumnCodec> codecs) {
+        buffers.table.compressWith(codecs);
     }
 
     private void append(byte[] bytes, int length) {

@@ -1,7 +1,9 @@
 package io.millrace.storage.rocks;
 
 import io.millrace.coordination.log.PartId;
+import io.millrace.storage.part.BlockCompression;
 import io.millrace.storage.part.ByteWriter;
+import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.PartLayout;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -9,8 +11,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
-import net.jpountz.lz4.LZ4Compressor;
-import net.jpountz.lz4.LZ4Factory;
 
 /**
  * Makes the bytes of a file that RocksDB can take in: its block-based table, version 5. RocksDB's own writer compresses every block,
@@ -18,8 +18,8 @@ import net.jpountz.lz4.LZ4Factory;
  *
  * <pre>
  * file       { data block }  index block  properties block  metaindex block  footer
- * block      pairs (see {@link SstBlock}), or their number of bytes (varint) and LZ4 of them
- *            compression(1): 0 none, 4 LZ4   masked CRC32C of all before, compression included(4)
+ * block      pairs (see {@link SstBlock}), or their number of bytes (varint) and them compressed
+ *            compression(1): 0 none, 4 LZ4, 7 ZSTD   masked CRC32C of all before, compression included(4)
  * handle     offset(varint) size without the last five bytes(varint)
  * data       key sequence 0 and type 1, as one number(8) -> value
  * index      last key of a data block -> its handle
@@ -46,6 +46,7 @@ final class SstTable {
     private static final int TRAILER_BYTES = 5;
     private static final int NO_COMPRESSION = 0;
     private static final int LZ4 = 4;
+    private static final int ZSTD = 7;
     private static final int FOOTER_BYTES_BEFORE_VERSION = 41;
     private static final int FORMAT_VERSION = 5;
     private static final long MAGIC = 0x88e241b785f4cff7L;
@@ -54,7 +55,6 @@ final class SstTable {
     private static final int MIN_SKIPPED_BYTES = 4 << 10;
     private static final int MAX_SKIPPED = 8;
 
-    private final LZ4Compressor lz4 = LZ4Factory.fastestInstance().fastCompressor();
     private final CRC32C crc = new CRC32C();
     private final ByteWriter key = new ByteWriter(64);
     private SstBlock data = new SstBlock(DATA_RESTART_INTERVAL);
@@ -71,6 +71,9 @@ final class SstTable {
     private int failures;
     private int leftToSkip;
 
+    private Map<Integer, ColumnCodec> codecs = Map.of();
+    /** Of the block that is being filled. */
+    private ColumnCodec codec = ColumnCodec.LZ4;
     private long entryCount;
     private long blockCount;
     private long keyBytes;
@@ -89,6 +92,12 @@ final class SstTable {
         blockCount = 0;
         keyBytes = 0;
         valueBytes = 0;
+        codecs = Map.of();
+    }
+
+    /** By column id, until the next {@link #reset}; other ids get LZ4. */
+    void compressWith(Map<Integer, ColumnCodec> byColumn) {
+        codecs = byColumn;
     }
 
     /**
@@ -105,8 +114,7 @@ final class SstTable {
             flushData(sink);
         }
         if (!PartLayout.isSameColumn(userKey, lastKey)) {
-            failures = 0;
-            leftToSkip = 0;
+            startColumn(codecs.getOrDefault(PartLayout.columnOf(userKey), ColumnCodec.LZ4), sink);
         }
         key.reset();
         key.raw(userKey, 0, userKey.length);
@@ -121,9 +129,20 @@ final class SstTable {
         }
     }
 
+    /** Small columns share a block only under plain LZ4, which keeps tiny parts cheap. */
+    private void startColumn(ColumnCodec next, Sink sink) {
+        if (!data.isEmpty() && !(codec.equals(ColumnCodec.LZ4) && next.equals(ColumnCodec.LZ4))) {
+            flushData(sink);
+        }
+        codec = next;
+        failures = 0;
+        leftToSkip = 0;
+    }
+
     private void flushData(Sink sink) {
         ByteWriter block = data.finish();
-        byte[] handle = write(block, isWorthTrying(block.length()), sink);
+        byte[] handle = write(block,
+                codec.compression() != ColumnCodec.Compression.NONE && isWorthTrying(block.length()), sink);
         index.add(lastKey, lastKey.length, handle, handle.length);
         blockCount++;
         data.reset();
@@ -131,7 +150,7 @@ final class SstTable {
 
     /** A column whose last blocks did not become smaller is tried less and less often. */
     private boolean isWorthTrying(int length) {
-        if (length < MIN_SKIPPED_BYTES || leftToSkip == 0) {
+        if (length < MIN_SKIPPED_BYTES || leftToSkip == 0 || codec.transform() != ColumnCodec.Transform.NONE) {
             return true;
         }
         leftToSkip--;
@@ -150,14 +169,14 @@ final class SstTable {
     /** Returns the handle. */
     private byte[] write(ByteWriter block, boolean compressed, Sink sink) {
         int length = block.length();
-        makeRoom(lz4.maxCompressedLength(length) + 2 * TRAILER_BYTES, sink);
+        makeRoom(BlockCompression.maxLength(length) + 2 * TRAILER_BYTES, sink);
         long offset = pendingOffset + pendingLength;
         int start = pendingLength;
         int size = compressed ? compress(block, start) : 0;
         if (compressed) {
             tried(length, size > 0);
         }
-        int type = LZ4;
+        int type = BlockCompression.isZstd(codec) ? ZSTD : LZ4;
         if (size == 0) {
             System.arraycopy(block.bytes(), 0, pending, start, length);
             size = length;
@@ -185,8 +204,10 @@ final class SstTable {
                 break;
             }
         }
-        int size = at - start + lz4.compress(block.bytes(), 0, length, pending, at, pending.length - at);
-        return size <= length - length / 8 ? size : 0;
+        int size = at - start + BlockCompression.compress(codec, block.bytes(), 0, length, pending, at);
+        // Transformed numbers may be larger than packed ones, so any saving counts.
+        int leastSaving = codec.transform() == ColumnCodec.Transform.NONE ? length / 8 : 1;
+        return size <= length - leastSaving ? size : 0;
     }
 
     private static byte[] handle(long offset, long size) {
@@ -218,6 +239,7 @@ final class SstTable {
         if (!data.isEmpty()) {
             flushData(sink);
         }
+        codec = ColumnCodec.LZ4;
         long dataBytes = pendingOffset + pendingLength;
         ByteWriter indexBlock = index.finish();
         byte[] indexHandle = write(indexBlock, true, sink);

@@ -67,6 +67,11 @@ final class ChunkSpool implements GranuleWriter.Chunks, AutoCloseable {
         fileBytes += length;
     }
 
+    /** Of all chunks so far. */
+    long sizeBytes() {
+        return fileBytes + tail.length();
+    }
+
     /** Gives all chunks to the sink, in the order of their keys. */
     void copyTo(ChunkSink sink) {
         try (PartFile file = hasFile ? store.inside(() -> store.medium().open(PartDirectory.TMP, scratchId)) : null) {

@@ -5,6 +5,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.medium.PartOutput;
+import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartScratch;
 import io.millrace.storage.part.PartSpec;
@@ -57,6 +58,7 @@ public final class Preparation implements AutoCloseable {
             PartManifest manifest;
             PartOutput.Finished file;
             try (PartOutput output = store.medium().create(spec.partId())) {
+                output.compressWith(spec.codecs(ColumnCodec.LZ4));
                 manifest = PartWriter.write(spec, block, key, rows, rowCount, output, scratch.part);
                 file = output.finish();
             }

@@ -12,6 +12,7 @@ import io.millrace.storage.part.PartReader;
 import io.millrace.values.column.Column;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -68,6 +69,12 @@ public final class StoredPart {
     /** The size of its marks in memory, while the manifest is loaded. */
     public long markBytes() {
         return markBytes;
+    }
+
+    /** About how many bytes of the file each column takes, by column id. Ask only while holding a reference. */
+    public Map<Integer, Long> compressedBytes() {
+        PartManifest manifest = manifest();
+        return store.inside(() -> ColumnSizes.of(manifest, sizeBytes(), store.medium()));
     }
 
     public MergeNotes mergeNotes() {

@@ -3,6 +3,7 @@ package io.millrace.storage.store;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.storage.medium.PartOutput;
 import io.millrace.storage.part.ChunkSink;
+import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.GranuleWriter;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.PartSpec;
@@ -15,6 +16,9 @@ import java.util.function.BiConsumer;
  * in between; the next write then fails. Owned by one thread; close it.
  */
 public final class StreamedPart implements AutoCloseable {
+    /** A smaller part is soon merged again, or too small to matter. */
+    private static final int MIN_ZSTD_BYTES = 1 << 20;
+
     private final PartStore store;
     private final PartSpec spec;
     private final BiConsumer<PartManifest, PartFact> onWritten;
@@ -26,7 +30,7 @@ public final class StreamedPart implements AutoCloseable {
         this.store = store;
         this.spec = spec;
         this.onWritten = onWritten;
-        this.writer = new GranuleWriter(spec);
+        this.writer = new GranuleWriter(spec, false);
         this.spool = new ChunkSpool(store, spec.partId());
     }
 
@@ -55,6 +59,9 @@ public final class StreamedPart implements AutoCloseable {
         PartManifest manifest;
         PartOutput.Finished file;
         try (PartOutput output = store.inside(() -> store.medium().create(spec.partId()))) {
+            // Transforms were chosen by what ZSTD makes of them.
+            boolean isWorthZstd = spool.sizeBytes() >= MIN_ZSTD_BYTES || spec.hasTransforms();
+            output.compressWith(spec.codecs(isWorthZstd ? ColumnCodec.ZSTD : ColumnCodec.LZ4));
             ChunkSink sink = (key, value, length) -> {
                 checkpoint.run();
                 store.enter();

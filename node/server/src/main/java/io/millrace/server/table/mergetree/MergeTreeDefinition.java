@@ -109,7 +109,7 @@ public record MergeTreeDefinition(TablePath path, String replica, List<Expressio
                         .stream()
                         .filter(MergeTreeDefinition::isStored)
                         .map(c -> new TableColumn(c.id(), c.name(), c.type(),
-                                defaultText(c)))
+                                defaultText(c), CodecClause.meaning(c.written().codecs())))
                         .toList(),
                 sortingKey.stream().map(SqlText::expression).toList());
     }

@@ -1,0 +1,64 @@
+package io.millrace.storage.part;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.util.Native;
+import java.lang.foreign.Arena;
+import java.nio.ByteBuffer;
+import net.jpountz.lz4.LZ4Factory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** LZ4, LZ4HC and ZSTD of a stretch of bytes. For any thread. */
+public final class BlockCompression {
+    private static final Logger LOG = LoggerFactory.getLogger(BlockCompression.class);
+    private static final LZ4Factory LZ4 = LZ4Factory.fastestInstance();
+    /** High levels take many times the size of their input in native memory, so larger blocks get a moderate one. */
+    private static final int LARGE_BYTES = 4 << 20;
+    private static final int MODERATE_LEVEL = 9;
+
+    private BlockCompression() {}
+
+    /** Loads the native library when it is first needed. It is unpacked into the temporary directory, which may forbid that. */
+    private static final class ZstdLibrary {
+        static final boolean IS_LOADED = load();
+
+        private static boolean load() {
+            try {
+                Native.load();
+                return true;
+            } catch (LinkageError e) {
+                LOG.warn("Cannot load ZSTD, so parts are compressed with LZ4; check java.io.tmpdir", e);
+                return false;
+            }
+        }
+    }
+
+    /** Otherwise {@link #compress} makes an LZ4 block. */
+    public static boolean isZstd(ColumnCodec codec) {
+        return codec.compression() == ColumnCodec.Compression.ZSTD && ZstdLibrary.IS_LOADED;
+    }
+
+    /** The room that {@link #compress} needs. */
+    public static int maxLength(int length) {
+        return Math.addExact(length, length / 255 + 128);
+    }
+
+    /** Returns the number of bytes written at {@code at}. */
+    public static int compress(ColumnCodec codec, byte[] source, int from, int length, byte[] target, int at) {
+        int room = maxLength(length);
+        if (!isZstd(codec) && codec.compression() != ColumnCodec.Compression.LZ4HC) {
+            return LZ4.fastCompressor().compress(source, from, length, target, at, room);
+        }
+        int level = length > LARGE_BYTES ? Math.min(codec.level(), MODERATE_LEVEL) : codec.level();
+        // Outside the heap: while native code works on an array, no garbage can be collected.
+        try (Arena arena = Arena.ofConfined()) {
+            ByteBuffer in = arena.allocate(length).asByteBuffer().put(0, source, from, length);
+            ByteBuffer out = arena.allocate(room).asByteBuffer();
+            int size = isZstd(codec)
+                    ? Math.toIntExact(Zstd.compressDirectByteBuffer(out, 0, room, in, 0, length, level))
+                    : LZ4.highCompressor(level).compress(in, 0, length, out, 0, room);
+            out.get(0, target, at, size);
+            return size;
+        }
+    }
+}
