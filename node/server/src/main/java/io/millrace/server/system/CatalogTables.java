@@ -9,6 +9,7 @@ import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.TableDefinition;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,12 @@ final class CatalogTables {
                 numeric_scale Nullable(UInt64)
                 datetime_precision Nullable(UInt64)
                 """, (sink, scan) -> {
-            node.catalog().tables().filter(t -> !t.isDetached()).forEach(t -> columnsOf(node, t, sink));
+            // Sizes cost a look at every part.
+            boolean wantsSizes = scan.request().columns().stream().anyMatch(name -> name.endsWith("compressed_bytes"));
+            node.catalog()
+                    .tables()
+                    .filter(t -> !t.isDetached())
+                    .forEach(t -> columnsOf(node, t, wantsSizes ? PartColumnTable.sums(node, t) : Map.of(), sink));
             node.systemTables().forEach(t -> columnsOf(t, sink));
         });
     }
@@ -116,29 +122,31 @@ final class CatalogTables {
         }
     }
 
-    private static void columnsOf(NodeFacts node, TableEntry t, RowSink sink) {
+    private static void columnsOf(NodeFacts node, TableEntry t, Map<Integer, PartColumnTable.Sizes> sizes,
+            RowSink sink) {
         Optional<TableDefinition> definition = node.definition(t);
         long position = 1;
         for (CatalogColumn c : t.columns()) {
             DdlStatement.ColumnDefinition written = c.written();
+            PartColumnTable.Sizes size = sizes.getOrDefault(c.id(), PartColumnTable.Sizes.NONE);
             Numeric numeric = Numeric.of(c.type());
             sink.row(t.database(), t.name().name(), c.name(), c.declaredType().text(), position++,
                     written.defaultKind() == null ? "" : written.defaultKind().name(),
-                    text(written.defaultExpression()), 0, 0, 0,
+                    text(written.defaultExpression()), size.compressedBytes(), size.uncompressedBytes(), 0,
                     written.comment() == null ? "" : written.comment(),
                     definition.map(
                             d -> mentions(d.partitionKey() == null ? List.of() : List.of(d.partitionKey()), c.name()))
                             .orElse(false),
                     definition.map(d -> mentions(d.sortingKey(), c.name())).orElse(false),
-                    definition.map(d -> mentions(d.primaryKey(), c.name())).orElse(false), 0, codec(written),
+                    definition.map(d -> mentions(d.primaryKey(), c.name())).orElse(false), 0, codec(ShownCodecs.of(c)),
                     null,
                     numeric.precision(),
                     numeric.radix(), numeric.scale(), numeric.dateTimePrecision());
         }
     }
 
-    private static String codec(DdlStatement.ColumnDefinition column) {
-        return column.codecs().isEmpty() ? "" : "CODEC(" + list(column.codecs()) + ")";
+    private static String codec(List<Expression> codecs) {
+        return codecs.isEmpty() ? "" : "CODEC(" + list(codecs) + ")";
     }
 
     private static boolean mentions(List<Expression> keys, String column) {

@@ -9,7 +9,6 @@ import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
 import io.millrace.sql.syntax.DdlStatement.TableElements;
-import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.Setting;
@@ -88,14 +87,7 @@ public final class ShownStatements {
     private static ColumnDefinition column(CatalogColumn column) {
         ColumnDefinition w = column.written();
         return new ColumnDefinition(w.name(), SqlParser.parseType(column.declaredType().text()), null, w.defaultKind(),
-                w.defaultExpression(), w.comment(), w.codecs().stream().map(ShownStatements::codec).toList(), w.ttl());
-    }
-
-    /** With the level that ClickHouse takes when none is written. */
-    private static Expression codec(Expression codec) {
-        return codec instanceof Expression.Identifier name && name.joined().equals("ZSTD")
-                ? Expression.FunctionCall.of("ZSTD", new Literal.IntegerLiteral(BigInteger.ONE))
-                : codec;
+                w.defaultExpression(), w.comment(), ShownCodecs.of(column), w.ttl());
     }
 
     /** The text from the engine's name on, as {@code system.tables.engine_full} has it. */

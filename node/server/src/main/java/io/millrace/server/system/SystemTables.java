@@ -20,7 +20,7 @@ public final class SystemTables {
     public SystemTables(NodeFacts node, MeterList meters, MergeHistory merges, Ticker ticker) {
         List<RowTable> tables = new ArrayList<>(MeterTables.of(meters));
         tables.addAll(List.of(CatalogTables.databases(node), CatalogTables.tables(node),
-                CatalogTables.columns(node),
+                CatalogTables.columns(node), PartColumnTable.of(node),
                 PartTables.parts(node), MergeTables.merges(node, merges, ticker), PartTables.detachedParts(node),
                 ReplicaTables.replicas(node),
                 ReplicaTables.replicationQueue(node),
