@@ -38,6 +38,8 @@ class SmallInsertsIT {
     private static final int NODES = 3;
     private static final int MAX_PARTS = 100;
     private static final int SAMPLE_MS = 100;
+    /** Answers grow to all rows, and must not take the processors from the inserts. */
+    private static final int READER_PAUSE_MS = 500;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @RegisterExtension
@@ -113,7 +115,8 @@ class SmallInsertsIT {
     /** Watches a table with one partition until all nodes have its rows, and prints the figures. */
     private void watch(String table, int parts, long rows, Runnable startLoad) throws Exception {
         WriteTotals before = WriteTotals.of(nodes);
-        try (ConstantReaders readers = new ConstantReaders(nodes, table, _ -> false, violations::add)) {
+        try (ConstantReaders readers = new ConstantReaders(nodes, table, _ -> false, violations::add,
+                READER_PAUSE_MS)) {
             long startNs = System.nanoTime();
             startLoad.run();
             long mostParts = mostPartsUntil(table, rows);
@@ -132,6 +135,8 @@ class SmallInsertsIT {
             assertThat(violations).isEmpty();
             assertThat(after.partsSince(before)).as("inserted parts").isGreaterThanOrEqualTo(parts);
             assertThat(mostParts).as("most active parts").isLessThanOrEqualTo(MAX_PARTS);
+            assertThat(after.rewritesSince(before)).as("merges of a row, on average")
+                    .isLessThanOrEqualTo(Math.log(parts) / Math.log(2));
         }
     }
 

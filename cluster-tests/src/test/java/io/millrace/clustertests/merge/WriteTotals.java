@@ -54,12 +54,16 @@ record WriteTotals(Map<String, Double> metrics, double mergeCpuSeconds) {
         return Math.round(since(before, PARTS));
     }
 
+    double rewritesSince(WriteTotals before) {
+        return since(before, "ClickHouseProfileEvents_MergedRows") / since(before, ROWS);
+    }
+
     String describeSince(WriteTotals before) {
         return String.format(Locale.ROOT, """
                   write amplification: %.2f in bytes, %.2f in rows (log2 of the inserted parts is %.1f)
                   merges: %.0f committed in %.1f s, %.0f given up; %.1f s of CPU in merge threads
                 """, 1 + since(before, "millrace_merge_written_bytes_total") / since(before, BYTES),
-                1 + since(before, "ClickHouseProfileEvents_MergedRows") / since(before, ROWS),
+                1 + rewritesSince(before),
                 Math.log(since(before, PARTS)) / Math.log(2), since(before, "ClickHouseProfileEvents_Merge"),
                 since(before, "millrace_merge_seconds_sum"), since(before, "millrace_merge_failures_total"),
                 mergeCpuSeconds - before.mergeCpuSeconds);

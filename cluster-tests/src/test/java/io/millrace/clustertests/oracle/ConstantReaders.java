@@ -26,12 +26,20 @@ public final class ConstantReaders implements AutoCloseable {
     private record NodeReader(Thread thread, AtomicLong answerCount) {}
 
     private final String table;
+    private final int leastPauseMs;
     private final Consumer<String> violations;
     private final List<NodeReader> readers = new ArrayList<>();
     private volatile boolean isClosed;
 
     /** @param violations called on the readers' threads, at most once for each node */
     public ConstantReaders(List<Node> nodes, String table, LongPredicate mayBeDropped, Consumer<String> violations) {
+        this(nodes, table, mayBeDropped, violations, PAUSE_MS);
+    }
+
+    /** @param leastPauseMs between two queries of a reader; at most a second */
+    public ConstantReaders(List<Node> nodes, String table, LongPredicate mayBeDropped, Consumer<String> violations,
+            int leastPauseMs) {
+        this.leastPauseMs = leastPauseMs;
         this.table = table;
         this.violations = violations;
         for (Node node : nodes) {
@@ -54,7 +62,7 @@ public final class ConstantReaders implements AutoCloseable {
                     answerCount.incrementAndGet();
                 }
                 // longer after a slow answer, so that readers do not starve a busy machine
-                Thread.sleep(Math.clamp((System.nanoTime() - startNs) / 1_000_000, PAUSE_MS, LONGEST_PAUSE_MS));
+                Thread.sleep(Math.clamp((System.nanoTime() - startNs) / 1_000_000, leastPauseMs, LONGEST_PAUSE_MS));
             }
         } catch (SqlException | RuntimeException failed) {
             wrong = Optional.of(failed.toString());
