@@ -1,0 +1,139 @@
+package io.millrace.jmh.cluster;
+
+import io.millrace.deploy.cli.CommandException;
+import io.millrace.deploy.cli.Tool;
+import io.millrace.deploy.local.LocalCluster;
+import io.millrace.jmh.measure.Arrivals;
+import io.millrace.jmh.measure.Distribution;
+import io.millrace.jmh.measure.FilledTopic;
+import io.millrace.jmh.measure.HeapSize;
+import io.millrace.jmh.measure.NodeSql;
+import io.millrace.jmh.measure.Numbers;
+import io.millrace.jmh.measure.Scratch;
+import io.millrace.jmh.measure.Spread;
+import io.millrace.jmh.measure.Teardown;
+import io.millrace.jmh.measure.ThreadUsage;
+import io.millrace.jmh.measure.TopicReading;
+import io.millrace.jmh.workload.Workload;
+import io.millrace.server.terminal.CommandLine;
+import io.millrace.server.terminal.TextTable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** Measures how much of its rate ingestion keeps while merges run. See {@code jmh/README.md}. Owned by one thread. */
+public final class MergeCost {
+    private static final Workload WORKLOAD = Workload.GITHUB;
+    private static final String TOPIC = "events";
+    private static final Duration DEADLINE = Duration.ofMinutes(15);
+    private static final double TARGET = 0.8;
+    /** With fewer merged rows for each ingested one, the rate says nothing about merges. */
+    private static final double LEAST_MERGED = 0.25;
+
+    private record Pass(double rowsPerSecond, long mergedRows, double mergeCpuSeconds, long partCount) {}
+
+    private final LocalCluster cluster;
+    private final NodeSql sql;
+    private final long rowCount;
+
+    private MergeCost(LocalCluster cluster, NodeSql sql, long rowCount) {
+        this.cluster = cluster;
+        this.sql = sql;
+        this.rowCount = rowCount;
+    }
+
+    public static void main(String[] args) {
+        System.exit(Tool.run("./jmh/merges", Set.of(), Set.of("count", "rounds", "distribution"), args, System.out,
+                System.err, MergeCost::run));
+    }
+
+    private static int run(CommandLine line) throws IOException, InterruptedException {
+        long rowCount = line.number("count", 10_000_000, 1, 1_000_000_000);
+        int rounds = line.integer("rounds", 3, 1, 100);
+        Distribution distribution = Distribution.at(line.path("distribution"));
+        try (Teardown teardown = new Teardown()) {
+            Scratch scratch = teardown.add(Scratch.of(null));
+            LocalCluster cluster = teardown.add(LocalCluster.in(scratch.directory())
+                    .nodes(1)
+                    .nodeHeapMb(HeapSize.SCRIPT_DEFAULT.megabytes())
+                    .classPath(distribution.mainJar().toString())
+                    .build());
+            cluster.startServices(System.err::println);
+            new FilledTopic(WORKLOAD, TOPIC, 4, rowCount, "lz4").fill(cluster.bootstrap(), DEADLINE,
+                    System.err::println);
+            cluster.startNodes(System.err::println);
+            try (NodeSql sql = new NodeSql(cluster.nodes().getFirst().http())) {
+                new MergeCost(cluster, sql, rowCount).compare(rounds);
+            }
+        }
+        return Tool.OK;
+    }
+
+    private void compare(int rounds) throws IOException, InterruptedException {
+        read("warm_up", true);
+        TextTable table = TextTable.markdown(List.of("rows/s without merges", "rows/s with merges", "ratio",
+                "rows read by merges", "merge CPU s", "parts without", "parts with"));
+        List<Double> ratios = new ArrayList<>();
+        long leastMergedRows = Long.MAX_VALUE;
+        for (int round = 1; round <= rounds; round++) {
+            Pass alone = read("alone_" + round, false);
+            Pass merged = read("merged_" + round, true);
+            ratios.add(merged.rowsPerSecond() / alone.rowsPerSecond());
+            leastMergedRows = Math.min(leastMergedRows, merged.mergedRows());
+            table.row(List.of(Numbers.whole(alone.rowsPerSecond()), Numbers.whole(merged.rowsPerSecond()),
+                    Numbers.decimal(ratios.getLast()), Numbers.whole(merged.mergedRows()),
+                    Numbers.decimal(merged.mergeCpuSeconds()), Numbers.whole(alone.partCount()),
+                    Numbers.whole(merged.partCount())));
+        }
+        table.lines().forEach(System.out::println);
+        if (leastMergedRows < rowCount * LEAST_MERGED || ratios.contains(Double.NaN)) {
+            throw new CommandException("too short to judge: merges read " + leastMergedRows + " rows while " + rowCount
+                    + " were ingested; raise --count");
+        }
+        Spread kept = Spread.of(ratios);
+        System.out.println("Beside merges, ingestion keeps " + kept.text(Numbers::decimal) + " of its rate.");
+        if (kept.median() < TARGET) {
+            throw new CommandException("the target of " + TARGET + " is missed");
+        }
+    }
+
+    private Pass read(String table, boolean hasMerges) throws IOException, InterruptedException {
+        TopicReading reading = new TopicReading("default", table,
+                WORKLOAD.createTarget("$target")
+                        + (hasMerges ? "" : " SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0"),
+                Workload.createQueue("$queue", WORKLOAD.columns(), cluster.bootstrap(), TOPIC, table, "JSONEachRow",
+                        List.of("kafka_flush_interval_ms = 1000")),
+                rowCount, DEADLINE);
+        reading.prepare(sql);
+        long rowsBefore = mergedRows();
+        double secondsBefore = mergeCpuSeconds();
+        Arrivals arrivals = reading.read(sql, this::demandAlive);
+        Pass pass = new Pass(arrivals.steadyRowsPerSecond(), mergedRows() - rowsBefore,
+                mergeCpuSeconds() - secondsBefore, reading.finish(sql).partCount());
+        sql.run("DROP TABLE " + table + " SYNC"); // its merges must not run beside the next pass
+        System.err.println(table + ": " + Numbers.whole(pass.rowsPerSecond()) + " rows/s");
+        return pass;
+    }
+
+    /** Of committed and of running merges. */
+    private long mergedRows() throws IOException, InterruptedException {
+        return sql.numbers("SELECT sum(value) FROM system.events WHERE event = 'MergedRows'").getFirst()
+                + sql.numbers("SELECT sum(rows_read) FROM system.merges").getFirst();
+    }
+
+    private double mergeCpuSeconds() throws IOException {
+        ThreadUsage threads = new ThreadUsage(cluster.nodes().getFirst().process().pid());
+        threads.sample();
+        return Objects.requireNonNull(threads.secondsByName().get("merge-*"), "merge threads");
+    }
+
+    private void demandAlive() throws IOException {
+        if (!cluster.ended().isEmpty()) {
+            String name = cluster.ended().getFirst().name();
+            throw new CommandException(name + " ended by itself; the end of its log:\n" + cluster.explain(name));
+        }
+    }
+}
