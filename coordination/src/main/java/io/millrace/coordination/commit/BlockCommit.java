@@ -1,8 +1,10 @@
 package io.millrace.coordination.commit;
 
+import io.millrace.coordination.znode.ZnodeOp;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * One block to be committed: everything in it, or nothing.
@@ -10,8 +12,13 @@ import java.util.Set;
  * @param token   random and new for each block; the same when the same commit is repeated
  * @param ledgers the topic partitions it advances; empty for an INSERT
  * @param targets the tables it goes into, in the caller's order; may be empty if no row is left
+ * @param others  more operations for the same multi. Asked before each try; after a conflict in them the commit tries again
  */
-public record BlockCommit(String token, List<LedgerAdvance> ledgers, List<TargetCommit> targets) {
+public record BlockCommit(String token, List<LedgerAdvance> ledgers, List<TargetCommit> targets, Supplier<List<ZnodeOp>> others) {
+    public BlockCommit(String token, List<LedgerAdvance> ledgers, List<TargetCommit> targets) {
+        this(token, ledgers, targets, List::of);
+    }
+
     public BlockCommit {
         ledgers = List.copyOf(ledgers);
         targets = List.copyOf(targets);

@@ -38,6 +38,9 @@ final class BlockWrite implements FencedWrite<List<Long>> {
 
         /** The block of a target that is left out must be there still when the others get theirs. */
         record LeftOut(int targetIndex) implements Role {}
+
+/** One of {@link BlockCommit#others}. */
+record Other() implements Role {}
     }
 
     private static final int ANY_VERSION = -1;
@@ -98,14 +101,16 @@ final class BlockWrite implements FencedWrite<List<Long>> {
     }
 
     Role role(int opIndex) {
-        return roles.get(opIndex);
+        return opIndex < roles.size() ? roles.get(opIndex) : new Role.Other();
     }
 
     @Override
     public List<ZnodeOp> ops() {
-        beforeEachTry.run();
+        List<ZnodeOp> all = new ArrayList<>(ops);
+all.addAll(commit.others().get());
+beforeEachTry.run();
         failpoints.reach(CommitFailpoints.BEFORE_MULTI);
-        return ops;
+        return all;
     }
 
     @Override

@@ -16,10 +16,12 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.znode.ZnodeOp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,6 +74,7 @@ public final class PreparedParts implements AutoCloseable {
     private final String token;
     private final List<OfTarget> targets;
     private Fate fate = Fate.ABSENT;
+private Supplier<List<ZnodeOp>> others = List::of;
 
     PreparedParts(ReplicaContext context, Duration visibleTimeout, String token, List<OfTarget> targets) {
         this.context = context;
@@ -80,7 +83,12 @@ public final class PreparedParts implements AutoCloseable {
         this.targets = List.copyOf(targets);
     }
 
-    public long rowCount() {
+    /** See {@link BlockCommit#others}. They are not applied if there are no ledgers and no new parts. */
+public void alsoCommit(Supplier<List<ZnodeOp>> ops) {
+others = ops;
+}
+
+public long rowCount() {
         return targets.stream().mapToLong(t -> t.target().rows().block().rowCount()).sum();
     }
 
@@ -103,7 +111,7 @@ public final class PreparedParts implements AutoCloseable {
                     + notRegistered);
         }
         requireRegistered(wanted);
-        BlockCommit commit = new BlockCommit(token, ledgers, wanted.stream().map(this::targetCommit).toList());
+        BlockCommit commit = new BlockCommit(token, ledgers, wanted.stream().map(this::targetCommit).toList(), others);
         CommitOutcome outcome;
         long startNs = context.ticker().nanoTime();
         fate = Fate.UNKNOWN; // also when an error, or a failure that nobody foresaw, comes out of the middle of it
