@@ -14,7 +14,8 @@ import java.util.function.Supplier;
  * @param targets the tables it goes into, in the caller's order; may be empty if no row is left
  * @param others  more operations for the same multi. Asked before each try; after a conflict in them the commit tries again
  */
-public record BlockCommit(String token, List<LedgerAdvance> ledgers, List<TargetCommit> targets, Supplier<List<ZnodeOp>> others) {
+public record BlockCommit(String token, List<LedgerAdvance> ledgers, List<TargetCommit> targets,
+        Supplier<List<ZnodeOp>> others) {
     public BlockCommit(String token, List<LedgerAdvance> ledgers, List<TargetCommit> targets) {
         this(token, ledgers, targets, List::of);
     }

@@ -39,8 +39,8 @@ final class BlockWrite implements FencedWrite<List<Long>> {
         /** The block of a target that is left out must be there still when the others get theirs. */
         record LeftOut(int targetIndex) implements Role {}
 
-/** One of {@link BlockCommit#others}. */
-record Other() implements Role {}
+        /** One of {@link BlockCommit#others}. */
+        record Other() implements Role {}
     }
 
     private static final int ANY_VERSION = -1;
@@ -107,8 +107,8 @@ record Other() implements Role {}
     @Override
     public List<ZnodeOp> ops() {
         List<ZnodeOp> all = new ArrayList<>(ops);
-all.addAll(commit.others().get());
-beforeEachTry.run();
+        all.addAll(commit.others().get());
+        beforeEachTry.run();
         failpoints.reach(CommitFailpoints.BEFORE_MULTI);
         return all;
     }

@@ -254,7 +254,7 @@ public final class Committer {
                         case Role.Entry entry -> forget(entry.target());
                         case Role.Block block -> duplicateOrCommitted(block, e);
                         case Role.LeftOut leftOut -> wantAgain(leftOut);
-case Role.Other _ -> Optional.empty();
+                        case Role.Other _ -> Optional.empty();
                     };
                     if (outcome.isPresent()) {
                         return outcome.get();

@@ -88,8 +88,9 @@ public final class ZnodeMap {
         if (added > 0) {
             ops.add(new ZnodeOp.SetData(rows, "", directory.version()));
         }
-        values.forEach((key, value) -> ops.add(existing.contains(key) ? new ZnodeOp.SetData(path(key), encode(value), Znodes.ANY_VERSION)
-                : new ZnodeOp.Create(path(key), encode(value), ZnodeOp.CreateMode.PERSISTENT)));
+        values.forEach((key, value) -> ops
+                .add(existing.contains(key) ? new ZnodeOp.SetData(path(key), encode(value), Znodes.ANY_VERSION)
+                        : new ZnodeOp.Create(path(key), encode(value), ZnodeOp.CreateMode.PERSISTENT)));
         return ops;
     }
 
@@ -107,10 +108,12 @@ public final class ZnodeMap {
         // A key that was deleted and added again starts at version 0, so its own version is not enough.
         int version = seen.directory().get().version();
         List<ZnodeOp> ops = new ArrayList<>();
-        ops.add(changed.containsValue(Optional.empty()) ? new ZnodeOp.SetData(rows, "", version) : new ZnodeOp.Check(rows, version));
+        ops.add(changed.containsValue(Optional.empty()) ? new ZnodeOp.SetData(rows, "", version)
+                : new ZnodeOp.Check(rows, version));
         changed.forEach((key, value) -> {
             int expected = Objects.requireNonNull(seen.rows().get(key), key.name()).version();
-            ops.add(value.isPresent() ? new ZnodeOp.SetData(path(key), encode(value.get()), expected) : new ZnodeOp.Delete(path(key), expected));
+            ops.add(value.isPresent() ? new ZnodeOp.SetData(path(key), encode(value.get()), expected)
+                    : new ZnodeOp.Delete(path(key), expected));
         });
         return ops;
     }
@@ -184,8 +187,11 @@ public final class ZnodeMap {
     }
 
     private List<byte[]> values(Seen seen) {
-        return seen.rows().entrySet().stream()
-                .map(row -> Base64.getDecoder().decode(FORMAT.decode(row.getValue().text(), path(row.getKey())).string("value")))
+        return seen.rows()
+                .entrySet()
+                .stream()
+                .map(row -> Base64.getDecoder()
+                        .decode(FORMAT.decode(row.getValue().text(), path(row.getKey())).string("value")))
                 .toList();
     }
 

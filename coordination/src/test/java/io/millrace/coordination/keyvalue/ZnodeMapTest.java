@@ -46,8 +46,10 @@ class ZnodeMapTest {
     private final MemoryZnodes otherZnodes = service.connect();
     private final WriterFence fence = WriterFence.open(znodes, new ManualTicker(), "n1", "disk1", "run", TIMEOUT);
     private final ZnodeMap map = new ZnodeMap(znodes, fence, ID);
-    private final ZnodeMap other = new ZnodeMap(otherZnodes, WriterFence.open(otherZnodes, new ManualTicker(), "n2", "disk2", "run", TIMEOUT), ID);
-    private final Ledgers ledgers = new Ledgers(otherZnodes, new ManualTicker(), TIMEOUT, () -> UUID.randomUUID().toString());
+    private final ZnodeMap other = new ZnodeMap(otherZnodes,
+            WriterFence.open(otherZnodes, new ManualTicker(), "n2", "disk2", "run", TIMEOUT), ID);
+    private final Ledgers ledgers = new Ledgers(otherZnodes, new ManualTicker(), TIMEOUT,
+            () -> UUID.randomUUID().toString());
 
     private static List<ZnodeOp> planPut(ZnodeMap into, int value) {
         return into.planPut(Map.of(KEY, new byte[] {(byte) value}), (_, _) -> {});
@@ -58,7 +60,8 @@ class ZnodeMapTest {
     }
 
     private List<ZnodeOp> planIncrement() {
-        return map.planChange(List.of(KEY), values -> Map.of(KEY, Optional.of(new byte[] {(byte) (values.getFirst()[0] + 1)})));
+        return map.planChange(List.of(KEY),
+                values -> Map.of(KEY, Optional.of(new byte[] {(byte) (values.getFirst()[0] + 1)})));
     }
 
     private List<Integer> values() {
@@ -79,13 +82,17 @@ class ZnodeMapTest {
 
     private void failFirstChange(MultiFault fault) {
         AtomicBoolean isFirst = new AtomicBoolean(true);
-        znodes.injectFaults(ops -> ops.stream().anyMatch(op -> op.path().endsWith(KEY.name())) && isFirst.getAndSet(false) ? fault : MultiFault.NONE);
+        znodes.injectFaults(
+                ops -> ops.stream().anyMatch(op -> op.path().endsWith(KEY.name())) && isFirst.getAndSet(false) ? fault
+                        : MultiFault.NONE);
     }
 
     private CommitOutcome commitBlock(Supplier<List<ZnodeOp>> plan) {
         Versioned<LedgerState> ledger = ledgers.takeOwnership(LEDGER, "n1/c1", "topic-id", 0);
-        LedgerAdvance advance = new LedgerAdvance(LEDGER, ledger.version(), ledger.value().advanced("t", 1, 1, new Counters(1, 1, 0, 0, 0, 0)));
-        return new Committer(znodes, fence, TIMEOUT, _ -> {}).commit(new BlockCommit("t", List.of(advance), List.of(), plan));
+        LedgerAdvance advance = new LedgerAdvance(LEDGER, ledger.version(),
+                ledger.value().advanced("t", 1, 1, new Counters(1, 1, 0, 0, 0, 0)));
+        return new Committer(znodes, fence, TIMEOUT, _ -> {})
+                .commit(new BlockCommit("t", List.of(advance), List.of(), plan));
     }
 
     @Test
@@ -129,13 +136,15 @@ class ZnodeMapTest {
 
     @Test
     void aBlockCommitPlansAgainAfterAConflict() {
-        assertThat(commitBlock(racing(() -> planPut(map, 1), () -> put(other, 2)))).isInstanceOf(CommitOutcome.Committed.class);
+        assertThat(commitBlock(racing(() -> planPut(map, 1), () -> put(other, 2))))
+                .isInstanceOf(CommitOutcome.Committed.class);
         assertThat(values()).containsExactly(1);
     }
 
     @Test
     void aFencedBlockCommitWritesNothing() {
-        assertThat(commitBlock(racing(() -> planPut(map, 1), () -> ledgers.takeOwnership(LEDGER, "n2/c1", "topic-id", 0))))
+        assertThat(
+                commitBlock(racing(() -> planPut(map, 1), () -> ledgers.takeOwnership(LEDGER, "n2/c1", "topic-id", 0))))
                 .isInstanceOf(CommitOutcome.Fenced.class);
         assertThat(values()).isEmpty();
     }
@@ -159,11 +168,12 @@ class ZnodeMapTest {
 
     @Test
     void twoWritersCannotPassALimitTogether() {
-        Supplier<List<ZnodeOp>> limited = () -> map.planPut(Map.of(MapKey.of(new byte[0]), new byte[1]), (_, keyCount) -> {
-            if (keyCount > 1) {
-                throw new IllegalStateException("full");
-            }
-        });
+        Supplier<List<ZnodeOp>> limited = () -> map.planPut(Map.of(MapKey.of(new byte[0]), new byte[1]),
+                (_, keyCount) -> {
+                    if (keyCount > 1) {
+                        throw new IllegalStateException("full");
+                    }
+                });
         assertThatThrownBy(() -> map.write(racing(limited, () -> put(other, 5)), TIMEOUT)).hasMessage("full");
         assertThat(values()).containsExactly(5);
     }

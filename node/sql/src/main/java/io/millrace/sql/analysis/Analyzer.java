@@ -16,6 +16,8 @@ import io.millrace.sql.plan.UnionNode;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.table.KeyedRows;
+import io.millrace.sql.table.LookupTable;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.SizeLimit;
 import io.millrace.sql.table.TableResolver;
@@ -29,6 +31,7 @@ import io.millrace.values.type.DataType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +45,7 @@ public final class Analyzer {
 
     private final QueryContext context;
     private final TableResolver resolver;
+    private final IdentityHashMap<LookupTable, KeyedRows> lookups = new IdentityHashMap<>();
     private int nextSlot;
     private int nextParameter;
     private int depth;
@@ -91,6 +95,12 @@ public final class Analyzer {
 
     QueryContext context() {
         return context;
+    }
+
+    /** The same rows for all of the query. */
+    KeyedRows lookup(LookupTable table) {
+        perQuery = true;
+        return lookups.computeIfAbsent(table, _ -> table.lookup(context));
     }
 
     TableResolver resolver() {

@@ -74,6 +74,9 @@ final class CallBinder {
             case "untuple" -> throw new UserException(ErrorCode.UNSUPPORTED_METHOD,
                     "Function untuple is allowed only in the list of SELECT and among arguments. In scope "
                             + scope.line());
+            case "joinGet", "joinGetOrNull" -> {
+                return new Lookups(binder).joinGet(call);
+            }
             case "arrayFold" -> {
                 return arrays.fold(call);
             }

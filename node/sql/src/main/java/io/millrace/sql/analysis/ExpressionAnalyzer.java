@@ -24,6 +24,12 @@ public final class ExpressionAnalyzer {
         }
 
         @Override
+        public void requireTables(String function) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "Function " + function + " reads a table, so it is supported only in queries and views");
+        }
+
+        @Override
         public boolean databaseExists(String database) {
             return true;
         }

@@ -34,6 +34,7 @@ final class JoinAnalyzer {
         JoinNode.Kind kind = kind(join);
         FromClause left = sources.analyze(join.left());
         FromClause right = sources.analyze(join.right());
+        Lookups.checkJoin(join, right.only());
         JoinCondition keys = new JoinCondition(binder, left.owns(), right.owns());
         Map<String, Bound.Slot> using = new LinkedHashMap<>();
         for (Expression name : join.using()) {

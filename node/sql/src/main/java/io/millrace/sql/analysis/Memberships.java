@@ -63,7 +63,10 @@ final class Memberships {
                 : members(binder.bind(call.arguments().get(0)));
         Query query = subquery(right);
         if (query != null) {
-            return membership(values, subquerySet(values, query), negated);
+            Bound indexed = right instanceof Expression.Identifier table
+                    ? new Lookups(binder).membership(values, table, negated)
+                    : null;
+            return indexed != null ? indexed : membership(values, subquerySet(values, query), negated);
         }
         if (values.size() == 1 && NothingType.isNothing(values.getFirst().type())) {
             return new Bound.Constant(NothingType.NULL, Columns.defaults(NothingType.NULL, 1).single());

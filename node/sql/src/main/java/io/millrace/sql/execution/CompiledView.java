@@ -122,6 +122,11 @@ public final class CompiledView {
             }
 
             @Override
+            public void requireOneShard(String what) {
+                resolver.requireOneShard(what);
+            }
+
+            @Override
             public boolean databaseExists(String database) {
                 return resolver.databaseExists(database);
             }

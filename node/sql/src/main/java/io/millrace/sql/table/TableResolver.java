@@ -1,5 +1,7 @@
 package io.millrace.sql.table;
 
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,6 +11,14 @@ public interface TableResolver {
     Optional<TableSource> table(String database, String name);
 
     boolean databaseExists(String database);
+
+    /** @throws UserException NOT_IMPLEMENTED (48) where a function may not read tables */
+    default void requireTables(String function) {}
+
+    /** @throws UserException NOT_IMPLEMENTED (48) unless the cluster is known to have one shard */
+    default void requireOneShard(String what) {
+        throw new UserException(ErrorCode.NOT_IMPLEMENTED, what + " is not supported here");
+    }
 
     /** Full names of tables that a mistyped name could have meant, best first; empty when none is near. */
     default List<String> similarTables(String database, String name) {

@@ -74,7 +74,7 @@ public final class PreparedParts implements AutoCloseable {
     private final String token;
     private final List<OfTarget> targets;
     private Fate fate = Fate.ABSENT;
-private Supplier<List<ZnodeOp>> others = List::of;
+    private Supplier<List<ZnodeOp>> others = List::of;
 
     PreparedParts(ReplicaContext context, Duration visibleTimeout, String token, List<OfTarget> targets) {
         this.context = context;
@@ -84,11 +84,11 @@ private Supplier<List<ZnodeOp>> others = List::of;
     }
 
     /** See {@link BlockCommit#others}. They are not applied if there are no ledgers and no new parts. */
-public void alsoCommit(Supplier<List<ZnodeOp>> ops) {
-others = ops;
-}
+    public void alsoCommit(Supplier<List<ZnodeOp>> ops) {
+        others = ops;
+    }
 
-public long rowCount() {
+    public long rowCount() {
         return targets.stream().mapToLong(t -> t.target().rows().block().rowCount()).sum();
     }
 
