@@ -119,7 +119,7 @@ final class TableModel {
             }
             case LogEntry.PartLost e -> remove(e.part());
             case LogEntry.PartsReplaced e -> replace(e);
-            case LogEntry.SchemaChanged e -> {
+            case LogEntry.SchemaChanged _,LogEntry.MutationChanged _ -> {
                 // Parts stay.
             }
         }

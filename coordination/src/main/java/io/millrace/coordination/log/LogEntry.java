@@ -88,6 +88,13 @@ public sealed interface LogEntry {
         }
     }
 
+    /** A mutation was submitted, or has got further. Format level 4. */
+    record MutationChanged(String token, String replica, MutationEvent event) implements LogEntry {
+        public MutationChanged {
+            requireNames(token, replica);
+        }
+    }
+
     private static void requireNames(String token, String replica) {
         if (token.isEmpty() || replica.isEmpty()) {
             throw new IllegalArgumentException("an entry has a token and a replica: token='" + token + "' replica='"

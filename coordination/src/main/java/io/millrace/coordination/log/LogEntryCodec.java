@@ -25,6 +25,8 @@ public final class LogEntryCodec {
                     .with("reason", e.reason());
             case LogEntry.SchemaChanged e -> start("schema-changed", e).with("schemaVersion", e.schemaVersion())
                     .with("schema", e.schema());
+            case LogEntry.MutationChanged e ->
+                start("mutation-changed", e).with("event", MutationCodec.fields(e.event()));
             case LogEntry.PartLost e -> start("part-lost", e).with("part", e.part().toString())
                     .with("reason", e.reason());
         };
@@ -48,6 +50,8 @@ public final class LogEntryCodec {
                         f.string("reason"));
                 case "schema-changed" -> new LogEntry.SchemaChanged(token, replica, f.intValue("schemaVersion"),
                         f.string("schema"));
+                case "mutation-changed" ->
+                    new LogEntry.MutationChanged(token, replica, MutationCodec.event(f.object("event")));
                 case "part-lost" -> new LogEntry.PartLost(token, replica, PartId.parse(f.string("part")),
                         f.string("reason"));
                 default -> throw new CorruptionException("unreadable znode " + where + ": unknown fact '" + fact
@@ -82,6 +86,9 @@ public final class LogEntryCodec {
         if (part.minBlock() != PartFact.OWN_LOG_INDEX) {
             f.with("minBlock", part.minBlock()).with("maxBlock", part.maxBlock());
         }
+        if (part.dataVersion() != 0) {
+            f.with("dataVersion", part.dataVersion());
+        }
         return f.withObjects("sources",
                 part.sourceRanges()
                         .stream()
@@ -102,6 +109,7 @@ public final class LogEntryCodec {
                         .stream()
                         .map(range -> new SourceRange(range.string("topicId"), range.string("topic"),
                                 range.intValue("topicPartition"), range.longValue("first"), range.longValue("end")))
-                        .toList());
+                        .toList(),
+                f.longValue("dataVersion", 0));
     }
 }

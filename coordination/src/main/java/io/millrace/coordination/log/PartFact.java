@@ -13,10 +13,11 @@ import java.util.Objects;
  * @param minBlock       lowest block number; {@link #OWN_LOG_INDEX} until the entry has its place
  * @param maxBlock       highest block number; likewise
  * @param sourceRanges   the messages it was made of; empty when it does not come from Kafka
+ * @param dataVersion    the id of the last mutation that it has had, or 0; see {@link #mutatedUpTo}
  */
 public record PartFact(PartId partId, String tablePartition, long rowCount, long sizeBytes,
         ContentChecksum contentChecksum, String fileChecksum, int level, long minBlock, long maxBlock,
-        int schemaVersion, List<SourceRange> sourceRanges) {
+        int schemaVersion, List<SourceRange> sourceRanges, long dataVersion) {
     /** Stands for the log index of the entry that adds the part, which nobody knows before it is written. */
     public static final long OWN_LOG_INDEX = -1;
 
@@ -35,6 +36,14 @@ public record PartFact(PartId partId, String tablePartition, long rowCount, long
         }
     }
 
+    /** Of a part that has had no mutation. */
+    public PartFact(PartId partId, String tablePartition, long rowCount, long sizeBytes,
+            ContentChecksum contentChecksum, String fileChecksum, int level, long minBlock, long maxBlock,
+            int schemaVersion, List<SourceRange> sourceRanges) {
+        this(partId, tablePartition, rowCount, sizeBytes, contentChecksum, fileChecksum, level, minBlock, maxBlock,
+                schemaVersion, sourceRanges, 0);
+    }
+
     /** A part just written from a block: level 0, block number its own log index. */
     public static PartFact inserted(PartId partId, String tablePartition, long rowCount, long sizeBytes,
             ContentChecksum contentChecksum, String fileChecksum, int schemaVersion, List<SourceRange> sourceRanges) {
@@ -46,11 +55,23 @@ public record PartFact(PartId partId, String tablePartition, long rowCount, long
     public PartFact at(long logIndex) {
         return minBlock != OWN_LOG_INDEX ? this
                 : new PartFact(partId, tablePartition, rowCount, sizeBytes, contentChecksum, fileChecksum, level,
-                        logIndex, logIndex, schemaVersion, sourceRanges);
+                        logIndex, logIndex, schemaVersion, sourceRanges, dataVersion);
     }
 
     /** The part's name as ClickHouse writes it: {@code <partition>_<min>_<max>_<level>}. */
     public String name() {
         return tablePartition + "_" + minBlock + "_" + maxBlock + "_" + level;
+    }
+
+    /** No mutation up to this log index is pending for the part. */
+    public long mutatedUpTo() {
+        return Math.max(dataVersion, maxBlock);
+    }
+
+    /** This fact, with at least that data version. */
+    public PartFact advancedTo(long version) {
+        return version <= mutatedUpTo() ? this
+                : new PartFact(partId, tablePartition, rowCount, sizeBytes, contentChecksum, fileChecksum, level,
+                        minBlock, maxBlock, schemaVersion, sourceRanges, version);
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.ingest.consume.ConsumerFailpoints;
 import io.millrace.server.ddl.DdlFailpoints;
 import io.millrace.server.table.kafka.ProduceFailpoints;
 import io.millrace.storage.merging.MergeFailpoints;
+import io.millrace.storage.merging.MutationFailpoints;
 import io.millrace.storage.replica.ReplicaFailpoints;
 import io.millrace.storage.store.OpenFailpoints;
 import io.millrace.storage.store.PrepareFailpoints;
@@ -22,7 +23,7 @@ public final class FailpointNames {
     /** Where names are declared, each a public constant. */
     static final List<Class<?>> DECLARED = List.of(CommitFailpoints.class, FenceFailpoints.class,
             PrepareFailpoints.class, OpenFailpoints.class, StoreFailpoints.class, ReplicaFailpoints.class,
-            MergeFailpoints.class,
+            MergeFailpoints.class, MutationFailpoints.class,
             ConsumerFailpoints.class, DdlFailpoints.class, ProduceFailpoints.class,
             StartFailpoints.class);
 

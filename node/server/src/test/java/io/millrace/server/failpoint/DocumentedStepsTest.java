@@ -39,6 +39,8 @@ final class DocumentedStepsTest {
             new Protocol("clone", "replication/storage/src/main/java/io/millrace/storage/replica", "Steps of cloning"),
             new Protocol("merge", "replication/storage/src/main/java/io/millrace/storage/merging", "Steps of a merge"),
             new Protocol("drop", "replication/storage/src/main/java/io/millrace/storage/merging", "Steps of a drop"),
+            new Protocol("mutate", "replication/storage/src/main/java/io/millrace/storage/merging",
+                    "Steps of a mutation"),
             new Protocol("prepare", "replication/storage/src/main/java/io/millrace/storage/store",
                     "Steps of taking in a block's parts"),
             new Protocol("import", "replication/storage/src/main/java/io/millrace/storage/store",

@@ -2,6 +2,8 @@ package io.millrace.storage.merge;
 
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 
 /** How the parts of a table are merged, at one version of its schema. Safe for use by many threads. */
 public interface MergeRecipe {
@@ -18,4 +20,9 @@ public interface MergeRecipe {
 
     /** Throws if the rule no longer holds. Called before each try to commit the result, after the structure version was read. */
     default void confirm() {}
+
+    /** Asked only when a source lacks a mutation that has a program. */
+    default Mutator mutator() {
+        throw new UserException(ErrorCode.NOT_IMPLEMENTED, "The rows of this table cannot be mutated");
+    }
 }

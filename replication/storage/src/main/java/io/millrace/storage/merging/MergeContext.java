@@ -8,10 +8,15 @@ import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
+import java.util.concurrent.Semaphore;
 
-/** What the merges of all tables of a node share. */
+/**
+ * What the merges of all tables of a node share.
+ *
+ * @param mutationThreads keeps one thread free of mutations, so that new parts are still merged
+ */
 record MergeContext(ReplicaContext replicas, MergeLimits limits, MemoryBudget memory, ClusterLevel level,
-        MergeAgenda agenda, MergeHistory history, InsertLoad load, MergeMemory planned) {
+        MergeAgenda agenda, MergeHistory history, InsertLoad load, Semaphore mutationThreads, MergeMemory planned) {
     /** The format level that knows stand-ins. */
     static final int FORMAT_LEVEL = FormatLevel.THIRD;
 

@@ -8,6 +8,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.log.MutationEvent;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableGoneException;
@@ -18,6 +19,7 @@ import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.table.PartIndex;
+import io.millrace.storage.table.TableStorage;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Gatherers;
@@ -63,7 +66,9 @@ final class MergePublisher {
      *
      * @throws SourcesGoneException nothing was committed
      */
-    void replace(String token, List<PartFact> sources, Optional<PartFact> result, Runnable confirmation) {
+    void replace(String token, List<PartFact> sources, Optional<PartFact> result, boolean hasMutations,
+            Runnable confirmation) {
+        String partition = sources.getFirst().tablePartition();
         List<PartId> prepared = ids(result.stream().toList());
         LogEntry entry = result.isPresent()
                 ? new LogEntry.PartsReplaced(token, replica.replica(), ids(sources), result.get())
@@ -72,7 +77,8 @@ final class MergePublisher {
         try {
             context.reach(MergeFailpoints.AFTER_WRITE);
             logIndex = repeat(() -> {
-                Map<String, Integer> versions = catchUp(partitionsOf(sources)); // step 2
+                Map<String, Integer> versions = catchUp(
+                        hasMutations ? List.of(partition, TableStorage.MUTATIONS) : List.of(partition)); // step 2
                 requireNeighbours(replica.storage().index(), sources);
                 confirmation.run();
                 context.reach(MergeFailpoints.AFTER_CHECK);
@@ -143,6 +149,27 @@ final class MergePublisher {
                 versions); // step 2
         logIndex.ifPresent(this::awaitVisible);
         return logIndex.map(_ -> parts);
+    }
+
+    /** Logs the event, if any. Between the decision and the entry, no mutation is submitted, killed or applied by a merge. */
+    OptionalLong decide(Supplier<Optional<MutationEvent>> decision) {
+        OptionalLong logIndex = repeat(() -> {
+            Map<String, Integer> versions = catchUp(List.of(TableStorage.MUTATIONS));
+            Optional<LogEntry> entry = decision.get().map(this::entryOf);
+            return entry.isEmpty() ? Optional.of(OptionalLong.empty())
+                    : append(entry.get(), versions).map(OptionalLong::of);
+        });
+        logIndex.ifPresent(this::awaitVisible);
+        return logIndex;
+    }
+
+    /** Logs an event that is true whatever other replicas do meanwhile. */
+    void report(MutationEvent event) {
+        awaitVisible(repeat(() -> append(entryOf(event), Map.of())));
+    }
+
+    private LogEntry entryOf(MutationEvent event) {
+        return new LogEntry.MutationChanged("mutation-" + context.replicas().partIds().get(), replica.replica(), event);
     }
 
     void raiseStructureVersions() {

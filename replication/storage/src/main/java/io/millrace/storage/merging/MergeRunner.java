@@ -9,6 +9,7 @@ import io.millrace.storage.merge.MergeProgress;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.MergeSettings;
+import io.millrace.storage.merge.Mutator;
 import io.millrace.storage.merge.PartMerger;
 import io.millrace.storage.merge.SortedRows;
 import io.millrace.storage.part.TableLayout;
@@ -41,7 +42,7 @@ final class MergeRunner {
         COMMITTED,
         /** A source is being merged here, or is not on enough replicas yet. */
         NOT_NOW,
-        /** Another merge or a drop took a source. */
+        /** Another merge or a drop took a source, or a mutation was killed. */
         OVERTAKEN
     }
 
@@ -64,6 +65,11 @@ final class MergeRunner {
         @Override
         public MergeSettings settings() {
             return base.settings();
+        }
+
+        @Override
+        public Mutator mutator() {
+            return base.mutator();
         }
 
         @Override
@@ -94,6 +100,16 @@ final class MergeRunner {
     }
 
     Outcome run(RunningMerge.Reason reason, List<PartId> sources, MergeRecipe recipe, Allowance allowance) {
+        return run(reason, sources, recipe, Long.MAX_VALUE, allowance);
+    }
+
+    /** Rewrites one part, with the mutations that it lacks up to this one. */
+    Outcome mutate(PartId part, long lastMutationId, Allowance allowance) {
+        return run(RunningMerge.Reason.MUTATION, List.of(part), recipes.get(), lastMutationId, allowance);
+    }
+
+    private Outcome run(RunningMerge.Reason reason, List<PartId> sources, MergeRecipe recipe, long lastMutationId,
+            Allowance allowance) {
         if (!claims.claim(sources)) {
             return Outcome.NOT_NOW;
         }
@@ -105,9 +121,13 @@ final class MergeRunner {
                     ? index.wholeCover(sources.getFirst()).stream().map(PartRecord::partId).toList()
                     : sources;
             try (PartSnapshot held = index.snapshotOf(read).orElse(null)) {
-                Job job = new Job(reason, facts, recipe, allowance);
-                if (held == null || read.isEmpty()
-                        || (reason != RunningMerge.Reason.REPAIR && !secondCopy.await(sources, job::checkpoint))) {
+                if (held == null || read.isEmpty()) {
+                    return Outcome.NOT_NOW;
+                }
+                // A repair makes the missing part again. Later mutations could fail it.
+                long lastId = reason == RunningMerge.Reason.REPAIR ? facts.getFirst().mutatedUpTo() : lastMutationId;
+                Job job = new Job(reason, facts, new MutatingRecipe(recipe, index, held.parts(), lastId), allowance);
+                if (reason != RunningMerge.Reason.REPAIR && !secondCopy.await(sources, job::checkpoint)) {
                     return Outcome.NOT_NOW;
                 }
                 job.run(held.parts());
@@ -124,13 +144,13 @@ final class MergeRunner {
     private final class Job {
         private final RunningMerge.Reason reason;
         private final List<PartFact> sources;
-        private final MergeRecipe recipe;
+        private final MutatingRecipe recipe;
         private final Allowance allowance;
         private final MergeProgress progress = new MergeProgress();
         private final String token = "merge-" + context.replicas().partIds().get();
         private Deadline stretch = context.deadline(STRETCH);
 
-        Job(RunningMerge.Reason reason, List<PartFact> sources, MergeRecipe recipe, Allowance allowance) {
+        Job(RunningMerge.Reason reason, List<PartFact> sources, MutatingRecipe recipe, Allowance allowance) {
             this.reason = reason;
             this.sources = sources;
             this.recipe = recipe;
@@ -153,7 +173,7 @@ final class MergeRunner {
                 context.reach(MergeFailpoints.BEFORE_WRITE);
                 Optional<PartFact> result = reason == RunningMerge.Reason.REPAIR ? writeInRounds(parts) : write(parts); // step 1
                 new MergePublisher(context, replica, PUBLISH_TIMEOUT, this::requireRunning).replace(token, sources,
-                        result, recipe::confirm);
+                        result, recipe.hasMutations(), recipe::confirm);
                 committed = result;
             } catch (RuntimeException e) {
                 failure = Optional.of(e);
@@ -169,7 +189,7 @@ final class MergeRunner {
             Optional<StoredPart> result = new PartMerger(recipe, allowance, progress, this::checkpoint)
                     .merge(context.replicas().store(), token, context.replicas().partIds().get(), parts);
             result.ifPresent(part -> replica.storage().adopt(part, token));
-            return result.map(StoredPart::fact);
+            return result.map(part -> part.fact().advancedTo(recipe.dataVersion()));
         }
 
         /** After a chain of merges there may be more stand-ins than fit into memory at once. Interim results are never committed. */
@@ -204,7 +224,7 @@ final class MergeRunner {
             return new PartFact(part.partId(), part.tablePartition(), part.rowCount(), part.sizeBytes(),
                     part.contentChecksum(), part.fileChecksum(), part.level(),
                     sources.getFirst().minBlock(), sources.getLast().maxBlock(), part.schemaVersion(),
-                    part.sourceRanges());
+                    part.sourceRanges()).advancedTo(part.dataVersion());
         }
 
         private void requireRunning() {
@@ -216,6 +236,7 @@ final class MergeRunner {
             requireRunning();
             if (stretch.isPassed()) {
                 MergePublisher.requireNeighbours(index, sources); // only to give up early
+                recipe.requireNotKilled();
                 if (reason == RunningMerge.Reason.BACKGROUND && context.load().isHeavy(context.nowNs())
                         && index.mostPartsInPartition() < URGENT_PARTS) {
                     context.sleep(REST);

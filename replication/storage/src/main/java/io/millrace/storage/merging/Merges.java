@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,7 +34,8 @@ public final class Merges implements AutoCloseable {
         this.context = new MergeContext(replicas, limits, memory,
                 new ClusterLevel(replicas.znodes(), replicas.members()),
                 new MergeAgenda(replicas.ticker(), replicas.threads().newBell()), new MergeHistory(),
-                new InsertLoad(replicas.ticker().nanoTime()), new MergeMemory(limits));
+                new InsertLoad(replicas.ticker().nanoTime()), new Semaphore(Math.max(1, limits.threadCount() - 1)),
+                new MergeMemory(limits));
         threads.add(replicas.store().deletion().start(replicas.threads(), replicas.faults()));
         for (int i = 0; i < limits.threadCount(); i++) {
             threads.add(replicas.threads().start("merge-" + i, this::run));

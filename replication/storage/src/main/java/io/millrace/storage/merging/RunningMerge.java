@@ -20,6 +20,8 @@ public record RunningMerge(UUID tableId, Reason reason, List<PartFact> sources, 
         BACKGROUND,
         /** A caller, such as OPTIMIZE. */
         REQUESTED,
+        /** The one source lacks a mutation. */
+        MUTATION,
         /** No live replica has the part that the sources stand in for. */
         REPAIR
     }

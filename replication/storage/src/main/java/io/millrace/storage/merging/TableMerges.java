@@ -7,11 +7,13 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.table.TableStorage;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -36,6 +38,7 @@ public final class TableMerges implements AutoCloseable {
     private final MergeClaims claims = new MergeClaims();
     private final MergeRunner runner;
     private final MergeScheduler scheduler;
+    private final MutationScheduler mutations;
 
     TableMerges(MergeContext context, TableReplica replica, Supplier<MergeRecipe> recipe,
             Consumer<TableMerges> onClose) {
@@ -45,6 +48,9 @@ public final class TableMerges implements AutoCloseable {
         this.onClose = onClose;
         this.runner = new MergeRunner(context, replica, recipe, claims);
         this.scheduler = new MergeScheduler(context, replica, recipe, claims, runner);
+        this.mutations = new MutationScheduler(replica,
+                new MutationWork(context, replica, recipe, claims, runner, scheduler),
+                new MutationPurge(context, replica, claims));
     }
 
     /**
@@ -85,6 +91,10 @@ public final class TableMerges implements AutoCloseable {
     public List<PartFact> drop(Predicate<PartFact> which, Runnable confirmation, String reason, Duration timeout) {
         requireLevel();
         return publisher(timeout).drop(which, confirmation, reason);
+    }
+
+    public TableMutations mutations() {
+        return new TableMutations(context, replica, claims);
     }
 
     public PartDrops drops() {
@@ -148,6 +158,7 @@ public final class TableMerges implements AutoCloseable {
     /** Looks at all table partitions again. Call it when the merge settings have changed. */
     public void reconsider() {
         replica.storage().index().partitions().forEach(this::changed);
+        changed(TableStorage.MUTATIONS);
     }
 
     /** The number of active parts in the table partition that has most. Cheap enough to ask before each insert. */
@@ -157,11 +168,16 @@ public final class TableMerges implements AutoCloseable {
 
     void changed(String partition) {
         context.load().add(replica.storage().takeInsertedBytes(), context.nowNs());
-        plan(partition, LOOK_DELAY);
+        plan(partition, partition.equals(TableStorage.MUTATIONS) ? Duration.ZERO : LOOK_DELAY);
+        if (mutations.hasWork()) {
+            plan(TableStorage.MUTATIONS, LOOK_DELAY);
+        }
     }
 
     void visit(String partition) {
-        scheduler.visit(partition).ifPresent(delay -> plan(partition, delay));
+        Optional<Duration> next = partition.equals(TableStorage.MUTATIONS) ? mutations.visit()
+                : scheduler.visit(partition);
+        next.ifPresent(delay -> plan(partition, delay));
     }
 
     private void plan(String partition, Duration delay) {

@@ -24,6 +24,20 @@
  * <li>Commit parts-dropped, expecting those versions. If one has moved, go back to step 1.</li>
  * </ol>
  *
+ * <h2>Steps of a mutation</h2>
+ * A mutation's id is its log index. It is <i>pending</i> for a part whose blocks and <i>data version</i> are all lower. Every merge and
+ * repair applies to each part that it reads the pending mutations, and gives the result their data version. So a row has each mutation
+ * once. Each replica stores the list of mutations with its part set. Mutations need format level 4.
+ * <ol>
+ * <li>Log the mutation.</li>
+ * <li>The executor of a table partition searches each part for rows to change.</li>
+ * <li>If there are some, it merges that part alone. If not, it logs the part's new data version. A failure is logged and retried.</li>
+ * <li>Each replica waits until the mutation is pending for no part and no stand-in, and then until the old files are deleted.</li>
+ * <li>It logs that. The mutation is done when all replicas have. Only then can it leave the list.</li>
+ * </ol>
+ * A kill logs the blocks that have not had the mutation, so a repair still applies it to the others. Kills, and merges that apply
+ * a mutation, expect the version of {@code <table>/structure/_mutations}: no merge applies a mutation after its kill.
+ *
  * <h2>Guarantees</h2>
  * A part leaves the set once: of two merges or drops that want it, one commits. Only the structure version ensures this; the choice of
  * the executor just saves work. A replica deletes a source only when it has the result, so rows stay on every disk that showed them.

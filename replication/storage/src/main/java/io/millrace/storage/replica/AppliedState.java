@@ -1,5 +1,6 @@
 package io.millrace.storage.replica;
 
+import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.storage.store.MetaSpace;
 import io.millrace.storage.store.PartRecord;
@@ -67,11 +68,13 @@ final class AppliedState {
         Progress at = progress;
 
         List<PartRecord> parts = storage.partSet();
+        MutationList mutations = storage.index().mutations();
         if (storage.index().changeCount() != before) {
             return Optional.empty();
         }
         return Optional
-                .of(new TableState(at.appliedIndex(), at.stateHash(), parts.stream().map(PartRecord::encode).toList()));
+                .of(new TableState(at.appliedIndex(), at.stateHash(), parts.stream().map(PartRecord::encode).toList(),
+                        mutations));
     }
 
     /** The table is dropped: its progress goes. */

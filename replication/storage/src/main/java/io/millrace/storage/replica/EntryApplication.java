@@ -2,11 +2,14 @@ package io.millrace.storage.replica;
 
 import io.millrace.coordination.log.IndexedEntry;
 import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.log.MutationEvent;
+import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.table.PartSetChange;
 import io.millrace.storage.table.TableStorage;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,11 +27,15 @@ final class EntryApplication {
     private final Map<PartId, Added> added = new LinkedHashMap<>();
     private final Set<PartId> removed = new LinkedHashSet<>();
     private Progress progress;
+    private MutationList mutations;
+    /** Data versions that the entries have raised. */
+    private final Map<PartId, Long> advanced = new HashMap<>();
 
     EntryApplication(TableStorage storage, Progress before) {
         this.storage = storage;
         this.change = storage.change();
         this.progress = before;
+        this.mutations = storage.index().mutations();
     }
 
     /** The next entry, in the order of the log. */
@@ -39,6 +46,7 @@ final class EntryApplication {
             case LogEntry.PartsReplaced e -> replace(e, indexed.loggedAtMs());
             case LogEntry.PartsDropped e -> removeAll(e.parts());
             case LogEntry.PartLost e -> removeAll(List.of(e.part()));
+            case LogEntry.MutationChanged e -> changeMutations(e, indexed);
             case LogEntry.SchemaChanged e -> {
                 // The schema comes with DDL, which is ordered by its own log; here it only takes its place.
             }
@@ -61,9 +69,32 @@ final class EntryApplication {
         List<PartFact> sources = entry.sources().stream().flatMap(id -> find(id).stream()).toList();
         if (sources.size() == entry.sources().size()) {
             change.replace(entry.sources(), entry.result(), entry.replica());
+            // A mutation that was found to change no source while they were merged must not become pending again.
+            advance(entry.result().partId(), sources.stream().mapToLong(this::dataVersion).min().orElseThrow());
             sources.forEach(this::countOut);
             countIn(entry.result(), entry.replica(), loggedAtMs);
         }
+    }
+
+    private void changeMutations(LogEntry.MutationChanged entry, IndexedEntry indexed) {
+        if (entry.event() instanceof MutationEvent.Unchanged unchanged) {
+            unchanged.parts()
+                    .stream()
+                    .filter(id -> find(id).isPresent())
+                    .forEach(id -> advance(id, unchanged.dataVersion()));
+        } else {
+            mutations = mutations.after(entry, indexed.index(), indexed.loggedAtMs());
+            change.setMutations(mutations);
+        }
+    }
+
+    private void advance(PartId part, long dataVersion) {
+        change.advance(part, dataVersion);
+        advanced.merge(part, dataVersion, Math::max);
+    }
+
+    private long dataVersion(PartFact part) {
+        return Math.max(part.dataVersion(), advanced.getOrDefault(part.partId(), 0L));
     }
 
     private void removeAll(List<PartId> parts) {

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,8 @@ final class FetchQueue implements AutoCloseable {
     private final Map<PartId, Fetch> queue = new LinkedHashMap<>();
     /** Those that no thread holds, by the time of their next try. */
     private final NavigableSet<Fetch> waiting = new TreeSet<>(Fetch.BY_NEXT_TRY);
+    /** Those that a thread holds, wanted or not. */
+    private final List<Fetch> underWay = new ArrayList<>();
     private long addedCount;
     private final List<Task> threads = new ArrayList<>();
     private final Bell work;
@@ -114,6 +117,14 @@ final class FetchQueue implements AutoCloseable {
         return Optional.ofNullable(queue.get(part));
     }
 
+    /** The parts of a table of which some bytes may have been received. */
+    synchronized List<PartId> begun(TableReplica table) {
+        return Stream.concat(underWay.stream(), waiting.stream())
+                .filter(fetch -> fetch.table() == table)
+                .map(fetch -> fetch.part().partId())
+                .toList();
+    }
+
     Peers peers() {
         return peers;
     }
@@ -137,6 +148,9 @@ final class FetchQueue implements AutoCloseable {
                 LOG.error("Fetching part {} failed unexpectedly; it stays queued", fetch.part().partId(), e);
                 retryLater(fetch, String.valueOf(e));
             }
+            synchronized (this) {
+                underWay.remove(fetch);
+            }
         }
     }
 
@@ -151,6 +165,7 @@ final class FetchQueue implements AutoCloseable {
                     Fetch fetch = waiting.first();
                     if (fetch.isDue(nowNs)) {
                         waiting.remove(fetch);
+                        underWay.add(fetch);
                         fetch.become(FetchState.FETCHING);
                         return fetch;
                     }

@@ -1,11 +1,13 @@
 package io.millrace.storage.replica;
 
+import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
 import io.millrace.storage.transfer.RefusedException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -85,5 +87,13 @@ public final class ReplicaChanges {
             LOG.debug("Replica {} cannot list its parts of {}: {}", other, replica.path(), e.getMessage());
             return Set.of();
         }
+    }
+
+    /** The other parts of the table that have bytes on this disk: prepared, being fetched, or removed and not deleted yet. */
+    public Set<PartId> filesOutside(List<PartFact> parts) {
+        Set<PartId> files = new HashSet<>(fetches.begun(replica)); // first, because a fetch ends in the store
+        files.addAll(context.store().heldParts(replica.tableId()));
+        parts.forEach(part -> files.remove(part.partId()));
+        return files;
     }
 }

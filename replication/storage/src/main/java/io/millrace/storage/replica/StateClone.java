@@ -1,8 +1,10 @@
 package io.millrace.storage.replica;
 
 import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.store.PartState;
 import io.millrace.storage.table.PartSetChange;
 import io.millrace.storage.transfer.TableState;
 import java.util.HashMap;
@@ -54,7 +56,15 @@ final class StateClone {
             return new Outcome.NotNow("the peer's state at " + peer.appliedIndex() + " has hash " + next.stateHash()
                     + ", it says " + peer.stateHash());
         }
-        PartSetChange change = state.change().reset(List.copyOf(wanted.values()), peer.appliedIndex(), table.replica());
+        PartSetChange change = state.change().setMutations(peer.mutations());
+        if (hasMissedMutation(table, peer.mutations())) {
+            // Stand-ins could show deleted rows, and a repair would bring them back.
+            state.partSet()
+                    .stream()
+                    .filter(mine -> mine.state() == PartState.KNOWN || !wanted.containsKey(mine.partId()))
+                    .forEach(mine -> change.remove(mine.partId()));
+        }
+        change.reset(List.copyOf(wanted.values()), peer.appliedIndex(), table.replica());
         List<PartId> gone = state.partSet()
                 .stream()
                 .map(PartRecord::partId)
@@ -66,5 +76,16 @@ final class StateClone {
         failpoints.reach(ReplicaFailpoints.AFTER_CLONE);
         gone.forEach(part -> fetches.remove(table, part)); // not before: until now they were wanted
         return new Outcome.Taken(peer.appliedIndex(), wanted.size());
+    }
+
+    /** Whether the others have forgotten a mutation without waiting for this replica: it was removed, or has an old disk. */
+    private boolean hasMissedMutation(TableReplica table, MutationList later) {
+        return (later.lastForgottenId() > 0 && later.lastForgottenId() > state.progress().appliedIndex()) || table
+                .storage()
+                .index()
+                .mutations()
+                .unfinished()
+                .stream()
+                .anyMatch(mine -> !mine.purgedBy().contains(table.replica()) && later.find(mine.id()).isEmpty());
     }
 }

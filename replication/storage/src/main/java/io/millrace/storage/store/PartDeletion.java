@@ -10,6 +10,8 @@ import io.millrace.storage.medium.PartDirectory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -102,6 +104,15 @@ public final class PartDeletion {
             LOG.debug("parts {}: bytes deleted", parts);
         } finally {
             store.exit();
+        }
+    }
+
+    /** Deletes the quarantined files of parts that have left their tables. */
+    public void clearQuarantine() {
+        Set<PartId> files = new TreeSet<>(store.inside(() -> store.medium().list(PartDirectory.QUARANTINE)));
+        if (!files.isEmpty()) {
+            store.records().forEach(record -> files.remove(record.partId()));
+            files.forEach(store::discardQuarantined);
         }
     }
 }

@@ -24,7 +24,9 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
     /** Written whenever it can hold the record, because older releases read no other. */
     private static final int FIRST_VERSION = 1;
     /** Adds the lineage and the state STAND_IN. */
-    private static final int VERSION = 2;
+    private static final int SECOND_VERSION = 2;
+    /** Adds the data version. Written only for a part that has one. */
+    private static final int VERSION = 3;
 
     /** Of a part that was not made of others. */
     public PartRecord(UUID tableId, PartFact fact, PartState state, String token, String origin, long changedAtMs) {
@@ -48,6 +50,10 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
         return new PartRecord(tableId, fact, state, token, origin, changedAtMs, next);
     }
 
+    public PartRecord advancedTo(long dataVersion) {
+        return new PartRecord(tableId, fact.advancedTo(dataVersion), state, token, origin, changedAtMs, lineage);
+    }
+
     public PartId partId() {
         return fact.partId();
     }
@@ -57,7 +63,8 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
         ByteWriter out = new ByteWriter(256);
         out.i32(MAGIC);
         boolean isFirstVersion = state != PartState.STAND_IN && lineage == lineageOf(partId());
-        out.u16(isFirstVersion ? FIRST_VERSION : VERSION);
+        int version = fact.dataVersion() != 0 ? VERSION : isFirstVersion ? FIRST_VERSION : SECOND_VERSION;
+        out.u16(version);
         out.i64(tableId.getMostSignificantBits());
         out.i64(tableId.getLeastSignificantBits());
         out.u8(state.code());
@@ -77,8 +84,11 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
         out.i64(fact.maxBlock());
         out.i32(fact.schemaVersion());
         ManifestCodec.sourceRanges(fact.sourceRanges(), out);
-        if (!isFirstVersion) {
+        if (version > FIRST_VERSION) {
             out.i64(lineage);
+        }
+        if (version > SECOND_VERSION) {
+            out.i64(fact.dataVersion());
         }
         CRC32C crc = new CRC32C();
         crc.update(out.bytes(), 0, out.length());
@@ -119,6 +129,9 @@ public record PartRecord(UUID tableId, PartFact fact, PartState state, String to
             throw new CorruptionException("part record is invalid: " + e.getMessage(), e);
         }
         long lineage = version == FIRST_VERSION ? lineageOf(fact.partId()) : in.i64();
+        if (version > SECOND_VERSION) {
+            fact = fact.advancedTo(in.i64());
+        }
         in.expectEnd();
         return new PartRecord(tableId, fact, state, token, origin, changedAtMs, lineage);
     }

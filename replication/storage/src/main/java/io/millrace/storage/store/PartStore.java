@@ -278,6 +278,11 @@ public final class PartStore implements AutoCloseable {
         return stored.containsKey(part);
     }
 
+    /** All parts of a table that are {@linkplain #isHeld held}. */
+    public List<PartId> heldParts(UUID tableId) {
+        return stored.values().stream().filter(part -> part.tableId().equals(tableId)).map(StoredPart::partId).toList();
+    }
+
     /**
      * Opens a recorded part, once, after a start; the caller gets one reference. Empty when the bytes are not here or damaged,
      * although the record says otherwise: they are put aside, and the part is to be fetched again.

@@ -55,6 +55,14 @@ final class PartCover {
         return part.withState(PartState.STAND_IN, part.changedAtMs());
     }
 
+    /** Raises the data version of a part that mutations leave as it is. */
+    void advance(PartId id, long dataVersion) {
+        PartRecord part = records.get(id);
+        if (part != null && part.fact().mutatedUpTo() < dataVersion) {
+            set(id, part.advancedTo(dataVersion));
+        }
+    }
+
     /** Makes a known part local. @return false if the part is not wanted */
     boolean arrive(PartId id, long nowMs) {
         PartRecord part = records.get(id);
@@ -96,6 +104,7 @@ final class PartCover {
         }
         for (PartRecord part : partSet) {
             add(part);
+            advance(part.partId(), part.fact().dataVersion());
             if (part.state() == PartState.KNOWN) {
                 PartPosition.within(spare, part.fact()).forEach(each -> set(each.partId(), asStandIn(each)));
             }

@@ -1,5 +1,7 @@
 package io.millrace.storage.table;
 
+import io.millrace.coordination.log.MutationList;
+import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +38,7 @@ public final class PartIndex {
     /** For each number of parts, how many table partitions have it. */
     private final NavigableMap<Integer, Integer> partitionsByParts = new TreeMap<>();
     private @Nullable PartSet shown;
+    private MutationList mutations = MutationList.NONE;
     private long rowCount;
     private long changeCount;
     private boolean isClosed;
@@ -43,10 +47,15 @@ public final class PartIndex {
 
     /** Removes, then adds, in one step. The caller holds references to all these parts. */
     void change(Collection<PartId> removed, Collection<Member> added) {
+        change(removed, added, mutations());
+    }
+
+    void change(Collection<PartId> removed, Collection<Member> added, MutationList nextMutations) {
         PartSet outdated;
         synchronized (this) {
             removed.forEach(this::remove);
             added.forEach(this::add);
+            mutations = nextMutations;
             changeCount++;
             outdated = shown;
             shown = null;
@@ -179,6 +188,16 @@ public final class PartIndex {
     /** The number of parts of the set in the table partition that has most. Cheap enough to ask before each insert. */
     public synchronized int mostPartsInPartition() {
         return partitionsByParts.isEmpty() ? 0 : partitionsByParts.lastKey();
+    }
+
+    /** They change in one step with the parts. Ask after taking a snapshot, to get all that its parts lack. */
+    public synchronized MutationList mutations() {
+        return mutations;
+    }
+
+    /** The parts of the set, then the stand-ins. */
+    public synchronized List<PartFact> partsAndStandIns() {
+        return Stream.concat(partSet.values().stream(), standIns.values().stream()).map(PartRecord::fact).toList();
     }
 
     /** Rises with every change. */

@@ -1,5 +1,6 @@
 package io.millrace.storage.table;
 
+import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.store.MetaSpace;
@@ -27,6 +28,10 @@ public final class PartSetChange {
     record Remove(PartId part) implements Op {}
 
     record Lose(StoredPart part) implements Op {}
+
+    record Advance(PartId part, long dataVersion) implements Op {}
+
+    record SetMutations(MutationList mutations) implements Op {}
 
     private final TableStorage table;
     private final List<Op> ops = new ArrayList<>();
@@ -81,6 +86,18 @@ public final class PartSetChange {
     /** A local part is damaged: it is known from now on. A damaged stand-in is removed. Other parts are ignored. */
     public PartSetChange lose(StoredPart part) {
         ops.add(new Lose(part));
+        return this;
+    }
+
+    /** The log says that no mutation up to this data version changes the part. */
+    public PartSetChange advance(PartId part, long dataVersion) {
+        ops.add(new Advance(part, dataVersion));
+        return this;
+    }
+
+    /** The table's mutations from now on. */
+    public PartSetChange setMutations(MutationList mutations) {
+        ops.add(new SetMutations(mutations));
         return this;
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.storage.table;
 
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.store.PartRecord;
@@ -30,6 +31,7 @@ final class PartSetCommit {
     private final Map<PartId, StoredPart> came = new HashMap<>();
     /** Bytes that are no longer wanted. */
     private final List<StoredPart> gone = new ArrayList<>();
+    private MutationList mutations;
 
     PartSetCommit(TableStorage table, PartStore store, PartCover cover, Map<PartId, TableStorage.Prepared> prepared,
             long nowMs) {
@@ -38,6 +40,7 @@ final class PartSetCommit {
         this.cover = cover;
         this.prepared = prepared;
         this.nowMs = nowMs;
+        this.mutations = table.index().mutations();
     }
 
     /** Returns the table partitions that have changed. */
@@ -63,6 +66,7 @@ final class PartSetCommit {
     private List<PartCover.Difference> write(List<PartSetChange.Op> ops, StoreBatch batch) {
         try {
             ops.forEach(this::apply);
+            table.record(mutations, batch);
             List<PartCover.Difference> differences = cover.differences();
             for (PartCover.Difference each : differences) {
                 if (each.after() == null) {
@@ -94,6 +98,8 @@ final class PartSetCommit {
             case PartSetChange.Replace replace ->
                 cover.replace(replace.sources(), admit(replace.result(), replace.origin()));
             case PartSetChange.Reset reset -> reset(reset);
+            case PartSetChange.Advance advance -> cover.advance(advance.part(), advance.dataVersion());
+            case PartSetChange.SetMutations set -> mutations = set.mutations();
             case PartSetChange.Remove remove -> cover.remove(remove.part());
             case PartSetChange.Arrive(StoredPart part) -> {
                 if (cover.arrive(part.partId(), nowMs)) {
@@ -148,6 +154,6 @@ final class PartSetCommit {
             }
             table.damaged().changed(each);
         }
-        table.index().change(differences.stream().map(PartCover.Difference::part).toList(), members);
+        table.index().change(differences.stream().map(PartCover.Difference::part).toList(), members, mutations);
     }
 }

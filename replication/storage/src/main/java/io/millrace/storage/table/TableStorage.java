@@ -1,6 +1,7 @@
 package io.millrace.storage.table;
 
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.part.PartSpec;
@@ -40,6 +41,9 @@ import org.slf4j.LoggerFactory;
 public final class TableStorage implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TableStorage.class);
     private static final SecureRandom RANDOM = new SecureRandom();
+    /** Stands for the mutations where a table partition is expected. It is not the id of any. */
+    public static final String MUTATIONS = "_mutations";
+    private static final String MUTATION_SPACE = "mutations";
 
     private final PartStore store;
     private final UUID tableId;
@@ -88,6 +92,10 @@ public final class TableStorage implements AutoCloseable {
     private void load() {
         try {
             store.records(tableId).forEach(this::load);
+            byte[] mutations = store.space(MUTATION_SPACE).get(tableId.toString());
+            if (mutations != null) {
+                index.change(List.of(), List.of(), MutationList.decode(mutations));
+            }
         } catch (RuntimeException e) {
             close(); // whoever tries again must not find parts that seem to be in use
             throw e;
@@ -263,14 +271,29 @@ public final class TableStorage implements AutoCloseable {
         }
         try {
             new PartSetCommit(this, store, cover, prepared, clock.millis()).run(ops, batch).forEach(listener);
+            if (ops.stream().anyMatch(PartSetChange.SetMutations.class::isInstance)) {
+                listener.accept(MUTATIONS);
+            }
         } finally {
             isChanging.set(false);
         }
     }
 
+    /** Adds the mutations to the batch, if they have changed. */
+    void record(MutationList next, StoreBatch batch) {
+        if (next.equals(index.mutations())) {
+            return;
+        }
+        if (next.equals(MutationList.NONE)) {
+            batch.delete(store.space(MUTATION_SPACE), tableId.toString());
+        } else {
+            batch.put(store.space(MUTATION_SPACE), tableId.toString(), next.encode());
+        }
+    }
+
     // ---- anybody ----
 
-    /** Sets the one listener that is told each table partition whose parts have changed. It must not block. */
+    /** Sets the one listener that is told each table partition whose parts have changed, or {@link #MUTATIONS}. It must not block. */
     public void onChange(Consumer<String> partitionListener) {
         listener = partitionListener;
     }
@@ -317,7 +340,7 @@ public final class TableStorage implements AutoCloseable {
      */
     public void drop() {
         discard(List.copyOf(prepared.keySet()));
-        PartSetChange change = change();
+        PartSetChange change = change().setMutations(MutationList.NONE);
         partSet().forEach(part -> change.remove(part.partId()));
         change.commit();
         close();

@@ -1,5 +1,6 @@
 package io.millrace.storage.transfer;
 
+import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.IncomingFile;
 import java.io.BufferedInputStream;
@@ -107,6 +108,8 @@ public final class TransferClient implements PartTransfers {
             long appliedIndex = payload.getLong();
             int count = payload.getInt();
             String hash = Frames.text(payload);
+            byte[] mutations = new byte[payload.remaining()];
+            payload.get(mutations);
             List<byte[]> parts = new ArrayList<>();
             for (int i = 0; i < count; i++) {
                 ByteBuffer part = Frames.receive(in, Frames.STATE_PART);
@@ -114,7 +117,7 @@ public final class TransferClient implements PartTransfers {
                 part.get(bytes);
                 parts.add(bytes);
             }
-            return new TableState(appliedIndex, hash, parts);
+            return new TableState(appliedIndex, hash, parts, MutationList.decode(mutations));
         });
     }
 }

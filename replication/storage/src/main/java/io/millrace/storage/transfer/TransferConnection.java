@@ -240,11 +240,13 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
         TableState state = found.get();
         byte[] hash = Frames.utf8(state.stateHash());
-        ByteBuf header = frame(ctx, Frames.STATE, 8 + 4 + 2 + hash.length);
+        byte[] mutations = state.mutations().encode();
+        ByteBuf header = frame(ctx, Frames.STATE, 8 + 4 + 2 + hash.length + mutations.length);
         header.writeLong(state.appliedIndex())
                 .writeInt(state.parts().size())
                 .writeShort(hash.length)
-                .writeBytes(hash);
+                .writeBytes(hash)
+                .writeBytes(mutations);
         ctx.write(header);
         for (byte[] part : state.parts()) {
             ctx.write(frame(ctx, Frames.STATE_PART, part.length).writeBytes(part));

@@ -14,6 +14,7 @@ import io.millrace.sql.settings.Settings;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.MergeSettings;
+import io.millrace.storage.merge.Mutator;
 import io.millrace.storage.merge.SortedRows;
 import io.millrace.storage.merging.TableMerges;
 import io.millrace.storage.part.TableLayout;
@@ -104,6 +105,11 @@ final class ExpiringTable {
         @Override
         public MergeSettings settings() {
             return plain.settings();
+        }
+
+        @Override
+        public Mutator mutator() {
+            return plain.mutator();
         }
 
         @Override
