@@ -192,6 +192,11 @@ public final class KafkaTableConsumer implements AutoCloseable {
         setup.pauses().pauseAll(true);
     }
 
+    /** Pauses what is paused in the consumers that these replace. */
+    public void pauseLike(KafkaTableConsumer previous) {
+        setup.pauses().copyFrom(previous.setup.pauses());
+    }
+
     public void resume() {
         setup.pauses().pauseAll(false);
     }

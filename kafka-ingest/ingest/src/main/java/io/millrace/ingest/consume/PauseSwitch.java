@@ -28,4 +28,9 @@ final class PauseSwitch {
     boolean isPaused(TopicPartition partition) {
         return everything || partitions.contains(partition);
     }
+
+    void copyFrom(PauseSwitch other) {
+        everything = other.everything;
+        partitions.addAll(other.partitions);
+    }
 }

@@ -14,15 +14,16 @@ final class Alteration {
             case AlterAction.AddColumn a -> ColumnAlteration.addColumn(table, a);
             case AlterAction.ModifyQuery a -> ClauseAlteration.modifyQuery(table, a.query());
             case AlterAction.CommentColumn a -> ColumnAlteration.commentColumn(table, a);
-            case AlterAction.DropColumn a -> throw unsupported("DROP COLUMN");
+            case AlterAction.DropColumn a -> ColumnAlteration.dropColumn(table, a);
             case AlterAction.ClearColumn a -> throw unsupported("CLEAR COLUMN");
             case AlterAction.ModifyColumn a -> ColumnAlteration.modifyColumn(table, a);
             case AlterAction.RemoveColumnProperty a -> ColumnAlteration.removeProperty(table, a);
-            case AlterAction.RenameColumn a -> throw unsupported("RENAME COLUMN");
-            case AlterAction.ModifySetting a -> throw unsupported("MODIFY SETTING");
-            case AlterAction.ResetSetting a -> throw unsupported("RESET SETTING");
-            case AlterAction.ModifyComment a -> throw unsupported("MODIFY COMMENT");
-            case AlterAction.ModifyOrderBy a -> throw unsupported("MODIFY ORDER BY");
+            case AlterAction.RenameColumn a -> ColumnAlteration.renameColumn(table, a);
+            case AlterAction.ModifySetting a -> ClauseAlteration.modifySettings(table, a.settings());
+            case AlterAction.ResetSetting a -> ClauseAlteration.resetSettings(table, a.names());
+            case AlterAction.ModifyComment a ->
+                TableEdits.withComment(table, a.comment().isEmpty() ? null : a.comment());
+            case AlterAction.ModifyOrderBy a -> ClauseAlteration.modifyOrderBy(table, a.expression());
             case AlterAction.ModifyTtl a -> ClauseAlteration.withTtl(table, a.ttl());
             case AlterAction.RemoveTtl a -> ClauseAlteration.removeTtl(table);
             case AlterAction.MaterializeTtl _,AlterAction.DropPart _,AlterAction.DropPartition _,AlterAction.OnPartition _ ->

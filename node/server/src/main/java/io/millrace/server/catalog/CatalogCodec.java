@@ -7,6 +7,7 @@ import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,9 +22,12 @@ import java.util.UUID;
  * {"format": 1, "ddlIndex": 7, "formatLevel": 2, "databases": [{"name": "default", "uuid": "…", "tables": [
  *   {"create": "CREATE TABLE …", "columnIds": {"a": 1}, "nextColumnId": 2, "schemaVersion": 0, "detached": false}]}]}
  * </pre>
+ *
+ * Format 2 adds {@code "typeChanges"} to a table. It is written only when needed.
  */
 public final class CatalogCodec {
     private static final int FORMAT = 1;
+    private static final int SECOND_FORMAT = 2;
 
     private CatalogCodec() {}
 
@@ -34,7 +38,7 @@ public final class CatalogCodec {
                     .with("uuid", database.uuid().toString())
                     .withObjects("tables", database.tables().values().stream().map(CatalogCodec::encode).toList()));
         }
-        return new Fields().with("format", FORMAT)
+        return new Fields().with("format", needsSecondFormat(catalog) ? SECOND_FORMAT : FORMAT)
                 .with("ddlIndex", catalog.ddlIndex())
                 .with("formatLevel", catalog.formatLevel())
                 .withObjects("databases", databases)
@@ -48,19 +52,25 @@ public final class CatalogCodec {
         }
         Fields ids = new Fields();
         table.columns().forEach(column -> ids.with(column.name(), column.id()));
-        return new Fields().with("create", SqlText.format(table.create()))
+        Fields fields = new Fields().with("create", SqlText.format(table.create()))
                 .with("columnIds", ids)
                 .with("nextColumnId", table.nextColumnId())
                 .with("schemaVersion", table.schemaVersion())
                 .with("detached", table.isDetached());
+        List<Fields> changes = table.columns()
+                .stream()
+                .flatMap(column -> column.typeChanges().stream().map(change -> encodeChange(column.id(), change)))
+                .toList();
+        return changes.isEmpty() ? fields : fields.withObjects("typeChanges", changes);
     }
 
     /** @throws CorruptionException when the bytes are not a catalog of this format */
     public static Catalog decode(byte[] bytes) {
         try {
             Fields root = Fields.ofJson(new String(bytes, StandardCharsets.UTF_8));
-            if (root.longValue("format") != FORMAT) {
-                throw new CorruptionException("format " + root.longValue("format") + ", expected " + FORMAT);
+            if (root.longValue("format") != FORMAT && root.longValue("format") != SECOND_FORMAT) {
+                throw new CorruptionException(
+                        "format " + root.longValue("format") + ", expected " + FORMAT + " or " + SECOND_FORMAT);
             }
             Map<String, DatabaseEntry> databases = new TreeMap<>();
             for (Fields database : root.objects("databases")) {
@@ -102,9 +112,36 @@ public final class CatalogCodec {
             if (!ids.has(column.name())) {
                 throw new CorruptionException("no id for column " + column.name() + " of " + fresh.name());
             }
-            columns.add(new CatalogColumn(ids.intValue(column.name()), column.declaredType(), column.written()));
+            int id = ids.intValue(column.name());
+            columns.add(new CatalogColumn(id, column.declaredType(), column.written(), typeChanges(fields, id)));
         }
         return new TableEntry(create, fresh.kind(), columns, fields.intValue("nextColumnId"),
                 fields.intValue("schemaVersion"), fields.booleanValue("detached"));
+    }
+
+    private static Fields encodeChange(int columnId, TypeChange change) {
+        Fields fields = new Fields().with("columnId", columnId)
+                .with("schemaVersion", change.schemaVersion())
+                .with("type", change.type().text())
+                .with("keepsValues", change.keepsValues());
+        return change.nullValue() == null ? fields : fields.with("nullValue", SqlText.format(change.nullValue()));
+    }
+
+    private static List<TypeChange> typeChanges(Fields table, int columnId) {
+        return !table.has("typeChanges") ? List.of()
+                : table.objects("typeChanges")
+                        .stream()
+                        .filter(change -> change.intValue("columnId") == columnId)
+                        .map(change -> new TypeChange(change.intValue("schemaVersion"),
+                                DataTypes.parse(change.string("type")),
+                                change.optionalString("nullValue").map(SqlParser::parseExpression).orElse(null),
+                                change.booleanValue("keepsValues")))
+                        .toList();
+    }
+
+    private static boolean needsSecondFormat(Catalog catalog) {
+        return catalog.tables()
+                .flatMap(table -> table.columns().stream())
+                .anyMatch(column -> !column.typeChanges().isEmpty());
     }
 }

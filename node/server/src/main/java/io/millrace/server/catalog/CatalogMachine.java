@@ -229,6 +229,7 @@ public final class CatalogMachine {
         if (after.equals(before)) {
             return unchanged(catalog);
         }
+        AlterRules.checkResult(before, after);
         return new CatalogStep(catalog.with(after), List.of(new Effect.Altered(before, after)));
     }
 }

@@ -138,6 +138,22 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
         return columns.stream().filter(c -> c.name().equals(columnName)).findFirst();
     }
 
+    public Optional<CatalogColumn> column(int id) {
+        return columns.stream().filter(c -> c.id() == id).findFirst();
+    }
+
+    /** Whether each column of an earlier entry is still there, with its name, type and default. */
+    public boolean keepsColumnsOf(TableEntry earlier) {
+        return earlier.columns.stream()
+                .allMatch(
+                        old -> column(old.id())
+                                .filter(now -> now.name().equals(old.name()) && now.type().equals(old.type())
+                                        && now.sinceVersion() == old.sinceVersion()
+                                        && now.written().defaultKind() == old.written().defaultKind() && Objects.equals(
+                                                now.written().defaultExpression(), old.written().defaultExpression()))
+                                .isPresent());
+    }
+
     TableEntry detached(boolean detached) {
         return new TableEntry(create, kind, columns, nextColumnId, schemaVersion, detached, unread);
     }

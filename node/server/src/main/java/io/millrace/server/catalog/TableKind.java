@@ -7,11 +7,11 @@ public enum TableKind {
     /** Parts in the store, replicated through the table's log. */
     MERGE_TREE(Feature.PARTS, Feature.SETTINGS, Feature.ADD_COLUMN),
     /** Rows in this node's memory. */
-    MEMORY,
+    MEMORY(Feature.ADD_COLUMN),
     /** Keeps nothing; views of it get every block. */
     NULL(Feature.ADD_COLUMN),
     /** A Kafka topic: read by consumers, written by a producer. */
-    KAFKA(Feature.STREAM, Feature.SETTINGS),
+    KAFKA(Feature.STREAM, Feature.SETTINGS, Feature.ADD_COLUMN),
     /** A stored query. */
     VIEW,
     /** A stored query that runs over every block inserted into its source, into a target. */
@@ -27,7 +27,7 @@ public enum TableKind {
         STREAM,
         /** Takes a SETTINGS clause. */
         SETTINGS,
-        /** Supports ALTER TABLE … ADD COLUMN. */
+        /** Supports ADD, DROP, RENAME and MODIFY COLUMN. */
         ADD_COLUMN
     }
 

@@ -13,7 +13,6 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
 import io.millrace.server.catalog.Catalog;
-import io.millrace.server.catalog.CatalogMachine;
 import io.millrace.server.catalog.CatalogStep;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
@@ -171,7 +170,7 @@ public final class DdlApplier implements Runnable {
         CatalogStep step;
         try {
             DdlStatement statement = (DdlStatement) SqlParser.parse(indexed.statement().statement()).statement();
-            step = CatalogMachine.apply(before.at(indexed.index()), statement);
+            step = new StatementTerms(indexed.statement().attributes()).apply(before.at(indexed.index()), statement);
         } catch (UserException e) {
             // Refused by every node alike; only the index moves.
             Catalog moved = before.at(indexed.index());

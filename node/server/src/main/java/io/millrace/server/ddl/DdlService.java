@@ -1,5 +1,6 @@
 package io.millrace.server.ddl;
 
+import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlResult;
 import io.millrace.coordination.ddl.LoggedStatement;
@@ -47,6 +48,8 @@ public final class DdlService {
     /** How often it is looked whether the nodes that have not answered are still there. */
     private static final Duration RECHECK = Duration.ofSeconds(1);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+    /** Of an ALTER that others keep overtaking. */
+    private static final int MAX_TRIES = 10;
 
     private final String node;
     private final DdlLog log;
@@ -86,16 +89,32 @@ public final class DdlService {
      */
     public DdlStatement execute(DdlStatement statement, String database, Duration timeout,
             Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf) {
+        for (int tries = 1;; tries++) {
+            try {
+                return executeOnce(statement, database, timeout, columnsOf);
+            } catch (UserException e) {
+                if (e.code() != ErrorCode.CANNOT_ASSIGN_ALTER || tries == MAX_TRIES) {
+                    throw e;
+                }
+                LOG.debug("The statement is checked again: {}", e.getMessage());
+            }
+        }
+    }
+
+    private DdlStatement executeOnce(DdlStatement statement, String database, Duration timeout,
+            Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf) {
         Catalog catalog = holder.catalog();
         // step 1
         DdlStatement complete = new Completion(catalog, database, UUID::randomUUID, types(columnsOf))
                 .complete(statement);
         CatalogStep step = CatalogMachine.propose(catalog, complete);
         Set<CompositeSyntax> syntax = CompositeSyntax.usedDuring(() -> host.check(catalog, step));
-        int formatLevel = level.require(complete, types(columnsOf), syntax);
+        int formatLevel = Math.max(level.require(complete, types(columnsOf), syntax), level.require(step));
+        StatementTerms terms = formatLevel >= FormatLevel.FOURTH ? StatementTerms.of(catalog, complete)
+                : StatementTerms.NONE;
         // step 2
         Deadline deadline = Deadline.after(ticker, timeout);
-        long index = append(SqlText.format(complete), formatLevel, deadline);
+        long index = append(SqlText.format(complete), terms, formatLevel, deadline);
         failpoints.reach(DdlFailpoints.AFTER_APPEND);
         applier.wake();
         // step 5
@@ -165,11 +184,11 @@ public final class DdlService {
         }
     }
 
-    private long append(String text, int formatLevel, Deadline deadline) {
+    private long append(String text, StatementTerms terms, int formatLevel, Deadline deadline) {
         try {
             failpoints.reach(DdlFailpoints.BEFORE_APPEND);
             return log.append(
-                    LoggedStatement.of(UUID.randomUUID().toString(), node, text, Map.of())
+                    LoggedStatement.of(UUID.randomUUID().toString(), node, text, terms.attributes())
                             .withFormatLevel(formatLevel),
                     deadline);
         } catch (SupersededException e) {

@@ -4,7 +4,10 @@ import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.NodeBehind;
+import io.millrace.server.catalog.CatalogStep;
 import io.millrace.server.catalog.ColumnTypes;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.catalog.TableKind;
 import io.millrace.sql.analysis.CompositeSyntax;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.values.error.ErrorCode;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Keeps statements out of the log that nodes of an older release cannot apply. Any thread. */
 final class LevelCheck {
@@ -29,7 +33,25 @@ final class LevelCheck {
      * @throws UserException SUPPORT_IS_DISABLED (344) naming the nodes that are behind
      */
     int require(DdlStatement statement, ColumnTypes types, Set<CompositeSyntax> syntax) {
-        Optional<LaterFeature> feature = LaterFeatures.highest(statement, types, syntax);
+        return require(LaterFeatures.highest(statement, types, syntax));
+    }
+
+    /** The same for what depends on the table and not on the text. */
+    int require(CatalogStep step) {
+        return require(step.effects().stream().flatMap(LevelCheck::featureOf).findFirst());
+    }
+
+    private static Stream<LaterFeature> featureOf(CatalogStep.Effect effect) {
+        if (effect instanceof CatalogStep.Effect.Altered(TableEntry before, TableEntry after)
+                && after.kind() != TableKind.MERGE_TREE && after.kind() != TableKind.NULL) {
+            boolean isNew = after.kind().isView() ? !after.columns().equals(before.columns())
+                    : after.nextColumnId() != before.nextColumnId();
+            return LaterFeature.newest(isNew, "Changing the columns of a " + after.engineName() + " table");
+        }
+        return Stream.empty();
+    }
+
+    private int require(Optional<LaterFeature> feature) {
         if (feature.isEmpty()) {
             return FormatLevel.FIRST;
         }

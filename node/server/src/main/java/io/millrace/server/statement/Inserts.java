@@ -61,8 +61,9 @@ final class Inserts {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "INSERT INTO FUNCTION is not supported");
         }
         TableEntry table = catalog.catalog().require(target.name().inDatabase(context.currentDatabase()));
-        List<ColumnDefinition> columns = columns(insert, tables.definition(table), table);
+
         TableWriter writer = tables.writer(table, options(insert.source(), settings));
+        List<ColumnDefinition> columns = columns(insert, writer.definition(), table);
         switch (insert.source()) {
             case Statement.InsertSource.FromQuery q -> fromQuery(q.query(), columns, writer, settings, context);
             case Statement.InsertSource.InlineData d ->

@@ -1,5 +1,6 @@
 package io.millrace.server.table;
 
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.meter.BlockStage;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.KafkaTableConsumer;
@@ -16,6 +17,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +39,8 @@ public final class Consumption implements AutoCloseable {
     private final TableServices services;
     private final Function<TableEntry, InsertPlan> plans;
     private final Map<UUID, Running> running = new ConcurrentHashMap<>();
-    private volatile Catalog catalog = Catalog.EMPTY;
+    /** Consumers that were stopped for the statement in hand. */
+    private final Map<UUID, KafkaTableConsumer> replaced = new HashMap<>();
 
     private record Running(TableEntry entry, String group, KafkaTableConsumer consumer) {}
 
@@ -48,7 +51,7 @@ public final class Consumption implements AutoCloseable {
 
     /** Starts and stops consumers so that they fit the catalog. */
     void follow(Catalog next, Map<UUID, TableEngine> tables) {
-        catalog = next;
+
         for (Running r : List.copyOf(running.values())) {
             boolean isWanted = next.attached(r.entry().name()).filter(t -> t.equals(r.entry())).isPresent()
                     && next.viewsOf(r.entry().name()).findAny().isPresent();
@@ -62,6 +65,17 @@ public final class Consumption implements AutoCloseable {
                 start(kafka);
             }
         }
+        replaced.clear();
+    }
+
+    /** Commits what was read under the old definition. The next {@link #follow} goes on from the ledgers. */
+    void stopForChange(KafkaEngine before, KafkaEngine after) {
+        UUID table = before.entry().uuid();
+        Optional.ofNullable(running.get(table)).ifPresent(r -> replaced.put(table, r.consumer()));
+        boolean keepsMembers = before.entry().name().equals(after.entry().name())
+                && before.settings().topics().equals(after.settings().topics())
+                && before.settings().consumerCount() == after.settings().consumerCount();
+        stop(table, keepsMembers ? Departure.RETURN : Departure.LEAVE);
     }
 
     private void start(KafkaEngine table) {
@@ -81,6 +95,7 @@ public final class Consumption implements AutoCloseable {
             LOG.warn("Settings of {} that have no effect: {}", table.entry().name(), withoutEffect);
         }
         running.put(table.entry().uuid(), new Running(table.entry(), table.settings().group(), consumer));
+        Optional.ofNullable(replaced.get(table.entry().uuid())).ifPresent(consumer::pauseLike);
         consumer.start();
         LOG.info("Consuming {} from {} as group {}", table.entry().name(), table.settings().topics(),
                 table.settings().group());
@@ -88,7 +103,12 @@ public final class Consumption implements AutoCloseable {
 
     /** The plan of the newest catalog: a view may have come or gone since the consumer started. */
     private InsertPlan planOf(TableEntry entry) {
-        return plans.apply(catalog.attached(entry.name()).orElse(entry));
+        InsertPlan plan = plans.apply(entry);
+        if (plan.table().entry().schemaVersion() != entry.schemaVersion()) {
+            // Only a consumer that did not stop in time gets here.
+            throw new RetriableException("table " + entry.name() + " was altered; the block is read again");
+        }
+        return plan;
     }
 
     void stop(UUID table) {

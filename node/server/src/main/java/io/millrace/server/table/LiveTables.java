@@ -109,7 +109,11 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
             switch (effect) {
                 case Effect.Appeared e -> checkTable(e.table(), step.next(),
                         before.entry(e.table().name()).filter(t -> t.uuid().equals(e.table().uuid())));
-                case Effect.Altered e -> checkTable(e.after(), step.next(), Optional.of(e.before()));
+                case Effect.Altered e -> {
+                    checkTable(e.after(), step.next(), Optional.of(e.before()));
+                    new AlterCheck(e.before(), e.after(), services, this).run(before, step.next(),
+                            tables.get(e.after().uuid()));
+                }
                 case Effect.Detached e -> {
                     // always possible
                 }
@@ -235,6 +239,9 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         if (before != null) {
             TableEngine table = engineOf(after);
             table.open(before);
+            if (before instanceof KafkaEngine old && table instanceof KafkaEngine next) {
+                consumption.stopForChange(old, next);
+            }
             tables.put(after.uuid(), table);
             before.close();
         }
@@ -278,7 +285,10 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         Map<UUID, InsertPlan> now = plans;
         InsertPlan known = now.get(entry.uuid());
         if (known == null) {
-            known = new InsertPlanner(catalog, this::writable, this, services.zone(), services.contexts()).plan(entry);
+            // The caller's entry may have another name than this catalog knows, and views are found by name.
+            Catalog current = catalog;
+            known = new InsertPlanner(current, this::writable, this, services.zone(), services.contexts())
+                    .plan(current.tables().filter(t -> t.uuid().equals(entry.uuid())).findFirst().orElse(entry));
             now.put(entry.uuid(), known);
         }
         return known;

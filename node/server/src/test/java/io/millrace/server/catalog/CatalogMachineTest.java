@@ -144,7 +144,7 @@ final class CatalogMachineTest {
         "CREATE MATERIALIZED VIEW w AS SELECT a FROM t | INCORRECT_QUERY",
         "CREATE MATERIALIZED VIEW w TO t AS SELECT 1 AS a | QUERY_NOT_ALLOWED",
         "TRUNCATE TABLE t | NOT_IMPLEMENTED", "OPTIMIZE TABLE t | NOT_IMPLEMENTED",
-        "ALTER TABLE t DROP COLUMN a | NOT_IMPLEMENTED", "DETACH TABLE x | UNKNOWN_TABLE",
+        "ALTER TABLE t DROP COLUMN a | UNKNOWN_IDENTIFIER", "DETACH TABLE x | UNKNOWN_TABLE",
         "ATTACH TABLE x | UNKNOWN_TABLE"})
     void refusesByCode(String statement, ErrorCode code) {
         assertRefused(Catalogs.after(TABLE), statement, code, "");

@@ -26,7 +26,7 @@ public record InsertTarget(TableReplica table, InsertRows rows, String viewPath,
         int[] picked = rows.partitions().rowsOf(at);
         InsertRows some = picked == null ? rows
                 : new InsertRows(rows.block().gather(picked, picked.length), RowPartitions.single(partition),
-                        rows.sortKey().gather(picked, picked.length), rows.sourceRanges());
+                        rows.sortKey().gather(picked, picked.length), rows.sourceRanges(), rows.layout());
         byte[] name = (hash.orElseThrow() + ":" + partition).getBytes(StandardCharsets.UTF_8);
         long[] own = SipHash.hash128(name, 0, name.length);
         return Optional

@@ -84,27 +84,15 @@ public final class TableScan {
         for (TableColumn column : request.columns()) {
             ManifestColumn stored = from.manifest().column(column.id());
             if (stored == null) {
-                columns.add(request.defaults().valuesOf(column, rowCount));
-            } else if (stored.type().equals(column.type())) {
+                columns.add(request.defaults().missing(column, from.manifest(), rowCount));
+            } else if (column.isCurrentIn(from.manifest())) {
                 columns.add(from.read(column.id(), granule));
             } else {
-                columns.add(sameShape(column, stored, from.read(column.id(), granule)));
+                columns.add(request.defaults()
+                        .cast(column, from.manifest(), stored.type(), from.read(column.id(), granule)));
             }
         }
         return new Block(schema, columns, rowCount);
-    }
-
-    /** A change of type that keeps the shape (a longer Enum, another time zone) needs no conversion. */
-    private static Column sameShape(TableColumn column, ManifestColumn stored, Column values) {
-        Column wanted = column.type().newBuilder(0).build();
-        if (wanted.getClass() != values.getClass()) {
-            throw new CorruptionException("column " + column.name() + " is " + stored.type().text()
-                    + " in the part and " + column
-                            .type()
-                            .text()
-                    + " in the table, which needs a mutation");
-        }
-        return values;
     }
 
     /** The part that the last block came from. */

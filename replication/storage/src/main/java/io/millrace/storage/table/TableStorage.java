@@ -5,7 +5,6 @@ import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.part.PartSpec;
-import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
@@ -138,9 +137,9 @@ public final class TableStorage implements AutoCloseable {
     }
 
     /**
-     * A later schema: columns added or dropped. Parts stay as they are.
+     * A later schema. Parts stay as they are.
      *
-     * @throws IllegalArgumentException when the version is older, or an id means another column than before
+     * @throws IllegalArgumentException when the version is older
      */
     public void updateLayout(TableLayout next) {
         TableLayout current = layout;
@@ -148,14 +147,6 @@ public final class TableStorage implements AutoCloseable {
             throw new IllegalArgumentException(
                     "table " + tableId + ": schema version " + next.schemaVersion() + " after "
                             + current.schemaVersion());
-        }
-        for (TableColumn column : next.columns()) {
-            TableColumn before = current.column(column.name());
-            if (before != null && before.id() != column.id()) {
-                throw new IllegalArgumentException(
-                        "table " + tableId + " column " + column.name() + ": id " + column.id()
-                                + " was " + before.id());
-            }
         }
         layout = next;
     }
@@ -198,7 +189,7 @@ public final class TableStorage implements AutoCloseable {
 
     private List<PartFact> write(Preparation preparation, InsertRows rows) {
         List<PartFact> facts = new ArrayList<>();
-        TableLayout current = layout;
+        TableLayout current = Objects.requireNonNullElse(rows.layout(), layout);
         for (int i = 0; i < rows.partitions().ids().size(); i++) {
             int[] selected = rows.partitions().rowsOf(i);
             int rowCount = selected == null ? rows.block().rowCount() : selected.length;

@@ -168,6 +168,9 @@ public final class TargetColumns {
                 }
             }
             if (!isMoving) {
+                // An unknown name is the better explanation.
+                waiting.forEach(c -> available.put(c.name(), new Field(c.name(), c.type())));
+                waiting.forEach(c -> expression(c, available, false));
                 throw new UserException(ErrorCode.CYCLIC_ALIASES, "Defaults of columns " + waiting.stream()
                         .map(ColumnDefinition::name)
                         .toList() + " in table " + table.fullName() + " depend on each other");

@@ -4,6 +4,8 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.Definitions;
+import io.millrace.server.table.definition.OlderBlocks;
+import io.millrace.server.table.definition.StoredCast;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
@@ -35,13 +37,16 @@ final class MemoryEngine implements TableEngine {
         return entry;
     }
 
+    /** @param table as it was at the insert */
+    private record Inserted(Block block, TableEntry table) {}
+
     /** The blocks inserted so far, an immutable list replaced by each insert. For any thread. */
     private static final class Rows {
-        private volatile List<Block> blocks = List.of();
+        private volatile List<Inserted> blocks = List.of();
 
-        synchronized void add(Block block) {
+        synchronized void add(Block block, TableEntry table) {
             if (block.rowCount() > 0) {
-                blocks = Stream.concat(blocks.stream(), Stream.of(block)).toList();
+                blocks = Stream.concat(blocks.stream(), Stream.of(new Inserted(block, table))).toList();
             }
         }
 
@@ -49,7 +54,7 @@ final class MemoryEngine implements TableEngine {
             blocks = List.of();
         }
 
-        List<Block> blocks() {
+        List<Inserted> blocks() {
             return blocks;
         }
     }
@@ -68,7 +73,17 @@ final class MemoryEngine implements TableEngine {
 
     @Override
     public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
-        return new TableWrite.AfterCommit(() -> kept.add(rows));
+        return new TableWrite.AfterCommit(() -> kept.add(rows, entry));
+    }
+
+    @Override
+    public void checkValues(int columnId, StoredCast cast) {
+        for (Inserted each : kept.blocks()) {
+            each.table()
+                    .column(columnId)
+                    .ifPresent(column -> cast.apply(each.block().column(column.name()), column.type(),
+                            each.table().schemaVersion()));
+        }
     }
 
     @Override
@@ -87,7 +102,11 @@ final class MemoryEngine implements TableEngine {
 
             @Override
             public BlockStream scan(ScanRequest request, QueryContext context) {
-                List<Block> picked = kept.blocks().stream().map(block -> pick(block, request.columns())).toList();
+                OlderBlocks older = new OlderBlocks(entry, services);
+                List<Block> picked = kept.blocks()
+                        .stream()
+                        .map(each -> pick(older.fit(each.block(), each.table()), request.columns()))
+                        .toList();
                 picked.forEach(block -> context.addRead(block.rowCount(), block.sizeBytes()));
                 Schema schema = new Schema(request.columns()
                         .stream()
@@ -99,7 +118,7 @@ final class MemoryEngine implements TableEngine {
 
             @Override
             public Optional<Long> exactRowCount() {
-                return Optional.of(kept.blocks().stream().mapToLong(Block::rowCount).sum());
+                return Optional.of(kept.blocks().stream().mapToLong(each -> each.block().rowCount()).sum());
             }
         };
     }

@@ -6,6 +6,7 @@ import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.Definitions;
 import io.millrace.server.table.definition.ExpressionTraits;
+import io.millrace.server.table.definition.StoredCast;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.mergetree.AddedColumns;
 import io.millrace.server.table.mergetree.BackPressure;
@@ -24,6 +25,7 @@ import io.millrace.storage.merging.TableMerges;
 import io.millrace.storage.replica.ReplicaSpec;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.InsertRows;
+import io.millrace.storage.table.PartSnapshot;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
@@ -170,6 +172,13 @@ final class MergeTreeEngine implements TableEngine {
         Objects.requireNonNull(pressure).admit(keyed.partitions().ids(), !ranges.isEmpty());
         return new TableWrite.Parts(table.replica(), keyed,
                 table.meaning().isDeduplicating(), compileKeys()::merged);
+    }
+
+    @Override
+    public void checkValues(int columnId, StoredCast cast) {
+        try (PartSnapshot snapshot = rows().replica().storage().snapshot()) {
+            snapshot.parts().forEach(part -> cast.check(part.stored().newReader(), columnId));
+        }
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.Definitions;
+import io.millrace.server.table.definition.StoredCast;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
@@ -12,6 +13,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -73,6 +75,14 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
      * @param maxPartitions table partitions that the rows may touch; 0 is no limit
      */
     TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions);
+
+    /** The table with its columns and keys, for analysing a query. The engine need not be open. */
+    default TableSource withoutRows() {
+        return new NoRows(describe(), Optional.empty());
+    }
+
+    /** Runs the cast over all values of a column that this node has, and throws what it throws. */
+    default void checkValues(int columnId, StoredCast cast) {}
 
     /** TRUNCATE of an engine without parts. */
     default void clear() {

@@ -41,7 +41,7 @@ public final class InsertMerge {
         return new InsertRows(left.block(),
                 ids.size() == 1 ? RowPartitions.single(ids.getFirst())
                         : new RowPartitions(ids, Arrays.copyOf(partitions, count)),
-                left.key(), rows.sourceRanges());
+                left.key(), rows.sourceRanges(), rows.layout());
     }
 
     /** @param selected null for all rows */

@@ -3,6 +3,7 @@ package io.millrace.server.table.insert;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
+import io.millrace.server.catalog.ViewSources;
 import io.millrace.server.table.definition.TargetColumns;
 import io.millrace.server.table.engine.TableEngine;
 import io.millrace.sql.execution.CompiledView;
@@ -10,11 +11,15 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
+import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -41,6 +46,16 @@ public final class InsertPlanner {
     /** @throws UserException when a view does not fit its source or target, or a target does not exist */
     public InsertPlan plan(TableEntry table) {
         return plan(table, 0);
+    }
+
+    /** @throws UserException when a materialized view does not fit its source, or the names and types of its target */
+    public void checkView(TableEntry view) {
+        InsertPlan.View planned = view(view, live.apply(catalog.require(ViewSources.of(view).orElseThrow())), 0);
+        Schema output = planned.program().schema();
+        Objects.requireNonNull(planned.target().columns())
+                .complete(new Block(output,
+                        output.fields().stream().<Column> map(field -> field.type().newBuilder(0).build()).toList(), 0),
+                        null);
     }
 
     private InsertPlan plan(TableEntry table, int depth) {

@@ -10,6 +10,7 @@ import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.formats.input.OmittedMask;
 import io.millrace.server.catalog.TableKind;
+import io.millrace.sql.table.TableDefinition;
 import io.millrace.storage.part.ContentHash;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.values.error.ErrorCode;
@@ -132,6 +133,11 @@ public final class TableWriter {
         }
         return new UserException(ErrorCode.TABLE_IS_READ_ONLY, "The rows were not inserted, they may be sent again: "
                 + failure.getMessage(), failure);
+    }
+
+    /** The table as it was when the INSERT began. All its blocks are written so, even after an ALTER. */
+    public TableDefinition definition() {
+        return plan.table().describe();
     }
 
     public long writtenRows() {

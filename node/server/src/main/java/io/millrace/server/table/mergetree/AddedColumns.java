@@ -4,6 +4,7 @@ import io.millrace.server.catalog.CatalogColumn;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.AliasColumns;
 import io.millrace.server.table.definition.ExpressionTraits;
+import io.millrace.server.table.definition.StoredCast;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.parser.SqlParser;
@@ -11,6 +12,7 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.table.DefaultValues;
 import io.millrace.storage.table.VisiblePart;
@@ -18,6 +20,7 @@ import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.array.ArrayType;
@@ -39,15 +42,19 @@ import org.jspecify.annotations.Nullable;
 public final class AddedColumns {
     private static final Schema NO_COLUMNS = new Schema(List.of());
 
+    private final String table;
     private final TableLayout layout;
+    private final Map<Integer, StoredCast> casts = new HashMap<>();
     /** One row each. */
     private final Map<String, Column> constants = new HashMap<>();
     private final Map<String, CompiledExpressions> computed = new HashMap<>();
 
     public AddedColumns(TableEntry entry, TableLayout layout, Supplier<QueryContext> contexts) {
+        this.table = entry.name().toString();
         this.layout = layout;
         AliasColumns aliases = new AliasColumns(entry);
         for (CatalogColumn column : entry.columns()) {
+            casts.put(column.id(), new StoredCast(entry, column, contexts));
             Expression written = aliases.expressionOf(column);
             Expression expression = written == null ? nestedDefault(entry, column) : written;
             if (expression != null && layout.column(column.name()) != null) {
@@ -104,13 +111,28 @@ public final class AddedColumns {
         }
     }
 
-    /** What needs no other column. */
+    /** What needs no other column: constant defaults, and casts after MODIFY COLUMN. */
     public DefaultValues constants() {
-        return (column, rowCount) -> {
-            Column value = constants.get(column.name());
-            return value == null
-                    ? DefaultValues.OF_TYPE.valuesOf(column, rowCount)
-                    : value.gather(new int[rowCount], rowCount);
+        return new DefaultValues() {
+            @Override
+            public Column valuesOf(TableColumn column, int rowCount) {
+                Column value = constants.get(column.name());
+                return value == null ? DefaultValues.OF_TYPE.valuesOf(column, rowCount)
+                        : value.gather(new int[rowCount], rowCount);
+            }
+
+            @Override
+            public Column missing(TableColumn column, PartManifest part, int rowCount) {
+                if (part.schemaVersion() > layout.schemaVersion()) {
+                    throw StoredCast.outdated(table, "column " + column.name());
+                }
+                return valuesOf(column, rowCount);
+            }
+
+            @Override
+            public Column cast(TableColumn column, PartManifest part, DataType storedType, Column values) {
+                return Objects.requireNonNull(casts.get(column.id())).apply(values, storedType, part.schemaVersion());
+            }
         };
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.server.table.mergetree;
 
+import io.millrace.server.table.definition.StoredCast;
 import io.millrace.server.table.family.KeyRule;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.ScanRequest;
@@ -103,7 +104,8 @@ final class FinalPlan {
     private SortKey bounds(List<Selection> parts) {
         PartManifest first = parts.getFirst().part().manifest();
         List<Column> columns = new ArrayList<>();
-        for (int i = 0; i < first.keyTypes().size(); i++) {
+        int count = parts.stream().mapToInt(each -> markedKeys(each.part().manifest())).min().orElseThrow();
+        for (int i = 0; i < count; i++) {
             ColumnBuilder bounds = first.keyTypes().get(i).newBuilder(2 * parts.size());
             for (Selection each : parts) {
                 bounds.appendFrom(each.part().manifest().marks().get(i), each.granules()[0]);
@@ -114,6 +116,20 @@ final class FinalPlan {
             }
             columns.add(bounds.build());
         }
-        return new SortKey(first.keyNames(), first.keyTypes(), columns, table.descending());
+        return new SortKey(first.keyNames().subList(0, count), first.keyTypes().subList(0, count), columns,
+                table.descending().subList(0, count));
+    }
+
+    /** How many elements of the sorting key the part has marks for. It may be older than a MODIFY ORDER BY. */
+    private int markedKeys(PartManifest part) {
+        List<String> key = table.layout().sortingKey();
+        if (part.keyNames().size() == key.size()) {
+            return key.size();
+        }
+        int common = Arrays.mismatch(part.keyNames().toArray(), key.toArray());
+        if (common < key.size() && part.keyNames().size() > key.size()) {
+            throw StoredCast.outdated(part.tableId().toString(), "the sorting key");
+        }
+        return common;
     }
 }

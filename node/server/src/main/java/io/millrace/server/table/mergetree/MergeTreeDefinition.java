@@ -59,7 +59,7 @@ public record MergeTreeDefinition(TablePath path, String replica, List<Expressio
                 : macros.replica();
         Keys keys = Keys.of(table, arguments.oldSyntax());
         VariantDefinition variant = new VariantDefinition(table, arguments,
-                table.columns().stream().filter(MergeTreeDefinition::isStored).toList());
+                table.columns().stream().filter(CatalogColumn::isStored).toList());
         List<Expression> sorting = variant.sortingKey(keys.sorting());
         TableLayout layout = layout(table, sorting);
         requireColumns(table, keys);
@@ -107,17 +107,11 @@ public record MergeTreeDefinition(TablePath path, String replica, List<Expressio
         return new TableLayout(table.schemaVersion(),
                 table.columns()
                         .stream()
-                        .filter(MergeTreeDefinition::isStored)
+                        .filter(CatalogColumn::isStored)
                         .map(c -> new TableColumn(c.id(), c.name(), c.type(),
-                                defaultText(c), CodecClause.meaning(c.written().codecs())))
+                                defaultText(c), CodecClause.meaning(c.written().codecs()), c.sinceVersion()))
                         .toList(),
                 sortingKey.stream().map(SqlText::expression).toList());
-    }
-
-    private static boolean isStored(CatalogColumn column) {
-        DdlStatement.DefaultKind kind = column.written().defaultKind();
-        return kind == null || kind == DdlStatement.DefaultKind.DEFAULT
-                || kind == DdlStatement.DefaultKind.MATERIALIZED;
     }
 
     private static @Nullable String defaultText(CatalogColumn column) {

@@ -106,7 +106,7 @@ public final class MergeTreeRows {
                     + maxPartitions + "): " + partitions.ids().size() + ". The limit is the setting"
                     + " 'max_partitions_per_insert_block'; a large number of partitions is a common misconception");
         }
-        return new InsertRows(stored, partitions, key, ranges);
+        return new InsertRows(stored, partitions, key, ranges, meaning.layout());
     }
 
     SortKey sortKey(Block stored) {

@@ -102,7 +102,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
     /** Least and greatest value of a granule as two rows, or null when they are not known. */
     private static @Nullable Column range(VisiblePart part, TableColumn column, int granule) {
         ManifestColumn known = part.manifest().column(column.id());
-        if (known == null || known.min() == null || known.max() == null || !known.type().equals(column.type())) {
+        if (known == null || known.min() == null || known.max() == null || !column.isCurrentIn(part.manifest())) {
             return null;
         }
         var builder = column.type().newBuilder(2);

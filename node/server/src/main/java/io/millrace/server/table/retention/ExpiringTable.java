@@ -123,7 +123,8 @@ final class ExpiringTable {
         if (node.catalog()
                 .require()
                 .tables()
-                .noneMatch(now -> now.uuid().equals(entry.uuid()) && TtlClauses.of(now).equals(TtlClauses.of(entry)))) {
+                .noneMatch(now -> now.uuid().equals(entry.uuid()) && now.keepsColumnsOf(entry)
+                        && TtlClauses.of(now).equals(TtlClauses.of(entry)))) {
             throw new UserException(ErrorCode.ABORTED,
                     "The TTL of " + entry.name() + " was changed while it was applied");
         }

@@ -153,7 +153,7 @@ final class Expiry {
     long notBefore(PartManifest part) {
         ManifestColumn known = risesWith == null ? null : part.column(risesWith.id());
         if (risesWith == null || known == null || known.min() == null || known.max() == null
-                || !known.type().equals(risesWith.type())) {
+                || !risesWith.isCurrentIn(part)) {
             return Long.MIN_VALUE;
         }
         Schema schema = new Schema(List.of(new Field(risesWith.name(), risesWith.type())));

@@ -1,0 +1,136 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordination.embedded.EmbeddedZooKeeper;
+import io.millrace.server.config.ConfigFiles;
+import io.millrace.server.config.ConfigInForce;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Changes of tables on two whole nodes. The second applies each statement late, so it writes older parts and fetches newer ones. */
+final class AltersIT {
+    private static final String TOTALS = "SELECT count(), uniqExact(k), countIf(toString(k) = toString(v)) FROM t";
+
+    @TempDir
+    private Path dir;
+    private final HttpClient client = HttpClient.newHttpClient();
+
+    private NodeServer start(String name, EmbeddedZooKeeper zooKeeper) throws IOException {
+        Path config = Files.writeString(dir.resolve(name + ".yaml"), """
+                display_name: %s
+                path: %s
+                http_port: 0
+                interserver_http_port: 0
+                rpc_port: 0
+                zookeeper:
+                  node:
+                    - {host: 127.0.0.1, port: %s}
+                test: {failpoints: true, arm: [%s]}
+                """.formatted(name, dir.resolve(name), zooKeeper.connectString().replaceFirst(".*:", ""),
+                name.equals("n2") ? "'ddl.3.before=pause:50@every'" : ""));
+        return NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
+    }
+
+    private String ask(NodeServer node, String statement) throws IOException, InterruptedException {
+        return client.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + "/"))
+                .timeout(Duration.ofMinutes(1))
+                .POST(HttpRequest.BodyPublishers.ofString(statement))
+                .build(), HttpResponse.BodyHandlers.ofString()).body().strip();
+    }
+
+    private void run(NodeServer node, String... statements) throws IOException, InterruptedException {
+        for (String statement : statements) {
+            assertThat(ask(node, statement)).as(statement).isEmpty();
+        }
+    }
+
+    @Test
+    void noRowIsLostOrDoubled() throws Exception {
+        try (client;
+                EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0);
+                NodeServer first = start("n1", zooKeeper)) {
+            String totals;
+            try (NodeServer second = start("n2", zooKeeper)) {
+                run(first,
+                        "CREATE TABLE t (k UInt32, v UInt32, x String DEFAULT 'x') ENGINE = ReplicatedReplacingMergeTree('/t/{table}', '{replica}') ORDER BY k");
+                int count = altersDuringInserts(first, second);
+                totals = count + "\t" + count + "\t" + count;
+                expect(first, totals);
+                expect(second, totals);
+            }
+            readsOldPartsAndRefusesWhatWouldBreak(first);
+            run(first, "ALTER TABLE t MODIFY COLUMN v Float64", "OPTIMIZE TABLE t FINAL");
+            try (NodeServer restarted = start("n2", zooKeeper)) {
+                expect(restarted, totals);
+            }
+        }
+    }
+
+    private void expect(NodeServer node, String totals) throws IOException, InterruptedException {
+        run(node, "SYSTEM SYNC REPLICA t");
+        assertThat(ask(node, TOTALS)).isEqualTo(totals);
+        assertThat(ask(node, TOTALS + " FINAL")).isEqualTo(totals);
+    }
+
+    private int altersDuringInserts(NodeServer first, NodeServer second) throws Exception {
+        AtomicInteger count = new AtomicInteger();
+        AtomicBoolean isDone = new AtomicBoolean();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<NodeServer>> writers = Stream.of(first, second).map(node -> threads.submit(() -> {
+                while (!isDone.get()) {
+                    // Two blocks, so that an ALTER can come between them.
+                    run(node, "INSERT INTO t (k, v) SELECT number, number FROM numbers(" + count.getAndAdd(2)
+                            + ", 2) SETTINGS max_block_size = 1, min_insert_block_size_rows = 1");
+                    assertThat(ask(node, "SELECT count() - uniqExact(k), countIf(toString(k) != toString(v)) FROM t"))
+                            .isEqualTo("0\t0");
+                }
+                return node;
+            })).toList();
+            try {
+                for (String command : List.of("MODIFY COLUMN v UInt64", "RENAME COLUMN x TO y",
+                        "MODIFY COLUMN v LowCardinality(String) FIRST", "DROP COLUMN y, ADD COLUMN y Date",
+                        "ADD COLUMN z Int8, MODIFY ORDER BY (k, z)", "MODIFY COLUMN v Nullable(Int64)",
+                        "MODIFY COLUMN v UInt32 DEFAULT 0")) {
+                    run(first, "ALTER TABLE t " + command);
+                }
+            } finally {
+                isDone.set(true);
+            }
+            for (Future<NodeServer> writer : writers) {
+                writer.get();
+            }
+        }
+        assertThat(count.get()).isGreaterThan(4);
+        return count.get();
+    }
+
+    private void readsOldPartsAndRefusesWhatWouldBreak(NodeServer node) throws IOException, InterruptedException {
+        run(node, "CREATE TABLE old (n Int32, s String) ENGINE = MergeTree ORDER BY tuple()", "SYSTEM STOP MERGES old",
+                "INSERT INTO old VALUES (300, 'x')", "ALTER TABLE old MODIFY COLUMN n UInt8",
+                "ALTER TABLE old MODIFY COLUMN n Int32");
+        assertThat(ask(node, "ALTER TABLE old MODIFY COLUMN s UInt8")).contains("does not fit UInt8");
+        assertThat(ask(node, "SELECT s FROM old WHERE n = 44")).isEqualTo("x");
+        run(node, "CREATE TABLE source (n Int32) ENGINE = Null",
+                "CREATE MATERIALIZED VIEW v TO old AS SELECT n FROM source");
+        for (String alter : List.of("old DROP COLUMN n", "old RENAME COLUMN n TO m", "source RENAME COLUMN n TO m",
+                "source MODIFY COLUMN n Array(Int32)")) {
+            assertThat(ask(node, "ALTER TABLE " + alter)).startsWith("Code: 524.").contains("default.v");
+        }
+    }
+}
