@@ -50,5 +50,7 @@ enum FaultKind {
     /** A node stops merging a table for a while, so that another has to take over. */
     MERGES_STOPPED,
     /** The disk of a merge's executor is lost right after the commit. */
-    DISK_WIPED
+    DISK_WIPED,
+    /** Rows are deleted or updated; such a mutation is killed. */
+    MUTATION, MUTATION_KILLED
 }

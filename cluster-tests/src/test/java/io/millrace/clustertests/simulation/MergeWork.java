@@ -4,8 +4,8 @@ import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.log.MutationCommand;
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.memory.LayoutRecipe;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.MergeSettings;
 import io.millrace.storage.merging.MergeFailpoints;
@@ -55,7 +55,7 @@ final class MergeWork {
         Merges merges = new Merges(context, limits, new MemoryBudget(1 << 30));
         if (plan.hasMerges()) {
             Tables.TARGETS.forEach(target -> merges.register(process.table(target),
-                    () -> new LayoutRecipe(target.layout(), settings())));
+                    () -> new ChangingRecipe(world, target.layout(), settings())));
         }
         return merges;
     }
@@ -73,10 +73,12 @@ final class MergeWork {
     }
 
     void start() {
+        world.auditor().tables().forEach(table -> table.mutations().watch(world.nodes()));
         if (plan.hasMerges()) {
             repeat(FaultKind.OPTIMIZE, 8, this::optimize);
             repeat(FaultKind.DROP_PARTS, 6, this::drop);
             repeat(FaultKind.MERGES_STOPPED, 2, this::stopForAWhile);
+            repeat(FaultKind.MUTATION, 8, this::mutate);
         }
     }
 
@@ -118,6 +120,20 @@ final class MergeWork {
     private boolean drop(TableMerges table) {
         int every = dice.between(1, 4);
         return !table.drop(part -> part.partId().low() % every == 0, DROP_REASON, PATIENCE).isEmpty();
+    }
+
+    private boolean mutate(TableMerges table) {
+        String program = dice.oneIn(8) ? "" : new RowChange(dice.oneIn(2), dice.between(1, 9), dice.oneIn(5)).program();
+        long id = table.mutations()
+                .submit(new MutationCommand(List.of(program), dice.oneIn(5) ? List.of("p1") : List.of(), 0, false,
+                        program), PATIENCE);
+        if (plan.has(FaultKind.MUTATION_KILLED) && dice.oneIn(3)) {
+            world.fibers().delay(dice.spread(1, 1_000) * MS);
+            if (table.mutations().kill(id, PATIENCE)) {
+                world.fired(FaultKind.MUTATION_KILLED);
+            }
+        }
+        return true;
     }
 
     private boolean stopForAWhile(TableMerges table) {
@@ -182,6 +198,12 @@ final class MergeWork {
         world.nodes().forEach(node -> node.ifUp(process -> {
             process.merges().history().running().forEach(merge -> open.add(node + " merges " + merge.resultName()));
             process.merges().history().recent().forEach(merge -> merge.failure().ifPresent(this::requireForeseen));
+            Tables.TARGETS.forEach(target -> process.table(target)
+                    .storage()
+                    .index()
+                    .mutations()
+                    .unfinished()
+                    .forEach(mutation -> open.add(node + " waits for " + mutation)));
         }));
         for (TableModel model : world.auditor().tables()) {
             long partitionCount = model.parts()

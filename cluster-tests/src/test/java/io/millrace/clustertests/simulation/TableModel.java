@@ -35,6 +35,7 @@ final class TableModel {
     private final Map<String, Long> published = new HashMap<>();
     private final Set<String> forked = new HashSet<>();
     private final Set<PartId> droppedInserts = new HashSet<>();
+    private final MutationModel mutations = new MutationModel(this);
     private long lastIndex = -1;
     private long high;
     private long low;
@@ -56,6 +57,10 @@ final class TableModel {
     @Nullable
     Part ever(PartId part) {
         return everParts.get(part);
+    }
+
+    MutationModel mutations() {
+        return mutations;
     }
 
     long lastIndex() {
@@ -107,6 +112,13 @@ final class TableModel {
                 e.blockHash().ifPresent(hash -> hashesOfEntries.put(hash.toString(), e.token()));
             }
             case LogEntry.PartsDropped e -> {
+                if (e.token().startsWith("merge-") && e.parts()
+                        .stream()
+                        .filter(parts::containsKey)
+                        .anyMatch(id -> !mutations.finalRows(parts.get(id)).isEmpty())) {
+                    throw new Violation(Violation.Kind.LOST_WRITE,
+                            path + ": a merge drops rows that no mutation deletes: " + e);
+                }
                 if (e.reason().equals(MergeWork.DROP_REASON) && !parts.keySet().containsAll(e.parts())) {
                     throw new Violation(Violation.Kind.ABORTED_READ,
                             path + ": a drop names parts that are gone, so their rows may live on: " + e);
@@ -119,7 +131,8 @@ final class TableModel {
             }
             case LogEntry.PartLost e -> remove(e.part());
             case LogEntry.PartsReplaced e -> replace(e);
-            case LogEntry.SchemaChanged _,LogEntry.MutationChanged _ -> {
+            case LogEntry.MutationChanged e -> mutations.append(index, e);
+            case LogEntry.SchemaChanged _ -> {
                 // Parts stay.
             }
         }
@@ -144,7 +157,7 @@ final class TableModel {
             throw new Violation(Violation.Kind.NONMONOTONIC,
                     path + ": the sources of " + result.name() + " are not neighbours");
         }
-        List<Message> rows = inRange.stream().flatMap(part -> part.rows().stream()).toList();
+        List<Message> rows = mutations.merge(inRange, result);
         if (rows.size() != result.rowCount()) {
             throw new Violation(rows.size() > result.rowCount() ? Violation.Kind.LOST_WRITE : Violation.Kind.DUPLICATE,
                     path + ": " + result.name() + " has " + result.rowCount() + " rows, its sources have "
