@@ -41,7 +41,9 @@ public record TtlClauses(List<DdlStatement.TtlElement> ofRows, Map<String, Expre
         for (DdlStatement.TtlElement rule : rules) {
             requireParts(kind, table);
             if (rule.destination() != null) {
-                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "TTL … TO " + rule.destination().kind()
+                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "TTL … "
+                        + (rule.destination() instanceof DdlStatement.TtlDestination.Move move ? "TO " + move.kind()
+                                : "RECOMPRESS")
                         + " is not supported in table " + table + ": a node has one disk");
             }
         }

@@ -39,6 +39,8 @@ statement
     | EXCHANGE TABLES qualifiedName AND qualifiedName onCluster? # exchange
     | OPTIMIZE TABLE? qualifiedName onCluster? (PARTITION partition)? FINAL? deduplicate? # optimize
     | ALTER TABLE qualifiedName onCluster? alterItem (COMMA alterItem)* # alterTable
+    | CREATE INDEX ifNotExists? identifier ON qualifiedName onCluster? indexBody # createIndex
+    | DROP INDEX ifExists? identifier ON qualifiedName onCluster? # dropIndex
     | DELETE FROM qualifiedName onCluster? WHERE aliasedExpression # deleteFrom
     | USE identifier # use
     | SET settingList # set
@@ -46,6 +48,7 @@ statement
     | SHOW DATABASES showFilter? # showDatabases
     | SHOW CREATE (TABLE | VIEW | DATABASE)? qualifiedName # showCreate
     | SHOW FULL? (COLUMNS | FIELDS) (FROM | IN) qualifiedName ((FROM | IN) identifier)? showFilter? # showColumns
+    | SHOW subject=identifier (FROM | IN) qualifiedName ((FROM | IN) database=identifier)? (WHERE aliasedExpression)? # showIndexes
     | SHOW identifier showFilter? # showOther
     | (DESCRIBE | DESC) TABLE? tableItem # describe
     | EXISTS TEMPORARY? (TABLE | VIEW | DATABASE)? qualifiedName # exists
@@ -129,12 +132,15 @@ tableElements: LPAREN tableElement (COMMA tableElement)* COMMA? RPAREN | LPAREN 
 // A column may be called like any of these words, so they are tried first.
 tableElement
     : PRIMARY KEY aliasedExpression # primaryKeyElement
-    | INDEX identifier aliasedExpression TYPE indexType (GRANULARITY NUMBER)? # indexElement
-    | CONSTRAINT identifier (CHECK | ASSUME) aliasedExpression # constraintElement
-    | PROJECTION identifier parenthesizedWords # projectionElement
+    | INDEX identifier indexBody # indexElement
+    | CONSTRAINT constraintBody # constraintElement
+    | PROJECTION projectionBody # projectionElement
     | columnDefinition # columnElement
     ;
 
+indexBody: aliasedExpression TYPE indexType (GRANULARITY NUMBER)?;
+constraintBody: identifier (CHECK | ASSUME) aliasedExpression;
+projectionBody: identifier (LPAREN selectUnion RPAREN | parenthesizedWords);
 indexType: identifier (LPAREN expressionList? RPAREN)?;
 
 columnDefinition: columnName typeName? columnClause*;
@@ -181,7 +187,12 @@ setting: identifier EQUALS (literal | DEFAULT);
 alterItem: alterAction | LPAREN alterAction RPAREN;
 
 alterAction
-    : ADD COLUMN? ifNotExists? columnDefinition columnPlace? # addColumn
+    : ADD INDEX ifNotExists? identifier indexBody columnPlace? # addIndex
+    | ADD CONSTRAINT ifNotExists? constraintBody # addConstraint
+    | ADD PROJECTION ifNotExists? identifier LPAREN selectUnion RPAREN columnPlace? # addProjection
+    | DROP (INDEX | CONSTRAINT) ifExists? identifier # dropElement
+    | (MATERIALIZE | CLEAR) INDEX ifExists? identifier (IN PARTITION partition)? # rewriteIndex
+    | ADD COLUMN? ifNotExists? columnDefinition columnPlace? # addColumn
     | DROP COLUMN? ifExists? columnName # dropColumn
     | CLEAR COLUMN? ifExists? columnName (IN PARTITION partition)? # clearColumn
     | RENAME COLUMN? ifExists? columnName TO columnName # renameColumn

@@ -1,6 +1,9 @@
 package io.millrace.sql.parser;
 
 import io.millrace.sql.grammar.SqlParserGrammar.AddColumnContext;
+import io.millrace.sql.grammar.SqlParserGrammar.AddConstraintContext;
+import io.millrace.sql.grammar.SqlParserGrammar.AddIndexContext;
+import io.millrace.sql.grammar.SqlParserGrammar.AddProjectionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AlterActionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AlterColumnTypeContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AlterItemContext;
@@ -10,6 +13,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.ColumnPlaceContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CommentColumnContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DeleteRowsContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropColumnContext;
+import io.millrace.sql.grammar.SqlParserGrammar.DropElementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropPartContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropPartitionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.MaterializeTtlContext;
@@ -24,6 +28,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.RemoveColumnPropertyContext;
 import io.millrace.sql.grammar.SqlParserGrammar.RemoveTtlContext;
 import io.millrace.sql.grammar.SqlParserGrammar.RenameColumnContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ResetSettingContext;
+import io.millrace.sql.grammar.SqlParserGrammar.RewriteIndexContext;
 import io.millrace.sql.grammar.SqlParserGrammar.UpdateRowsContext;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.AlterAction.ColumnProperty;
@@ -92,6 +97,26 @@ final class AlterReader {
             case UpdateRowsContext update -> new AlterAction.UpdateRows(
                     definitions.assignments(update.assignment()),
                     partitionOrNull(update.partition()), tree.expressions().aliased(update.aliasedExpression()));
+            default -> readElementAction(action);
+        };
+    }
+
+    private AlterAction readElementAction(AlterActionContext action) {
+        return switch (action) {
+            case AddIndexContext add -> new AlterAction.AddIndex(add.ifNotExists() != null,
+                    definitions.index(TreeReader.identifier(add.identifier()), add.indexBody()),
+                    place(add.columnPlace()));
+            case AddConstraintContext add ->
+                new AlterAction.AddConstraint(add.ifNotExists() != null, definitions.constraint(add.constraintBody()));
+            case AddProjectionContext add -> throw ProjectionAdvice.refusal(TreeReader.identifier(add.identifier()),
+                    tree.queries().union(add.selectUnion()));
+            case DropElementContext drop when drop.INDEX() != null ->
+                new AlterAction.DropIndex(drop.ifExists() != null, TreeReader.identifier(drop.identifier()));
+            case DropElementContext drop ->
+                new AlterAction.DropConstraint(drop.ifExists() != null, TreeReader.identifier(drop.identifier()));
+            case RewriteIndexContext rewrite ->
+                new AlterAction.RewriteIndex(rewrite.CLEAR() != null, rewrite.ifExists() != null,
+                        TreeReader.identifier(rewrite.identifier()), partitionOrNull(rewrite.partition()));
             default -> throw LiteralReader.unknown(action);
         };
     }

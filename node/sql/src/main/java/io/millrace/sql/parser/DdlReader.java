@@ -4,6 +4,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.AlterTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AttachContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateDatabaseContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateDatabaseStatementContext;
+import io.millrace.sql.grammar.SqlParserGrammar.CreateIndexContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateMaterializedViewContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateMaterializedViewStatementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateNamedCollectionContext;
@@ -15,6 +16,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.CreateViewStatementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DeleteFromContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DetachContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropContext;
+import io.millrace.sql.grammar.SqlParserGrammar.DropIndexContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropNamedCollectionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.EntityKindContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ExchangeContext;
@@ -25,6 +27,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.RenameContext;
 import io.millrace.sql.grammar.SqlParserGrammar.StatementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TruncateContext;
 import io.millrace.sql.grammar.SqlParserGrammar.UuidClauseContext;
+import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DdlStatement.CollectionEntry;
 import io.millrace.sql.syntax.DdlStatement.CreateMode;
@@ -71,6 +74,12 @@ final class DdlReader {
             case CreateNamedCollectionStatementContext create -> createNamedCollection(create.createNamedCollection());
             case AlterTableContext alter -> new DdlStatement.AlterTable(tree.name(alter.qualifiedName()),
                     cluster(alter.onCluster()), alter.alterItem().stream().map(alterations::read).toList());
+            case CreateIndexContext create -> new DdlStatement.AlterTable(tree.name(create.qualifiedName()),
+                    cluster(create.onCluster()), List.of(new AlterAction.AddIndex(create.ifNotExists() != null,
+                            definitions.index(TreeReader.identifier(create.identifier()), create.indexBody()), null)));
+            case DropIndexContext drop ->
+                new DdlStatement.AlterTable(tree.name(drop.qualifiedName()), cluster(drop.onCluster()), List.of(
+                        new AlterAction.DropIndex(drop.ifExists() != null, TreeReader.identifier(drop.identifier()))));
             default -> change(context);
         };
     }

@@ -12,9 +12,11 @@ import io.millrace.sql.grammar.SqlParserGrammar.ColumnEphemeralContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ColumnNullabilityContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ColumnPrimaryKeyContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ColumnTtlContext;
+import io.millrace.sql.grammar.SqlParserGrammar.ConstraintBodyContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ConstraintElementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.EngineClauseContext;
 import io.millrace.sql.grammar.SqlParserGrammar.EngineContext;
+import io.millrace.sql.grammar.SqlParserGrammar.IndexBodyContext;
 import io.millrace.sql.grammar.SqlParserGrammar.IndexElementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.IndexTypeContext;
 import io.millrace.sql.grammar.SqlParserGrammar.OrderByKeyClauseContext;
@@ -47,7 +49,6 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.sql.syntax.Expression.Identifier;
 import io.millrace.sql.syntax.Expression.TupleExpression;
-import io.millrace.sql.syntax.Literal.IntegerLiteral;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.TypeName;
 import io.millrace.values.error.ErrorCode;
@@ -87,11 +88,14 @@ final class DefinitionReader {
         for (TableElementContext element : context.tableElement()) {
             switch (element) {
                 case ColumnElementContext column -> columns.add(column(column.columnDefinition()));
-                case IndexElementContext index -> indexes.add(index(index));
+                case IndexElementContext index ->
+                    indexes.add(index(TreeReader.identifier(index.identifier()), index.indexBody()));
                 case ConstraintElementContext constraint ->
-                    constraints.add(new ConstraintDefinition(TreeReader.identifier(constraint.identifier()),
-                            constraint.ASSUME() != null, expression(constraint.aliasedExpression())));
-                case ProjectionElementContext projection -> throw SyntaxErrors.notSupported("PROJECTION");
+                    constraints.add(constraint(constraint.constraintBody()));
+                case ProjectionElementContext projection ->
+                    throw projection.projectionBody().selectUnion() == null ? SyntaxErrors.notSupported("PROJECTION")
+                            : ProjectionAdvice.refusal(TreeReader.identifier(projection.projectionBody().identifier()),
+                                    tree.queries().union(projection.projectionBody().selectUnion()));
                 case PrimaryKeyElementContext key -> {
                     // With the other clauses of the storage: see storage().
                 }
@@ -148,17 +152,23 @@ final class DefinitionReader {
         return tree instanceof ParenthesizedContext || tree.getChildCount() == 1 && isParenthesized(tree.getChild(0));
     }
 
-    private IndexDefinition index(IndexElementContext context) {
+    ConstraintDefinition constraint(ConstraintBodyContext context) {
+        return new ConstraintDefinition(TreeReader.identifier(context.identifier()), context.ASSUME() != null,
+                expression(context.aliasedExpression()));
+    }
+
+    IndexDefinition index(String indexName, IndexBodyContext context) {
         IndexTypeContext type = context.indexType();
         String name = TreeReader.identifier(type.identifier());
-        long granularity = context.NUMBER() != null
-                && LiteralReader.number(context.NUMBER().getText(), false) instanceof IntegerLiteral number
-                        ? number.value().longValueExact()
-                        : 1;
-        return new IndexDefinition(TreeReader.identifier(context.identifier()), expression(context.aliasedExpression()),
+        String granularity = context.NUMBER() == null ? "1" : context.NUMBER().getText();
+        if (!granularity.matches("0*[1-9]\\d{0,17}")) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "GRANULARITY of index " + indexName + " must be a positive integer, not " + granularity);
+        }
+        return new IndexDefinition(indexName, expression(context.aliasedExpression()),
                 type.LPAREN() == null ? Identifier.of(name)
                         : FunctionCall.of(name, tree.expressions().list(type.expressionList())),
-                granularity);
+                Long.parseLong(granularity));
     }
 
     ColumnDefinition column(ColumnDefinitionContext context) {
@@ -293,12 +303,14 @@ final class DefinitionReader {
 
     private TtlElement ttl(TtlElementContext context) {
         if (context.RECOMPRESS() != null) {
-            throw SyntaxErrors.notSupported("TTL … RECOMPRESS");
+            return new TtlElement(tree.expressions().read(context.expression()),
+                    new TtlDestination.Recompress(tree.expressions().list(context.expressionList())), null, List.of(),
+                    List.of());
         }
         TtlGroupingContext grouping = context.ttlGrouping();
         TtlDestination destination = context.TO() == null ? null
-                : new TtlDestination(TreeReader.identifier(context.identifier()).toUpperCase(Locale.ROOT),
-                        DdlReader.text(context.STRING()));
+                : new TtlDestination.Move(TreeReader.identifier(context.identifier()).toUpperCase(Locale.ROOT),
+                        context.EXISTS() != null, DdlReader.text(context.STRING()));
         return new TtlElement(tree.expressions().read(context.expression()), destination,
                 tree.expressions().orNull(context.aliasedExpression()),
                 grouping == null ? List.of()

@@ -20,6 +20,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.ShowColumnsContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ShowCreateContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ShowDatabasesContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ShowFilterContext;
+import io.millrace.sql.grammar.SqlParserGrammar.ShowIndexesContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ShowOtherContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ShowTablesContext;
 import io.millrace.sql.grammar.SqlParserGrammar.StatementContext;
@@ -118,6 +119,7 @@ final class StatementReader {
                         database == null ? table : QualifiedName.of(database, table.name()), show.FULL() != null,
                         filter(show.showFilter()));
             }
+            case ShowIndexesContext show -> ShowIndexReader.read(show, tree);
             case ShowOtherContext show -> new Statement.ShowOther(
                     Stream.of(ShowSubject.values())
                             .filter(subject -> subject.name().equalsIgnoreCase(show.identifier().getText()))

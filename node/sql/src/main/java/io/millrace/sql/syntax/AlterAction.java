@@ -75,6 +75,27 @@ public sealed interface AlterAction {
         }
     }
 
+    /** A command about an index or a constraint. */
+    sealed interface OfElement extends AlterAction {}
+
+    /** @param place among the indexes; null: at the end */
+    record AddIndex(boolean ifNotExists, DdlStatement.IndexDefinition index,
+            @Nullable Place place) implements OfElement {}
+
+    record DropIndex(boolean ifExists, String name) implements OfElement {}
+
+    /**
+     * MATERIALIZE INDEX or CLEAR INDEX.
+     *
+     * @param partition null: in all
+     */
+    record RewriteIndex(boolean clears, boolean ifExists, String name,
+            @Nullable PartitionChoice partition) implements OfElement {}
+
+    record AddConstraint(boolean ifNotExists, DdlStatement.ConstraintDefinition constraint) implements OfElement {}
+
+    record DropConstraint(boolean ifExists, String name) implements OfElement {}
+
     record Assignment(String column, Expression value) {}
 
     /** Where a column goes. */

@@ -71,6 +71,7 @@ final class AlterText {
                 out.text("MODIFY ");
                 ddl.ttl(modify.ttl());
             }
+            case AlterAction.OfElement element -> element(element);
             case AlterAction.RemoveTtl _ -> out.text("REMOVE TTL");
             case AlterAction.MaterializeTtl materialize -> { out.text("MATERIALIZE TTL"); in(materialize.partition()); }
             case AlterAction.DropPart drop -> out.text("DROP PART ").text(SqlText.string(drop.name()));
@@ -92,6 +93,27 @@ final class AlterText {
             }
         }
         out.text(")");
+    }
+
+    private void element(AlterAction.OfElement action) {
+        switch (action) {
+            case AlterAction.AddIndex add -> {
+                ddl.index(add.ifNotExists() ? "ADD INDEX IF NOT EXISTS " : "ADD INDEX ", add.index());
+                place(add.place());
+            }
+            case AlterAction.AddConstraint add -> ddl.constraint(
+                    add.ifNotExists() ? "ADD CONSTRAINT IF NOT EXISTS " : "ADD CONSTRAINT ", add.constraint());
+            case AlterAction.DropIndex drop -> named("DROP INDEX ", drop.ifExists(), drop.name());
+            case AlterAction.DropConstraint drop -> named("DROP CONSTRAINT ", drop.ifExists(), drop.name());
+            case AlterAction.RewriteIndex rewrite -> {
+                named(rewrite.clears() ? "CLEAR INDEX " : "MATERIALIZE INDEX ", rewrite.ifExists(), rewrite.name());
+                in(rewrite.partition());
+            }
+        }
+    }
+
+    private void named(String command, boolean ifExists, String name) {
+        out.text(command).text(ifExists ? "IF EXISTS " : "").text(SqlText.identifier(name));
     }
 
     private void column(String command, boolean ifExists, String column) {

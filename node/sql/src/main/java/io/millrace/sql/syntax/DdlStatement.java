@@ -2,6 +2,7 @@ package io.millrace.sql.syntax;
 
 import io.millrace.sql.syntax.Statement.EntityKind;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -159,7 +160,22 @@ public sealed interface DdlStatement extends Statement {
         DEFAULT, MATERIALIZED, ALIAS, EPHEMERAL
     }
 
-    record IndexDefinition(String name, Expression expression, Expression type, long granularity) {}
+    record IndexDefinition(String name, Expression expression, Expression type, long granularity) {
+
+        /** The expression, or the elements of its tuple. */
+        public List<Expression> expressions() {
+            if (expression instanceof Expression.FunctionCall call && call.name().equals("tuple")) {
+                return call.arguments();
+            }
+            return expression instanceof Expression.TupleExpression tuple ? tuple.elements() : List.of(expression);
+        }
+
+        /** In lower case, without arguments. */
+        public String typeName() {
+            return (type instanceof Expression.FunctionCall call ? call.name()
+                    : ((Expression.Identifier) type).joined()).toLowerCase(Locale.ROOT);
+        }
+    }
 
     /** @param assume ASSUME rather than CHECK */
     record ConstraintDefinition(String name, boolean assume, Expression condition) {}
@@ -226,7 +242,7 @@ public sealed interface DdlStatement extends Statement {
     /**
      * One rule of a table's TTL.
      *
-     * @param destination where rows are moved ({@code DISK 'x'}); null if they are deleted
+     * @param destination null if rows are deleted or grouped
      */
     record TtlElement(Expression expression, @Nullable TtlDestination destination, @Nullable Expression where,
             List<Expression> groupBy, List<AlterAction.Assignment> assignments) {
@@ -236,7 +252,17 @@ public sealed interface DdlStatement extends Statement {
         }
     }
 
-    record TtlDestination(String kind, String name) {}
+    /** How expired rows are kept. */
+    sealed interface TtlDestination {
+        /** @param kind DISK or VOLUME */
+        record Move(String kind, boolean ifExists, String name) implements TtlDestination {}
+
+        record Recompress(List<Expression> codecs) implements TtlDestination {
+            public Recompress {
+                codecs = List.copyOf(codecs);
+            }
+        }
+    }
 
     /** {@code PARTITION expression}, {@code PARTITION ID 'id'} or {@code PARTITION ALL}. */
     sealed interface PartitionChoice {

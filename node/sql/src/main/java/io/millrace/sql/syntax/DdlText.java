@@ -220,8 +220,8 @@ final class DdlText {
         }
         List<Runnable> lines = new ArrayList<>();
         elements.columns().forEach(column -> lines.add(() -> column(column)));
-        elements.indexes().forEach(index -> lines.add(() -> index(index)));
-        elements.constraints().forEach(constraint -> lines.add(() -> constraint(constraint)));
+        elements.indexes().forEach(index -> lines.add(() -> index("INDEX ", index)));
+        elements.constraints().forEach(constraint -> lines.add(() -> constraint("CONSTRAINT ", constraint)));
         out.line().text("(");
         out.below(lines, Runnable::run);
         out.line().text(")");
@@ -256,16 +256,16 @@ final class DdlText {
         }
     }
 
-    private void index(IndexDefinition index) {
-        out.text("INDEX ").text(SqlText.identifier(index.name())).text(" ");
+    void index(String keywords, IndexDefinition index) {
+        out.text(keywords).text(SqlText.identifier(index.name())).text(" ");
         expressions.element(index.expression());
         out.text(" TYPE ");
         expressions.write(index.type());
         out.text(" GRANULARITY ").text(Long.toString(index.granularity()));
     }
 
-    private void constraint(ConstraintDefinition constraint) {
-        out.text("CONSTRAINT ")
+    void constraint(String keywords, ConstraintDefinition constraint) {
+        out.text(keywords)
                 .text(SqlText.identifier(constraint.name()))
                 .text(constraint.assume() ? " ASSUME " : " CHECK ");
         expressions.element(constraint.condition());
@@ -319,11 +319,16 @@ final class DdlText {
         out.text("TTL ");
         out.joined(elements, element -> {
             expressions.element(element.expression());
-            if (element.destination() != null) {
+            if (element.destination() instanceof DdlStatement.TtlDestination.Move move) {
                 out.text(" TO ")
-                        .text(element.destination().kind())
-                        .text(" ")
-                        .text(SqlText.string(element.destination().name()));
+                        .text(move.kind())
+                        .text(move.ifExists() ? " IF EXISTS " : " ")
+                        .text(SqlText.string(move.name()));
+            } else if (element
+                    .destination() instanceof DdlStatement.TtlDestination.Recompress(List<Expression> codecs)) {
+                out.text(" RECOMPRESS CODEC(");
+                expressions.list(codecs);
+                out.text(")");
             }
             if (element.where() != null) {
                 out.text(" WHERE ");
