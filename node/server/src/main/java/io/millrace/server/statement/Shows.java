@@ -4,6 +4,7 @@ import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.query.EffectiveSettings;
+import io.millrace.server.system.ShownCodecs;
 import io.millrace.server.system.ShownStatements;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.LiveTables;
@@ -139,7 +140,8 @@ final class Shows {
         for (ColumnDefinition c : definition.columns()) {
             boolean isPlain = c.kind() == ColumnDefinition.Kind.PLAIN;
             rows.add(List.of(c.name(), typeText(c.declaredType(), context), isPlain ? "" : c.kind().name(),
-                    c.expression() == null ? "" : SqlText.format(c.expression()), c.comment(), "",
+                    c.expression() == null ? "" : SqlText.format(c.expression()), c.comment(),
+                    entry.flatMap(table -> table.column(c.name())).map(ShownCodecs::listed).orElse(""),
                     entry.flatMap(table -> table.column(c.name()))
                             .map(column -> column.written().ttl())
                             .map(SqlText::format)

@@ -3,13 +3,20 @@ package io.millrace.server.system;
 import io.millrace.server.catalog.CatalogColumn;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.column.Shape;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** A column's codecs with the arguments that ClickHouse fills in when none are written. */
-final class ShownCodecs {
+public final class ShownCodecs {
     private ShownCodecs() {}
+
+    /** As DESCRIBE shows them. */
+    public static String listed(CatalogColumn column) {
+        return of(column).stream().map(SqlText::format).collect(Collectors.joining(", "));
+    }
 
     static List<Expression> of(CatalogColumn column) {
         return column.written()
