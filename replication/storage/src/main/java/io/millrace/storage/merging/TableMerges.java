@@ -97,7 +97,12 @@ public final class TableMerges implements AutoCloseable {
         return new TableMutations(context, replica, claims);
     }
 
-    public PartDrops drops() {
+    /** For a merge that starts now. */
+public MergeRecipe recipe() {
+return recipe.get();
+}
+
+public PartDrops drops() {
         return new PartDrops(context, replica, this);
     }
 

@@ -18,6 +18,7 @@ public final class GranuleWriter {
     private final boolean usesTransforms;
     private final PartScratch scratch = new PartScratch();
     private final List<ColumnChunks> columns;
+private final List<IndexChunks> indexes;
     private final List<ColumnBuilder> marks = new ArrayList<>();
     private SortKey lastKey = SortKey.NONE;
     private long rowCount;
@@ -26,6 +27,7 @@ public final class GranuleWriter {
     public GranuleWriter(PartSpec spec, boolean usesTransforms) {
         this.usesTransforms = usesTransforms;
         this.spec = spec;
+this.indexes = IndexChunks.of(spec.layout());
         this.columns = spec.layout()
                 .columns()
                 .stream()
@@ -50,7 +52,8 @@ public final class GranuleWriter {
             ByteWriter chunk = columns.get(i).encode(PartWriter.values(spec, granule, column), scratch);
             to.add(column.id(), chunk.bytes(), chunk.length());
         }
-        if (rowCount == 0) {
+        indexes.forEach(index -> index.add(granule, to));
+if (rowCount == 0) {
             key.types().forEach(type -> marks.add(type.newBuilder(2)));
         }
         mark(key);
@@ -64,7 +67,12 @@ public final class GranuleWriter {
         }
     }
 
-    /** Writes the manifest. The sink must have got all chunks before. */
+    /** Gives the last chunks of the skip indexes. Call it once, after the last granule. */
+public void endIndexes(Chunks to) {
+IndexChunks.finish(indexes, to);
+}
+
+/** Writes the manifest. The sink must have got all chunks before. */
     public PartManifest finish(ChunkSink sink) {
         mark(lastKey);
         return PartWriter.writeManifest(spec, rowCount, columns.stream().map(ColumnChunks::finish).toList(), lastKey,

@@ -50,7 +50,8 @@ public final class PartWriter {
             }
             written.put(column.id(), chunks.finish());
         }
-        List<ManifestColumn> columns = spec.layout()
+        IndexChunks.write(spec, block, order, rowCount, sink);
+List<ManifestColumn> columns = spec.layout()
                 .columns()
                 .stream()
                 .map(c -> Objects.requireNonNull(written.get(c.id())))

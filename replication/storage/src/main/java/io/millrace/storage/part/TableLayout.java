@@ -12,9 +12,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param columns    in the table's order
  * @param sortingKey the texts of the ORDER BY expressions; a text that is a column's name is that column
+ * @param indexes    the skip indexes that new parts get
  */
-public record TableLayout(int schemaVersion, List<TableColumn> columns, List<String> sortingKey) {
-    public TableLayout {
+public record TableLayout(int schemaVersion, List<TableColumn> columns, List<String> sortingKey, List<IndexRecipe> indexes) {
+
+public TableLayout {
+indexes = List.copyOf(indexes);
         columns = List.copyOf(columns);
         sortingKey = List.copyOf(sortingKey);
         Set<Integer> ids = new HashSet<>();
@@ -29,7 +32,15 @@ public record TableLayout(int schemaVersion, List<TableColumn> columns, List<Str
         }
     }
 
-    /** Columns numbered from 0, schema version 0. */
+    public TableLayout(int schemaVersion, List<TableColumn> columns, List<String> sortingKey) {
+this(schemaVersion, columns, sortingKey, List.of());
+}
+
+public TableLayout withIndexes(List<IndexRecipe> others) {
+return new TableLayout(schemaVersion, columns, sortingKey, others);
+}
+
+/** Columns numbered from 0, schema version 0. */
     public static TableLayout of(Schema schema, List<String> sortingKey) {
         List<Field> fields = schema.fields();
         return new TableLayout(0, java.util.stream.IntStream.range(0, fields.size())

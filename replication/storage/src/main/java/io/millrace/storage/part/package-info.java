@@ -10,6 +10,8 @@
  * A part is the pairs of one SST file, in this order of keys, numbers in keys big-endian:
  * <pre>
  * partId(16) | columnId(2) | granule(4)     one chunk; column ids are the table's and never used twice
+ * partId(16) | 0xF000 + i  | number(4)      one summary of skip index i, as its {@link IndexRecipe} made it
+ * partId(16) | 0xFFFE      | 0              the index directory, if the part has skip indexes
  * partId(16) | 0xFFFF      | 0              the manifest
  * </pre>
  * All other numbers are little-endian; {@code text} is a length (4) and UTF-8.
@@ -22,6 +24,8 @@
  *            keyCount(4)    { expression(text) type(text) chunk of one row per granule and one for the last row }
  *            rangeCount(4)  { topicId(text) topic(text) topicPartition(4) firstOffset(8) endOffsetExclusive(8) }
  *            CRC32C of all before(4)
+ *
+ * directory  "MRIX"(4) version(2) indexCount(4) { signature(text) columnId(2) sizeBytes(8) }
  *
  * chunk, by the column's shape; it holds no row count, the manifest knows it:
  *   numbers of width w = 1, 2, 4, 8 (floats as their bits)

@@ -5,6 +5,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.PartFile;
+import io.millrace.storage.part.IndexDirectory;
 import io.millrace.storage.part.ManifestCodec;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
@@ -138,7 +139,28 @@ public final class StoredPart {
         return new PartReader(manifest(), this::chunk, this::damaged);
     }
 
-    private byte[] chunk(PartId part, int columnId, int granule) {
+    /** Reads which skip indexes the part has; call it while holding a reference. */
+public IndexDirectory readIndexes() {
+try {
+return store.inside(() -> {
+byte[] bytes = store.medium().chunk(partId(), IndexDirectory.COLUMN_ID, 0);
+return bytes == null ? IndexDirectory.EMPTY : IndexDirectory.decode(bytes);
+});
+} catch (CorruptionException e) {
+throw damaged(e);
+}
+}
+
+/** Reads one summary of a skip index; call it while holding a reference. */
+public byte[] readSummary(IndexDirectory.Listed index, int number) {
+try {
+return chunk(partId(), index.columnId(), number);
+} catch (CorruptionException e) {
+throw damaged(e);
+}
+}
+
+private byte[] chunk(PartId part, int columnId, int granule) {
         if (isDamaged.get()) {
             throw new CorruptionException("part=" + part + " was found damaged before");
         }

@@ -54,7 +54,8 @@ public final class StreamedPart implements AutoCloseable {
      * @throws RetriableException when the disk is full or fails, or the store is closed
      */
     public PartFact finish(long minBlock, long maxBlock, Runnable checkpoint) {
-        store.reach(PrepareFailpoints.WRITE_BEFORE);
+        writer.endIndexes(spool);
+store.reach(PrepareFailpoints.WRITE_BEFORE);
         hasUnfinishedFile = true;
         PartManifest manifest;
         PartOutput.Finished file;

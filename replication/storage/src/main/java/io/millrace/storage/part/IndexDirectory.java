@@ -1,0 +1,59 @@
+package io.millrace.storage.part;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The skip indexes that one part has; the layout is in the package's documentation. */
+public record IndexDirectory(List<Listed> indexes) {
+
+    /** The column id under which, as granule 0, the directory stands. */
+    public static final int COLUMN_ID = 0xFFFE;
+    static final int FIRST_INDEX_ID = 0xF000;
+    public static final int MAX_INDEXES = COLUMN_ID - FIRST_INDEX_ID;
+    public static final IndexDirectory EMPTY = new IndexDirectory(List.of());
+
+    private static final int MAGIC = 0x5849524D; // "MRIX"
+    private static final int VERSION = 1;
+
+    /**
+     * @param columnId  the summaries are the chunks of this id
+     * @param sizeBytes of all summaries, before compression
+     */
+    public record Listed(String signature, int columnId, long sizeBytes) {}
+
+    public IndexDirectory {
+        indexes = List.copyOf(indexes);
+    }
+
+    public Optional<Listed> find(IndexRecipe index) {
+        return indexes.stream().filter(listed -> listed.signature().equals(index.signature())).findFirst();
+    }
+
+    byte[] encode() {
+        ByteWriter out = new ByteWriter(256);
+        out.i32(MAGIC);
+        out.u16(VERSION);
+        out.i32(indexes.size());
+        for (Listed index : indexes) {
+            out.text(index.signature());
+            out.u16(index.columnId());
+            out.i64(index.sizeBytes());
+        }
+        return out.copyBytes();
+    }
+
+    /** Empty for another magic or version: a part can always be read without its indexes. */
+    public static IndexDirectory decode(byte[] bytes) {
+        ByteReader in = new ByteReader(bytes);
+        if (bytes.length < 6 || in.i32() != MAGIC || in.u16() != VERSION) {
+            return EMPTY;
+        }
+        List<Listed> indexes = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) {
+            indexes.add(new Listed(in.text(), in.u16(), in.i64()));
+        }
+        in.expectEnd();
+        return new IndexDirectory(indexes);
+    }
+}

@@ -1,0 +1,30 @@
+package io.millrace.storage.part;
+
+import io.millrace.values.type.Block;
+import java.util.List;
+
+/** How to summarize rows for one skip index. What a summary means is known only to whoever gives the recipe. Immutable. */
+public interface IndexRecipe {
+
+    /** Makes one summary. Owned by one thread. */
+    interface Summarizer {
+        /** @param granule has at least the recipe's columns */
+        void add(Block granule);
+
+        /** At least one byte. */
+        byte[] finish();
+    }
+
+    /** The name in the table's definition. Parts do not store it. */
+    String name();
+
+    /** Everything that the summaries depend on. A part has this index if it has one with the same signature. */
+    String signature();
+
+    /** Granules for each summary, at least 1. */
+    int granularity();
+
+    List<TableColumn> columns();
+
+    Summarizer newSummarizer();
+}
