@@ -56,12 +56,10 @@ final class FromAnalyzer {
 
     private FromClause table(FromItem.Table t) {
         QualifiedName name = t.name();
-        if (t.sample() != null) {
-            throw new UserException(ErrorCode.SAMPLING_NOT_SUPPORTED,
-                    "Storage " + name.name() + " doesn't support sampling");
-        }
+
         Map.Entry<Query, SelectScope> common = name.database() == null ? scope.commonTable(name.name()) : null;
         if (common != null) {
+            refuseSample(t);
             if (t.isFinal() && !analyzer.isMaterializedView()) {
                 throw new UserException(ErrorCode.UNSUPPORTED_METHOD,
                         "FINAL is not supported for subquery " + name.name() + "; write it after the table inside");
@@ -81,8 +79,11 @@ final class FromAnalyzer {
         }
         List<List<String>> qualifiers = qualifiers(t.alias(), found, name.name());
         TableSource stored = behindMaterializedViews(source.get());
+        if (stored.samplingKey().isEmpty()) {
+            refuseSample(t);
+        }
         if (stored.supportsFinal() && (t.isFinal() || analyzer.isOn("final"))) {
-            return scan(stored, "table", t.alias(), qualifiers, true);
+            return scan(stored, "table", t.alias(), qualifiers, true, t.sample());
         }
         // Other engines ignore FINAL, because stored views may have it. After a plain view it does not reach the view's tables.
         if (t.isFinal() && stored.definition().engine().endsWith("MergeTree") && !analyzer.isMaterializedView()) {
@@ -91,7 +92,14 @@ final class FromAnalyzer {
         }
         Optional<Query> view = source.get().viewQuery();
         return view.isPresent() ? subquery(analyzer.plan(view.get(), null), t.alias(), qualifiers)
-                : scan(source.get(), "table", t.alias(), qualifiers, false);
+                : scan(t.sample() == null ? source.get() : stored, "table", t.alias(), qualifiers, false, t.sample());
+    }
+
+    private static void refuseSample(FromItem.Table t) {
+        if (t.sample() != null) {
+            throw new UserException(ErrorCode.SAMPLING_NOT_SUPPORTED,
+                    "Storage " + t.name().name() + " doesn't support sampling");
+        }
     }
 
     private TableSource behindMaterializedViews(TableSource table) {
@@ -148,7 +156,8 @@ final class FromAnalyzer {
     private FromClause function(FromItem.Function f) {
         if (f.call().name().equalsIgnoreCase("values")) {
             List<List<String>> alias = f.alias() == null ? List.of() : List.of(List.of(f.alias()));
-            return scan(new InlineValues(analyzer, binder).table(f.call()), "table_function", f.alias(), alias, false);
+            return scan(new InlineValues(analyzer, binder).table(f.call()), "table_function", f.alias(), alias, false,
+                    null);
         }
         List<Object> arguments = new ArrayList<>();
         for (Expression argument : f.call().arguments()) {
@@ -162,17 +171,20 @@ final class FromAnalyzer {
             throw new UserException(ErrorCode.UNKNOWN_FUNCTION, "Unknown table function " + f.call().name());
         }
         List<List<String>> qualifiers = f.alias() == null ? List.of() : List.of(List.of(f.alias()));
-        return scan(source.get(), "table_function", f.alias(), qualifiers, false);
+        return scan(source.get(), "table_function", f.alias(), qualifiers, false, null);
     }
 
     private FromClause scan(TableSource source, String kind, @Nullable String alias,
-            List<List<String>> qualifiers, boolean isFinal) {
+            List<List<String>> qualifiers, boolean isFinal, FromItem.@Nullable Sample sample) {
         ScanColumns scan = new ScanColumns(analyzer, source, isFinal, alias);
+        if (sample != null) {
+            scan.sample(sample);
+        }
         if (isFinal) {
             finalScans.add(scan);
         }
         ScopeTable table = new ScopeTable(kind, qualifiers, source.definition().fullName(), scan.columns());
-        return FromClause.of(table, scan::build, scan::owns, isFinal ? null : source);
+        return FromClause.of(table, scan::build, scan::owns, isFinal || sample != null ? null : source);
     }
 
     private static FromClause subquery(PlannedQuery planned, @Nullable String alias, List<List<String>> known) {

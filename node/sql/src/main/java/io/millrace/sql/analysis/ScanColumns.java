@@ -2,19 +2,24 @@ package io.millrace.sql.analysis;
 
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.ScanFilter;
 import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.number.NumberType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -32,6 +37,8 @@ final class ScanColumns {
     private final boolean isFinal;
     private final Map<String, Bound.Slot> used = new LinkedHashMap<>();
     private final List<NamedColumn> columns = new ArrayList<>();
+    private @Nullable Bound inSample;
+    private double sampleFactor = 1;
 
     ScanColumns(Analyzer analyzer, TableSource source, boolean isFinal, @Nullable String alias) {
         this.analyzer = analyzer;
@@ -51,6 +58,21 @@ final class ScanColumns {
         for (Field f : definition.virtualColumns()) {
             columns.add(stored(f.name(), f.type(), false, qualifier));
         }
+        if (source.samplingKey().isPresent() && definition.column("_sample_factor").isEmpty()) {
+            columns.add(new NamedColumn("_sample_factor", NumberType.FLOAT64, false,
+                    () -> new Bound.Constant(NumberType.FLOAT64,
+                            ColumnShapes.ofDoubles(NumberType.FLOAT64, new double[] {sampleFactor}, 1))));
+        }
+    }
+
+    /** Leaves only the rows of the sample. The table has a sampling key. */
+    void sample(FromItem.Sample sample) {
+        Expression key = source.samplingKey().orElseThrow();
+        Sampling.of(sample, key, binderOver(columns).bind(key).type(), source.exactRowCount().orElse(0L))
+                .ifPresent(sampling -> {
+                    inSample = binderOver(columns).bind(sampling.condition());
+                    sampleFactor = sampling.factor();
+                });
     }
 
     List<NamedColumn> columns() {
@@ -67,11 +89,15 @@ final class ScanColumns {
         if (expression == null) {
             throw new UserException(ErrorCode.LOGICAL_ERROR, "ALIAS column " + column.name() + " has no expression");
         }
-        SelectScope inner = new SelectScope(analyzer, null, null);
         List<NamedColumn> others = columns.stream().filter(c -> !c.name().equals(column.name())).toList();
-        ScopeTable table = new ScopeTable("table", List.of(), source.definition().fullName(), others);
+        return analyzer.cast(binderOver(others).bind(expression), column.type());
+    }
+
+    private ExpressionBinder binderOver(List<NamedColumn> visible) {
+        SelectScope inner = new SelectScope(analyzer, null, null);
+        ScopeTable table = new ScopeTable("table", List.of(), source.definition().fullName(), visible);
         inner.use(FromClause.of(table, (filter, limit) -> build(null, Long.MAX_VALUE), this::owns, null));
-        return analyzer.cast(new ExpressionBinder(inner).bind(expression), column.type());
+        return new ExpressionBinder(inner);
     }
 
     boolean owns(int slot) {
@@ -87,6 +113,14 @@ final class ScanColumns {
     }
 
     PlanNode build(@Nullable Bound filter, long limit) {
+        if (inSample == null) {
+            return scan(filter, limit);
+        }
+        Bound both = filter == null ? inSample : binderOver(columns).calls().call("and", List.of(inSample, filter));
+        return new FilterNode(scan(both, Long.MAX_VALUE), inSample);
+    }
+
+    private PlanNode scan(@Nullable Bound filter, long limit) {
         if (used.isEmpty()) {
             // Rows are counted by some column: the narrowest.
             NamedColumn narrowest = columns.stream()
@@ -105,7 +139,7 @@ final class ScanColumns {
         ScanRequest request = new ScanRequest(List.copyOf(used.keySet()), predicate,
                 limit == Long.MAX_VALUE ? OptionalLong.empty()
                         : OptionalLong.of(limit),
-                isFinal);
+                isFinal, Optional.ofNullable(filter).map(condition -> new ScanFilter(condition, names)));
         return new ScanNode(source, request, new Layout(List.copyOf(used.values())));
     }
 

@@ -11,9 +11,10 @@ import java.util.OptionalLong;
  * @param predicate what may be used to skip rows that cannot be wanted
  * @param limitHint rows that suffice when the query neither filters nor sorts
  * @param isFinal rows as after all merges ({@code FINAL})
+ * @param filter the whole condition on the rows, for skip indexes
  */
 public record ScanRequest(List<String> columns, Optional<ScanPredicate> predicate, OptionalLong limitHint,
-        boolean isFinal) {
+        boolean isFinal, Optional<ScanFilter> filter) {
     public ScanRequest {
         columns = List.copyOf(columns);
         if (columns.isEmpty()) {
@@ -22,6 +23,6 @@ public record ScanRequest(List<String> columns, Optional<ScanPredicate> predicat
     }
 
     public static ScanRequest of(List<String> columns) {
-        return new ScanRequest(columns, Optional.empty(), OptionalLong.empty(), false);
+        return new ScanRequest(columns, Optional.empty(), OptionalLong.empty(), false, Optional.empty());
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.sql.table;
 
+import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import java.util.Optional;
@@ -24,6 +25,11 @@ public interface TableSource {
     /** Whether a scan may be {@linkplain ScanRequest#isFinal final}. */
     default boolean supportsFinal() {
         return false;
+    }
+
+    /** The unsigned integer after SAMPLE BY. */
+    default Optional<Expression> samplingKey() {
+        return Optional.empty();
     }
 
     /** The table that holds the rows of a materialized view. */

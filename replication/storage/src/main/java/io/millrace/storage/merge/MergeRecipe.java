@@ -18,10 +18,10 @@ public interface MergeRecipe {
 
     MergeSettings settings();
 
-/** The same rows, written with other indexes or codecs. */
-default MergeRecipe withLayout(TableLayout other) {
-return new RecipeWithLayout(this, other);
-}
+    /** The same rows, written with other indexes or codecs. */
+    default MergeRecipe withLayout(TableLayout other) {
+        return new RecipeWithLayout(this, other);
+    }
 
     /** Throws if the rule no longer holds. Called before each try to commit the result, after the structure version was read. */
     default void confirm() {}

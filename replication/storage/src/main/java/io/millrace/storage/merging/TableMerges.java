@@ -98,11 +98,11 @@ public final class TableMerges implements AutoCloseable {
     }
 
     /** For a merge that starts now. */
-public MergeRecipe recipe() {
-return recipe.get();
-}
+    public MergeRecipe recipe() {
+        return recipe.get();
+    }
 
-public PartDrops drops() {
+    public PartDrops drops() {
         return new PartDrops(context, replica, this);
     }
 

@@ -18,7 +18,7 @@ public final class GranuleWriter {
     private final boolean usesTransforms;
     private final PartScratch scratch = new PartScratch();
     private final List<ColumnChunks> columns;
-private final List<IndexChunks> indexes;
+    private final List<IndexChunks> indexes;
     private final List<ColumnBuilder> marks = new ArrayList<>();
     private SortKey lastKey = SortKey.NONE;
     private long rowCount;
@@ -27,7 +27,7 @@ private final List<IndexChunks> indexes;
     public GranuleWriter(PartSpec spec, boolean usesTransforms) {
         this.usesTransforms = usesTransforms;
         this.spec = spec;
-this.indexes = IndexChunks.of(spec.layout());
+        this.indexes = IndexChunks.of(spec.layout());
         this.columns = spec.layout()
                 .columns()
                 .stream()
@@ -53,7 +53,7 @@ this.indexes = IndexChunks.of(spec.layout());
             to.add(column.id(), chunk.bytes(), chunk.length());
         }
         indexes.forEach(index -> index.add(granule, to));
-if (rowCount == 0) {
+        if (rowCount == 0) {
             key.types().forEach(type -> marks.add(type.newBuilder(2)));
         }
         mark(key);
@@ -68,11 +68,11 @@ if (rowCount == 0) {
     }
 
     /** Gives the last chunks of the skip indexes. Call it once, after the last granule. */
-public void endIndexes(Chunks to) {
-IndexChunks.finish(indexes, to);
-}
+    public void endIndexes(Chunks to) {
+        IndexChunks.finish(indexes, to);
+    }
 
-/** Writes the manifest. The sink must have got all chunks before. */
+    /** Writes the manifest. The sink must have got all chunks before. */
     public PartManifest finish(ChunkSink sink) {
         mark(lastKey);
         return PartWriter.writeManifest(spec, rowCount, columns.stream().map(ColumnChunks::finish).toList(), lastKey,

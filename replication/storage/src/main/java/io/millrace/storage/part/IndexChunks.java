@@ -27,24 +27,32 @@ final class IndexChunks {
 
     /** None for a table whose column ids have reached those of the indexes. */
     static List<IndexChunks> of(TableLayout layout) {
-        if (layout.indexes().isEmpty() || layout.columns().stream().anyMatch(column -> column.id() >= IndexDirectory.FIRST_INDEX_ID)) {
+        if (layout.indexes().isEmpty()
+                || layout.columns().stream().anyMatch(column -> column.id() >= IndexDirectory.FIRST_INDEX_ID)) {
             return List.of();
         }
-        return IntStream.range(0, layout.indexes().size()).mapToObj(i -> new IndexChunks(layout.indexes().get(i), IndexDirectory.FIRST_INDEX_ID + i)).toList();
+        return IntStream.range(0, layout.indexes().size())
+                .mapToObj(i -> new IndexChunks(layout.indexes().get(i), IndexDirectory.FIRST_INDEX_ID + i))
+                .toList();
     }
 
     /** Writes all indexes and the directory for the rows {@code order[0, rowCount)}, or for the block as it is. */
     static void write(PartSpec spec, Block block, int @Nullable [] order, int rowCount, ChunkSink sink) {
         List<IndexChunks> indexes = of(spec.layout());
         Map<Integer, Integer> counts = new HashMap<>();
-        GranuleWriter.Chunks to = (id, bytes, length) -> sink.put(PartLayout.key(spec.partId(), id, counts.merge(id, 1, Integer::sum) - 1), bytes, length);
+        GranuleWriter.Chunks to = (id, bytes, length) -> sink
+                .put(PartLayout.key(spec.partId(), id, counts.merge(id, 1, Integer::sum) - 1), bytes, length);
         for (IndexChunks index : indexes) {
             List<Field> fields = index.recipe.columns().stream().map(c -> new Field(c.name(), c.type())).toList();
-            Block needed = new Block(new Schema(fields), fields.stream().map(f -> block.column(f.name())).toList(), block.rowCount());
+            Block needed = new Block(new Schema(fields), fields.stream().map(f -> block.column(f.name())).toList(),
+                    block.rowCount());
             for (int from = 0; from < rowCount; from += PartLayout.GRANULE_ROWS) {
                 int start = from;
                 int end = Math.min(rowCount, from + PartLayout.GRANULE_ROWS);
-                index.add(order == null ? needed.slice(start, end) : Allowance.leaving(_ -> 0, () -> needed.gather(Arrays.copyOfRange(order, start, end), end - start)), to);
+                index.add(order == null ? needed.slice(start, end)
+                        : Allowance.leaving(_ -> 0,
+                                () -> needed.gather(Arrays.copyOfRange(order, start, end), end - start)),
+                        to);
             }
             index.endSummary(to);
         }
@@ -76,7 +84,9 @@ final class IndexChunks {
             return;
         }
         indexes.forEach(index -> index.endSummary(to));
-        byte[] directory = new IndexDirectory(indexes.stream().map(index -> new IndexDirectory.Listed(index.recipe.signature(), index.columnId, index.sizeBytes)).toList()).encode();
+        byte[] directory = new IndexDirectory(indexes.stream()
+                .map(index -> new IndexDirectory.Listed(index.recipe.signature(), index.columnId, index.sizeBytes))
+                .toList()).encode();
         to.add(IndexDirectory.COLUMN_ID, directory, directory.length);
     }
 }

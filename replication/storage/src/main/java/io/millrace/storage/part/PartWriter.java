@@ -51,7 +51,7 @@ public final class PartWriter {
             written.put(column.id(), chunks.finish());
         }
         IndexChunks.write(spec, block, order, rowCount, sink);
-List<ManifestColumn> columns = spec.layout()
+        List<ManifestColumn> columns = spec.layout()
                 .columns()
                 .stream()
                 .map(c -> Objects.requireNonNull(written.get(c.id())))

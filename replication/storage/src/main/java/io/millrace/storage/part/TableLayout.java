@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
  * @param sortingKey the texts of the ORDER BY expressions; a text that is a column's name is that column
  * @param indexes    the skip indexes that new parts get
  */
-public record TableLayout(int schemaVersion, List<TableColumn> columns, List<String> sortingKey, List<IndexRecipe> indexes) {
+public record TableLayout(int schemaVersion, List<TableColumn> columns, List<String> sortingKey,
+        List<IndexRecipe> indexes) {
 
-public TableLayout {
-indexes = List.copyOf(indexes);
+    public TableLayout {
+        indexes = List.copyOf(indexes);
         columns = List.copyOf(columns);
         sortingKey = List.copyOf(sortingKey);
         Set<Integer> ids = new HashSet<>();
@@ -33,14 +34,14 @@ indexes = List.copyOf(indexes);
     }
 
     public TableLayout(int schemaVersion, List<TableColumn> columns, List<String> sortingKey) {
-this(schemaVersion, columns, sortingKey, List.of());
-}
+        this(schemaVersion, columns, sortingKey, List.of());
+    }
 
-public TableLayout withIndexes(List<IndexRecipe> others) {
-return new TableLayout(schemaVersion, columns, sortingKey, others);
-}
+    public TableLayout withIndexes(List<IndexRecipe> others) {
+        return new TableLayout(schemaVersion, columns, sortingKey, others);
+    }
 
-/** Columns numbered from 0, schema version 0. */
+    /** Columns numbered from 0, schema version 0. */
     public static TableLayout of(Schema schema, List<String> sortingKey) {
         List<Field> fields = schema.fields();
         return new TableLayout(0, java.util.stream.IntStream.range(0, fields.size())

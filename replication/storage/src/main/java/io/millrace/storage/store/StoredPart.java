@@ -140,27 +140,27 @@ public final class StoredPart {
     }
 
     /** Reads which skip indexes the part has; call it while holding a reference. */
-public IndexDirectory readIndexes() {
-try {
-return store.inside(() -> {
-byte[] bytes = store.medium().chunk(partId(), IndexDirectory.COLUMN_ID, 0);
-return bytes == null ? IndexDirectory.EMPTY : IndexDirectory.decode(bytes);
-});
-} catch (CorruptionException e) {
-throw damaged(e);
-}
-}
+    public IndexDirectory readIndexes() {
+        try {
+            return store.inside(() -> {
+                byte[] bytes = store.medium().chunk(partId(), IndexDirectory.COLUMN_ID, 0);
+                return bytes == null ? IndexDirectory.EMPTY : IndexDirectory.decode(bytes);
+            });
+        } catch (CorruptionException e) {
+            throw damaged(e);
+        }
+    }
 
-/** Reads one summary of a skip index; call it while holding a reference. */
-public byte[] readSummary(IndexDirectory.Listed index, int number) {
-try {
-return chunk(partId(), index.columnId(), number);
-} catch (CorruptionException e) {
-throw damaged(e);
-}
-}
+    /** Reads one summary of a skip index; call it while holding a reference. */
+    public byte[] readSummary(IndexDirectory.Listed index, int number) {
+        try {
+            return chunk(partId(), index.columnId(), number);
+        } catch (CorruptionException e) {
+            throw damaged(e);
+        }
+    }
 
-private byte[] chunk(PartId part, int columnId, int granule) {
+    private byte[] chunk(PartId part, int columnId, int granule) {
         if (isDamaged.get()) {
             throw new CorruptionException("part=" + part + " was found damaged before");
         }

@@ -55,7 +55,7 @@ public final class StreamedPart implements AutoCloseable {
      */
     public PartFact finish(long minBlock, long maxBlock, Runnable checkpoint) {
         writer.endIndexes(spool);
-store.reach(PrepareFailpoints.WRITE_BEFORE);
+        store.reach(PrepareFailpoints.WRITE_BEFORE);
         hasUnfinishedFile = true;
         PartManifest manifest;
         PartOutput.Finished file;
