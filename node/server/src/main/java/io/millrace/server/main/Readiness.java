@@ -184,7 +184,7 @@ final class Readiness implements NodeHealth {
         Map<UUID, Missing> missing = new HashMap<>();
         for (Fetch fetch : now.replicas.fetches()) {
             boolean counts = fetch.queuedAtNs() - now.learnedAtNs <= 0 || nowNs - fetch.queuedAtNs() > USUAL_NS;
-            if (counts && !fetch.isLost() && !fetch.isCovered()) {
+            if (counts && !fetch.isAbsent() && !fetch.isCovered()) {
                 missing.merge(fetch.table().tableId(), new Missing(1, fetch.part().rowCount(), fetch.queuedAtNs()),
                         Missing::and);
             }

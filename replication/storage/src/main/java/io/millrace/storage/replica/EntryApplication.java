@@ -9,6 +9,7 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.table.PartSetChange;
 import io.millrace.storage.table.TableStorage;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -26,6 +27,7 @@ final class EntryApplication {
     private final PartSetChange change;
     private final Map<PartId, Added> added = new LinkedHashMap<>();
     private final Set<PartId> removed = new LinkedHashSet<>();
+    private final List<LogEntry.PartLost> lost = new ArrayList<>();
     private Progress progress;
     private MutationList mutations;
     /** Data versions that the entries have raised. */
@@ -45,7 +47,7 @@ final class EntryApplication {
             case LogEntry.PartsAdded e -> e.parts().forEach(part -> add(part, e.replica(), indexed.loggedAtMs()));
             case LogEntry.PartsReplaced e -> replace(e, indexed.loggedAtMs());
             case LogEntry.PartsDropped e -> removeAll(e.parts());
-            case LogEntry.PartLost e -> removeAll(List.of(e.part()));
+            case LogEntry.PartLost e -> { lost.add(e); removeAll(List.of(e.part())); }
             case LogEntry.MutationChanged e -> changeMutations(e, indexed);
             case LogEntry.SchemaChanged e -> {
                 // The schema comes with DDL, which is ordered by its own log; here it only takes its place.
@@ -138,5 +140,9 @@ final class EntryApplication {
     /** Parts that were in the set, or came and went again. */
     List<PartId> removed() {
         return List.copyOf(removed);
+    }
+
+    List<LogEntry.PartLost> lost() {
+        return List.copyOf(lost);
     }
 }

@@ -27,6 +27,13 @@ public final class Fetch {
     private boolean isLookedAt;
     private volatile int absences;
     private volatile boolean isUnavailable;
+    private volatile boolean isBeyondRecovery;
+    private volatile long triedAtMs;
+    private volatile long failedAtMs;
+    private volatile Postponement postponement = new Postponement(0, "", 0);
+
+    /** How often recovery could not replace the part, the last reason, and its Unix time. */
+    public record Postponement(int count, String reason, long atMs) {}
 
     /** @param loggedAtMs when the part came into the log, by ZooKeeper's clock; negative if it was fetched or known before */
     Fetch(TableReplica table, PartFact part, String origin, long loggedAtMs, long nowNs, long number) {
@@ -37,6 +44,7 @@ public final class Fetch {
         this.loggedAtMs = loggedAtMs;
         this.queuedAtNs = nowNs;
         this.nextTryNs = nowNs;
+        this.isBeyondRecovery = part.level() == 0 && part.sourceRanges().isEmpty();
     }
 
     public TableReplica table() {
@@ -78,8 +86,40 @@ public final class Fetch {
      * Whether no replica has a good copy, as far as can be known: all are alive, and all have said so, several times in a row.
      * The part is asked for all the same.
      */
-    public boolean isLost() {
+    public boolean isAbsent() {
         return absences >= ABSENCES_OF_LOST;
+    }
+
+    /** Whether it is absent and cannot be made again. */
+    public boolean isLost() {
+        return isAbsent() && isBeyondRecovery;
+    }
+
+    public void markBeyondRecovery() {
+        isBeyondRecovery = true;
+    }
+
+    /** Only for the recovery thread. */
+    public void postpone(String reason, long nowMs) {
+        postponement = new Postponement(postponement().count() + 1, reason, nowMs);
+    }
+
+    public Postponement postponement() {
+        return postponement;
+    }
+
+    /** Unix time of the last try; 0 if there was none. */
+    public long triedAtMs() {
+        return triedAtMs;
+    }
+
+    /** Unix time of the last failure; 0 if there was none. */
+    public long failedAtMs() {
+        return failedAtMs;
+    }
+
+    void triedAt(long nowMs) {
+        triedAtMs = nowMs;
     }
 
     /** Whether queries see all rows of the part already, in its stand-ins. */
@@ -103,11 +143,10 @@ public final class Fetch {
         return isFirst;
     }
 
-    /** All replicas are alive, and none has it. @return whether it is lost from now on */
+    /** All replicas are alive, and none has it. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // one thread at a time holds the fetch
-    boolean isAbsentEverywhere() {
+    void countAbsence() {
         absences++;
-        return absences == ABSENCES_OF_LOST;
     }
 
     /** Somebody may have it who did not say. */
@@ -137,7 +176,8 @@ public final class Fetch {
     }
 
     /** Back into the queue, to be tried again later. */
-    void failed(String error, long nextNs) {
+    void failed(String error, long nowMs, long nextNs) {
+        failedAtMs = nowMs;
         lastError = error;
         nextTryNs = nextNs;
         become(FetchState.QUEUED);

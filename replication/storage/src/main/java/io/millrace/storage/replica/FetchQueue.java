@@ -1,22 +1,23 @@
 package io.millrace.storage.replica;
 
-import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.thread.Task;
+import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
-import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.replica.Peers.Peer;
+import io.millrace.storage.store.PartImports;
 import io.millrace.storage.store.StoredPart;
-import io.millrace.storage.transfer.PartTransfers;
 import io.millrace.storage.transfer.RefusedException;
 import io.millrace.storage.transfer.TableState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,10 @@ final class FetchQueue implements AutoCloseable {
     private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
     private static final Duration IDLE = Duration.ofSeconds(1);
-    private static final int MAX_RANGES_TOLD = 20;
+    /** Small parts that are due together share the syncs of one ingest, within these limits. */
+    private static final int BATCH_PARTS = 256;
+    private static final long BATCH_BYTES = 8 << 20;
+    private static final Duration BATCH_TIME = Duration.ofMillis(500);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final ReplicaContext context;
@@ -140,18 +144,67 @@ final class FetchQueue implements AutoCloseable {
             if (fetch == null) {
                 return;
             }
-            try {
-                fetch(fetch);
-            } catch (RetriableException e) {
-                retryLater(fetch, String.valueOf(e.getMessage()));
-            } catch (RuntimeException | Error e) {
-                LOG.error("Fetching part {} failed unexpectedly; it stays queued", fetch.part().partId(), e);
-                retryLater(fetch, String.valueOf(e));
-            }
-            synchronized (this) {
-                underWay.remove(fetch);
-            }
+            fetchBatch(fetch);
         }
+    }
+
+    private void fetchBatch(Fetch first) {
+        List<Fetch> taken = new ArrayList<>();
+        Map<Fetch, PartImports.Verified> received = new LinkedHashMap<>();
+        Deadline end = Deadline.after(context.ticker(), BATCH_TIME);
+        long roomBytes = BATCH_BYTES;
+        Fetch next = first;
+        while (next != null) {
+            Fetch fetch = next;
+            taken.add(fetch);
+            attempt(List.of(fetch), () -> fetch(fetch).ifPresent(file -> received.put(fetch, file)));
+            roomBytes -= fetch.part().sizeBytes();
+            next = received.containsKey(fetch) && taken.size() < BATCH_PARTS && !end.isPassed() ? takeUntried(roomBytes)
+                    : null;
+        }
+        if (!received.isEmpty()) {
+            attempt(received.keySet(), () -> {
+                Iterator<StoredPart> stored = context.store()
+                        .imports()
+                        .takeIn(List.copyOf(received.values()))
+                        .iterator();
+                received.keySet().forEach(fetch -> attempt(List.of(fetch), () -> arrived(fetch, stored.next())));
+            });
+        }
+        synchronized (this) {
+            taken.forEach(underWay::remove);
+        }
+    }
+
+    private void attempt(Collection<Fetch> held, Runnable step) {
+        try {
+            step.run();
+        } catch (RetriableException e) {
+            held.forEach(fetch -> retryLater(fetch, String.valueOf(e.getMessage())));
+        } catch (RuntimeException | Error e) {
+            LOG.error("Fetching parts {} failed unexpectedly; they stay queued",
+                    held.stream().map(fetch -> fetch.part().partId()).toList(), e);
+            held.forEach(fetch -> retryLater(fetch, String.valueOf(e)));
+        }
+    }
+
+    /** A fetch that has failed before may stall again, so it joins no batch. */
+    private synchronized @Nullable Fetch takeUntried(long maxBytes) {
+        boolean fits = !isClosed && !waiting.isEmpty() && waiting.first().tries() == 0
+                && waiting.first().part().sizeBytes() <= maxBytes;
+        return fits ? takeFirst() : null;
+    }
+
+    private synchronized Fetch takeFirst() {
+        Fetch fetch = waiting.removeFirst();
+        underWay.add(fetch);
+        fetch.become(FetchState.FETCHING);
+        fetch.triedAt(context.clock().millis());
+        return fetch;
+    }
+
+    synchronized boolean isRunning(PartId part) {
+        return underWay.stream().anyMatch(fetch -> fetch.part().partId().equals(part));
     }
 
     /** Waits for a fetch that is due; null when the queue is closed. */
@@ -164,10 +217,7 @@ final class FetchQueue implements AutoCloseable {
                 if (!waiting.isEmpty()) {
                     Fetch fetch = waiting.first();
                     if (fetch.isDue(nowNs)) {
-                        waiting.remove(fetch);
-                        underWay.add(fetch);
-                        fetch.become(FetchState.FETCHING);
-                        return fetch;
+                        return takeFirst();
                     }
                     pause = shorter(pause, fetch.dueInNs(nowNs));
                 }
@@ -194,7 +244,7 @@ final class FetchQueue implements AutoCloseable {
                     fetch.table().path(), fetch.tries(), error);
         }
         fetch.table().failed("part " + fetch.part().partId() + ": " + error);
-        fetch.failed(error, context.ticker().nanoTime() + backoffNs);
+        fetch.failed(error, context.clock().millis(), context.ticker().nanoTime() + backoffNs);
         boolean isWanted;
         synchronized (this) {
             isWanted = queue.get(fetch.part().partId()) == fetch;
@@ -208,42 +258,45 @@ final class FetchQueue implements AutoCloseable {
         }
     }
 
-    private void fetch(Fetch fetch) {
+    /** Empty if the fetch is done already, or back in the queue. */
+    private Optional<PartImports.Verified> fetch(Fetch fetch) {
         context.failpoints().reach(ReplicaFailpoints.BEFORE_FETCH);
         PartFact part = fetch.part();
         if (context.store().isHeld(part.partId())) {
             retryLater(fetch, "the previous local copy still has readers");
-            return;
+            return Optional.empty();
         }
         if (fetch.takeFirstLook()) {
             Optional<StoredPart> salvaged = context.store().salvage(fetch.table().tableId(), part);
             if (salvaged.isPresent()) {
                 fetch.become(FetchState.VERIFYING);
                 arrived(fetch, salvaged.get());
-                return;
+                return Optional.empty();
             }
         }
-        Answers answers = new Answers();
+        PartDownload download = new PartDownload(context, fetch.table().tableId(), part, fetch::become);
         // The origin alone first: to look for all replicas is several reads in ZooKeeper for each of them.
         Optional<Peer> origin = peers.origin(fetch.table(), fetch.origin());
-        if (origin.isPresent() && fetchFrom(origin.get(), fetch, answers)) {
-            return;
+        Optional<PartImports.Verified> file = origin.flatMap(download::from);
+        if (file.isPresent()) {
+            return file;
         }
         peers.forgetOrigin(fetch.table(), fetch.origin());
         for (Peer peer : peers.of(fetch.table())) {
-            if (!origin.equals(Optional.of(peer)) && fetchFrom(peer, fetch, answers)) {
-                return;
+            file = origin.equals(Optional.of(peer)) ? Optional.empty() : download.from(peer);
+            if (file.isPresent()) {
+                return file;
             }
         }
         peers.forget(fetch.table());
-        retryLater(fetch, whyNobodyGaveIt(fetch, answers));
+        retryLater(fetch, whyNobodyGaveIt(fetch, download));
+        return Optional.empty();
     }
 
-    private String whyNobodyGaveIt(Fetch fetch, Answers answers) {
-        String why = answers.errors.isEmpty() ? "no live replica to ask"
-                : "no live replica gave a good copy: " + String.join("; ", answers.errors);
-        fetch.answered(!answers.isSomeoneUncertain);
-        if (answers.isSomeoneUncertain || answers.canSomeoneRepair || fetch.isCovered()) {
+    private String whyNobodyGaveIt(Fetch fetch, PartDownload download) {
+        String why = download.failure();
+        fetch.answered(!download.isSomeoneUncertain());
+        if (download.isSomeoneUncertain() || download.canSomeoneRepair() || fetch.isCovered()) {
             fetch.mayBeSomewhere();
             return why;
         }
@@ -252,80 +305,12 @@ final class FetchQueue implements AutoCloseable {
             fetch.mayBeSomewhere();
             return why + "; these are not alive and may have it: " + String.join(", ", away);
         }
-        boolean isNews = fetch.isAbsentEverywhere();
+        fetch.countAbsence();
         if (!fetch.isLost()) {
             return why;
         }
-        String lost = "lost: no replica has a good copy of its " + fetch.part().rowCount() + " rows, " + sources(fetch
-                .part()) + "; " + why;
-        if (isNews) {
-            context.meters().lost.increment();
-            LOG.error(
-                    "Part {} ({}) of {} is {}. Query results do not include these rows, except those of source parts that are still here. Fetching"
-                            + " is retried while the table exists. To restore the part, put a valid copy"
-                            + " into store/quarantine/{}.sst of a node and restart that node",
-                    fetch.part().name(), fetch.part().partId(), fetch.table().path(), lost,
-                    fetch.part().partId());
-        }
-        return lost;
-    }
-
-    private static String sources(PartFact part) {
-        if (part.sourceRanges().isEmpty()) {
-            return "which do not come from Kafka";
-        }
-        return "read from " + String.join(", ", part.sourceRanges()
-                .stream()
-                .limit(MAX_RANGES_TOLD)
-                .map(range -> range.topic() + "/" + range.topicPartition() + " offsets " + range.firstOffset() + " to "
-                        + (range.endOffsetExclusive() - 1))
-                .toList())
-                + (part.sourceRanges().size() > MAX_RANGES_TOLD ? " and others" : "");
-    }
-
-    /** What those who were asked for a part said. Owned by the asking thread. */
-    private static final class Answers {
-        private final List<String> errors = new ArrayList<>();
-        /** Somebody did not say that it has no copy. */
-        private boolean isSomeoneUncertain;
-        private boolean canSomeoneRepair;
-
-        void add(String replica, Exception why) {
-            switch (why instanceof RefusedException refused ? refused.reason() : RefusedException.Reason.FAILED) {
-                case NOT_HERE -> {}
-                case COVERED -> canSomeoneRepair = true;
-                case WRONG_CLUSTER, NOT_UNDERSTOOD, FAILED -> isSomeoneUncertain = true;
-            }
-            errors.add(replica + ": " + why.getMessage());
-        }
-    }
-
-    /** @return whether it gave a good copy; else {@code answers} says why not */
-    private boolean fetchFrom(Peer peer, Fetch fetch, Answers answers) {
-        PartFact part = fetch.part();
-        if (fetch.state() == FetchState.VERIFYING) {
-            fetch.become(FetchState.FETCHING);
-        }
-        try (IncomingFile file = context.store().receive(part.partId())) {
-            context.transfers().fetchPart(peer.address(), part.partId(), file, header -> check(header, part));
-        } catch (RefusedException | IOException e) {
-            answers.add(peer.replica(), e);
-            return false;
-        }
-        fetch.become(FetchState.VERIFYING);
-        StoredPart stored;
-        try {
-            stored = context.store().importPart(fetch.table().tableId(), part);
-        } catch (CorruptionException e) {
-            LOG.warn("Part {} from {} failed verification, trying other replicas: {}", part.partId(), peer.replica(),
-                    e.getMessage());
-            answers.add("bad copy from " + peer.replica(), e);
-            return false;
-        }
-        context.meters().fetched.increment();
-        context.meters().fetchedBytes.add(part.sizeBytes());
-        arrived(fetch, stored);
-        return true;
+        fetch.table().losses().found(fetch.part());
+        return "lost: " + PartLosses.describe(fetch.part()) + "; " + why;
     }
 
     private void arrived(Fetch fetch, StoredPart stored) {
@@ -333,13 +318,6 @@ final class FetchQueue implements AutoCloseable {
         fetch.become(FetchState.DONE);
         remove(fetch.table(), fetch.part().partId());
         fetch.table().arrived(stored, fetch.loggedAtMs());
-    }
-
-    private static void check(PartTransfers.PartHeader header, PartFact part) throws IOException {
-        if (header.sizeBytes() != part.sizeBytes() || !header.fileChecksum().equals(part.fileChecksum())) {
-            throw new IOException("has part " + part.partId() + " of " + header.sizeBytes() + " bytes with checksum "
-                    + header.fileChecksum() + ", the log says " + part.sizeBytes() + " and " + part.fileChecksum());
-        }
     }
 
     /** The state of the table on the live replica that has applied most. */

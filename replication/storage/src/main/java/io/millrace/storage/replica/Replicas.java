@@ -184,6 +184,11 @@ public final class Replicas implements AutoCloseable {
             public Optional<TableState> state(UUID tableId) {
                 return find(tableId).flatMap(TableReplica::state);
             }
+
+            @Override
+            public Optional<TableState> holdings(UUID tableId) {
+                return find(tableId).flatMap(table -> table.copies().holdings());
+            }
         };
     }
 

@@ -47,7 +47,6 @@ public final class TableReplica {
     /** How often the log is looked at without being told: a notice may be lost, and a node may have thousands of tables. */
     private static final long LOOK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
     private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(1);
-    private static final long PUBLISH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ReplicaSpec spec;
     private final ReplicaContext context;
@@ -64,17 +63,19 @@ public final class TableReplica {
     private final StateClone clone;
     private final PartInbox inbox;
     private final UndecidedParts undecided;
+    private final ProgressPublisher publisher;
+    private final FirstFill firstFill;
+    private final PartLosses losses;
     /** Set by whoever knows or guesses of new entries; wakes for other reasons cost ZooKeeper nothing. */
     private volatile boolean isLogDue = true;
 
     // Written by the owner thread alone.
     private volatile ReplicaPhase phase = ReplicaPhase.REGISTERING;
     private volatile String lastError = "";
+    private volatile long logReadAtMs;
     private @Nullable Hold alive;
     private @Nullable Watch watch;
-    /** What the other replicas were last told. */
-    private Progress published = Progress.NOTHING.at(Long.MIN_VALUE);
-    private long publishedAtNs;
+
     private long lookedAtNs;
 
     TableReplica(ReplicaSpec spec, ReplicaContext context, FetchQueue fetches) {
@@ -93,6 +94,9 @@ public final class TableReplica {
         this.reader = log.newReader();
         this.registry = new ReplicaRegistry(context.znodes(), spec.path());
         this.undecided = new UndecidedParts(spec.path(), storage, context.fence(), log);
+        this.publisher = new ProgressPublisher(context, registry, spec);
+        this.firstFill = new FirstFill(context.store(), storage, fetches, state.progress().appliedIndex());
+        this.losses = new PartLosses(spec, context);
         context.store().damageReports().listen(spec.tableId(), part -> {
             context.meters().damaged.increment();
             inbox.damaged(part);
@@ -129,6 +133,23 @@ public final class TableReplica {
     /** For merges and drops. */
     public ReplicaChanges changes() {
         return new ReplicaChanges(this, context, fetches, undecided);
+    }
+
+    public PartCopies copies() {
+        return new PartCopies(this, context, fetches);
+    }
+
+    public FirstFill firstFill() {
+        return firstFill;
+    }
+
+    public PartLosses losses() {
+        return losses;
+    }
+
+    /** Unix time at which the log was last read; 0 if never. */
+    public long logReadAtMs() {
+        return logReadAtMs;
     }
 
     public ReplicaSummary view() {
@@ -242,8 +263,9 @@ public final class TableReplica {
                 }
             }
             if (phase == ReplicaPhase.FOLLOWING) {
+                firstFill.update(state.progress().appliedIndex());
                 undecided.judge(state.progress().appliedIndex(), () -> deadline(SETTLE_TIMEOUT));
-                publish(done == 0);
+                publisher.publish(state.progress(), done == 0);
             }
             return done;
         } catch (LogTruncatedException e) {
@@ -288,6 +310,7 @@ public final class TableReplica {
         if (watch == null) {
             watch = log.watch(this::lookSoon);
         }
+        firstFill.join(() -> context.fence().readSettled(undecided::endOfLog));
         requeueKnown();
         become(ReplicaPhase.FOLLOWING, "registered as " + spec.replica());
         return 1;
@@ -315,6 +338,7 @@ public final class TableReplica {
         lookedAtNs = nowNs;
         try {
             int done = follow();
+            logReadAtMs = context.clock().millis();
             if (!reader.isAtEnd() || undecided.hasLeftovers()) {
                 isLogDue = true;
             }
@@ -341,28 +365,15 @@ public final class TableReplica {
         EntryApplication application = new EntryApplication(storage, state.progress());
         entries.forEach(application::apply);
         context.failpoints().reach(ReplicaFailpoints.BEFORE_APPLY);
+        losses.record(application.lost(), application.change());
         state.commit(application.change(), application.progress());
+        application.lost().forEach(losses::applied);
         context.failpoints().reach(ReplicaFailpoints.AFTER_APPLY);
         Committer committer = context.committer();
         committer.seen(spec.path(), state.progress().appliedIndex());
         application.removed().forEach(part -> fetches.remove(this, part));
         application.added().forEach(added -> queueUnlessHere(added.fact(), added.origin(), added.loggedAtMs()));
         return entries.size();
-    }
-
-    // step 4 of following
-    private void publish(boolean isIdle) {
-        Progress now = state.progress();
-        long nowNs = context.ticker().nanoTime();
-        boolean isDue = isIdle || nowNs - publishedAtNs > PUBLISH_INTERVAL_NS;
-        if (now.equals(published) || !isDue) {
-            return;
-        }
-        context.failpoints().reach(ReplicaFailpoints.BEFORE_PUBLISH);
-        registry.publishApplied(context.fence(), spec.replica(), now.appliedIndex(), now.stateHash());
-        context.failpoints().reach(ReplicaFailpoints.AFTER_PUBLISH);
-        published = now;
-        publishedAtNs = nowNs;
     }
 
     private int cloneState() {
@@ -406,6 +417,8 @@ public final class TableReplica {
         inbox.releaseArrived();
         if (isDropped) {
             state.delete();
+            firstFill.delete();
+            losses.delete();
             storage.drop();
         } else {
             storage.close();

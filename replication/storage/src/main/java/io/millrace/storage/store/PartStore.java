@@ -170,30 +170,11 @@ public final class PartStore implements AutoCloseable {
      * @throws RetriableException  when the part is here already, or the disk is full or fails
      */
     public StoredPart importPart(UUID tableId, PartFact expected) {
-        enter();
-        try {
-            if (stored.containsKey(expected.partId())) {
-                throw new RetriableException(
-                        "part=" + expected.partId() + " is here already, or has readers since it was removed; "
-                                + "look again before fetching it");
-            }
-            reach(StoreFailpoints.IMPORT_BEFORE);
-            PartManifest manifest = new ReceivedFile(medium, PartDirectory.TMP).verify(tableId, expected); // step 1
-            reach(StoreFailpoints.IMPORT_VERIFIED);
-            ingest(List.of(expected.partId())); // step 2
-            quarantine.discardQuietly(expected.partId());
-            reach(StoreFailpoints.IMPORT_AFTER);
-            return remember(expected, manifest);
-        } catch (RuntimeException e) {
-            try {
-                medium.delete(PartDirectory.TMP, expected.partId());
-            } catch (RetriableException suppressed) {
-                e.addSuppressed(suppressed);
-            }
-            throw e;
-        } finally {
-            exit();
-        }
+        return imports().takeIn(List.of(imports().verify(tableId, expected))).getFirst();
+    }
+
+    public PartImports imports() {
+        return new PartImports(this, quarantine);
     }
 
     StoredPart remember(PartFact fact, PartManifest manifest) {

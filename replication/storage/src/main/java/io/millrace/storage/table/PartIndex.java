@@ -156,6 +156,10 @@ public final class PartIndex {
                 .filter(record -> record.state() != PartState.STAND_IN);
     }
 
+    public synchronized List<PartRecord> standIns() {
+        return List.copyOf(standIns.values());
+    }
+
     synchronized List<PartRecord> partSet() {
         return List.copyOf(partSet.values());
     }

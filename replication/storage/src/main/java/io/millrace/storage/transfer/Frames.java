@@ -27,6 +27,7 @@ final class Frames {
     static final byte PROOF = 9;
     static final byte PROVEN = 10;
     static final byte WELCOME = 11;
+    static final byte GET_HOLDINGS = 12;
 
     static final byte NOT_HERE = 1;
     static final byte WRONG_CLUSTER = 2;

@@ -45,4 +45,9 @@ public interface PartTransfers {
      * @throws RefusedException the peer does not have it
      */
     TableState fetchState(PeerAddress peer, UUID table) throws IOException, RefusedException;
+
+    /** Asks a peer for its {@link TransferSource#holdings}. */
+    default TableState fetchHoldings(PeerAddress peer, UUID table) throws IOException, RefusedException {
+        throw new RefusedException(RefusedException.Reason.NOT_UNDERSTOOD, "this transport cannot ask for holdings");
+    }
 }

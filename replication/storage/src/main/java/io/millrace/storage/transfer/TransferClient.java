@@ -85,7 +85,7 @@ public final class TransferClient implements PartTransfers {
     }
 
     private static void copy(InputStream in, IncomingFile out, long length) throws IOException {
-        byte[] chunk = new byte[CHUNK_BYTES];
+        byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, length)];
         long left = length;
         while (left > 0) {
             int read = in.read(chunk, 0, (int) Math.min(chunk.length, left));
@@ -99,8 +99,17 @@ public final class TransferClient implements PartTransfers {
 
     @Override
     public TableState fetchState(PeerAddress peer, UUID table) throws IOException, RefusedException {
+        return fetchRecords(peer, Frames.GET_STATE, table);
+    }
+
+    @Override
+    public TableState fetchHoldings(PeerAddress peer, UUID table) throws IOException, RefusedException {
+        return fetchRecords(peer, Frames.GET_HOLDINGS, table);
+    }
+
+    private TableState fetchRecords(PeerAddress peer, byte type, UUID table) throws IOException, RefusedException {
         return ask(peer, socket -> {
-            ByteBuffer request = Frames.request(clusterId, Frames.GET_STATE, 16);
+            ByteBuffer request = Frames.request(clusterId, type, 16);
             request.putLong(table.getMostSignificantBits()).putLong(table.getLeastSignificantBits());
             Frames.send(socket, request);
             DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), CHUNK_BYTES));

@@ -24,6 +24,7 @@ import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,7 +96,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private boolean isRequest(byte type, int argumentBytes) {
         return switch (type) {
             case Frames.GET_PART -> argumentBytes == 24;
-            case Frames.GET_STATE -> argumentBytes == 16;
+            case Frames.GET_STATE, Frames.GET_HOLDINGS -> argumentBytes == 16;
             case Frames.HELLO -> introduction.isSecretKnown() && argumentBytes == ClusterSecret.NONCE_BYTES;
             case Frames.PROOF -> introduction.isSecretKnown() && argumentBytes % ClusterSecret.CODE_BYTES == 1;
             default -> false;
@@ -139,7 +140,9 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
         long high = frame.readLong();
         long low = frame.readLong();
         if (type == Frames.GET_STATE) {
-            sendState(ctx, new UUID(high, low));
+            sendState(ctx, new UUID(high, low), source::state);
+        } else if (type == Frames.GET_HOLDINGS) {
+            sendState(ctx, new UUID(high, low), source::holdings);
         } else {
             sendPart(ctx, new PartId(high, low), frame.readLong());
         }
@@ -232,8 +235,8 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
         }
     }
 
-    private void sendState(ChannelHandlerContext ctx, UUID table) {
-        Optional<TableState> found = source.state(table);
+    private void sendState(ChannelHandlerContext ctx, UUID table, Function<UUID, Optional<TableState>> states) {
+        Optional<TableState> found = states.apply(table);
         if (found.isEmpty()) {
             refuse(ctx, Frames.NOT_HERE, "table " + table + " is not here, or not complete yet");
             return;

@@ -16,4 +16,12 @@ public interface TransferSource {
 
     /** The table's state; empty when the table is not here, or not whole yet. */
     Optional<TableState> state(UUID tableId);
+
+    /**
+     * The table's local parts and stand-ins, and those known parts of which this node certainly has no file, not even a damaged one.
+     * Empty if it cannot tell now.
+     */
+    default Optional<TableState> holdings(UUID tableId) {
+        return Optional.empty();
+    }
 }

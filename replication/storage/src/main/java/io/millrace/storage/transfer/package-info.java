@@ -22,6 +22,7 @@
  * 9 PROOF       cluster id (u16 + UTF-8) | count u8 | count codes of the client, 32 bytes each
  * 10 PROVEN     index u8 of the client's code that the server knows | the server's code, 32 bytes
  * 11 WELCOME    nothing: the server accepts the client's certificate
+ * 12 GET_HOLDINGS  as GET_STATE (format level 4); the answer lists what {@link TransferSource#holdings} gives
  * </pre>
  *
  * On the port with TLS the same frames travel inside it, and both sides show certificates. There the server speaks first, by

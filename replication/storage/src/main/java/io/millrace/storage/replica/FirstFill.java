@@ -1,0 +1,109 @@
+package io.millrace.storage.replica;
+
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.log.TableLog;
+import io.millrace.storage.store.MetaSpace;
+import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.store.PartState;
+import io.millrace.storage.store.PartStore;
+import io.millrace.storage.table.TableStorage;
+import java.nio.ByteBuffer;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * Whether a new replica has got the parts that the table had when the replica joined. It survives restarts. The replica's owner thread
+ * changes it; any thread asks.
+ */
+public final class FirstFill {
+    private enum Stage {
+        /** Nothing is applied, and the end of the log is not known yet. */
+        UNKNOWN,
+        FILLING,
+        /** Only lost parts are missing. */
+        READABLE,
+        COMPLETE
+    }
+
+    private final TableStorage storage;
+    private final FetchQueue fetches;
+    private final MetaSpace space;
+    private final String key;
+    private volatile Stage stage;
+    private long joinedAtIndex;
+    /** The missing part that should arrive last. Until it has, the others need no look. */
+    private Optional<PartId> awaited = Optional.empty();
+
+    FirstFill(PartStore store, TableStorage storage, FetchQueue fetches, long appliedIndex) {
+        this.storage = storage;
+        this.fetches = fetches;
+        this.space = store.space("first-fill");
+        this.key = storage.tableId().toString();
+        byte[] stored = space.get(key);
+        if (stored != null) {
+            joinedAtIndex = ByteBuffer.wrap(stored).getLong();
+            stage = Stage.FILLING;
+        } else {
+            stage = appliedIndex == TableLog.START ? Stage.UNKNOWN : Stage.COMPLETE;
+        }
+    }
+
+    /** Whether queries may read this replica. */
+    public boolean isReadable() {
+        return stage.compareTo(Stage.READABLE) >= 0;
+    }
+
+    /** Whether this disk has had the whole table at some time. */
+    public boolean isComplete() {
+        return stage == Stage.COMPLETE;
+    }
+
+    /** Call it before the first entry is applied. */
+    void join(LongSupplier endOfLog) {
+        if (stage != Stage.UNKNOWN) {
+            return;
+        }
+        joinedAtIndex = endOfLog.getAsLong();
+        if (joinedAtIndex == TableLog.START) {
+            stage = Stage.COMPLETE;
+        } else {
+            space.put(key, ByteBuffer.allocate(Long.BYTES).putLong(joinedAtIndex).array());
+            stage = Stage.FILLING;
+        }
+    }
+
+    void update(long appliedIndex) {
+        if (isComplete() || appliedIndex < joinedAtIndex
+                || awaited.flatMap(storage.index()::find).filter(this::isMissing).filter(this::mayCome).isPresent()) {
+            return;
+        }
+        List<PartRecord> missing = storage.partSet().stream().filter(this::isMissing).toList();
+        awaited = missing.stream()
+                .filter(this::mayCome)
+                .max(Comparator.comparingLong(part -> part.fact().maxBlock()))
+                .map(PartRecord::partId);
+        if (missing.isEmpty()) {
+            delete();
+            stage = Stage.COMPLETE;
+        } else if (awaited.isEmpty()) {
+            stage = Stage.READABLE;
+        }
+    }
+
+    private boolean isMissing(PartRecord part) {
+        return part.state() == PartState.KNOWN && part.fact().minBlock() <= joinedAtIndex
+                && storage.index().wholeCover(part.partId()).isEmpty();
+    }
+
+    private boolean mayCome(PartRecord part) {
+        return fetches.find(part.partId()).filter(Fetch::isLost).isEmpty();
+    }
+
+    void delete() {
+        if (!isComplete()) {
+            space.delete(key);
+        }
+    }
+}
