@@ -1,5 +1,6 @@
 package io.millrace.storage.merging;
 
+import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
@@ -36,6 +37,7 @@ public final class Merges implements AutoCloseable {
                 new MergeAgenda(replicas.ticker(), replicas.threads().newBell()), new MergeHistory(),
                 new InsertLoad(replicas.ticker().nanoTime()), new Semaphore(Math.max(1, limits.threadCount() - 1)),
                 new MergeMemory(limits));
+        replicas.store().allowTransformsWhen(() -> context.level().has(FormatLevel.FOURTH));
         threads.add(replicas.store().deletion().start(replicas.threads(), replicas.faults()));
         for (int i = 0; i < limits.threadCount(); i++) {
             threads.add(replicas.threads().start("merge-" + i, this::run));

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class CodecsIT {
     private static final int ROWS = PartLayout.GRANULE_ROWS;
+    private static final ColumnCodec DELTA = new ColumnCodec(Transform.DELTA, Compression.ZSTD, 1);
     @TempDir
     private Path directory;
     private PartStore store;
@@ -78,6 +79,21 @@ class CodecsIT {
                 .map(each -> storedBytes(new ColumnCodec(Transform.NONE, each, 9), counter(), 2)))
                 .doesNotHaveDuplicates()
                 .isSortedAccordingTo(Comparator.reverseOrder());
+    }
+
+    @Test
+    void aTransformIsUsedOnlyWhenAllNodesReadIt() {
+        long plainBytes = storedBytes(ColumnCodec.ZSTD, counter(), 4);
+        assertThat(storedBytes(DELTA, counter(), 4)).isCloseTo(plainBytes, within(100L));
+        store.allowTransformsWhen(() -> true);
+        assertThat(storedBytes(DELTA, counter(), 4)).isLessThan(plainBytes * 2 / 3);
+    }
+
+    @Test
+    void aTransformThatDoesNotHelpIsNotUsed() {
+        store.allowTransformsWhen(() -> true);
+        long[] noise = new Random(1).longs(ROWS, 0, 1024).toArray();
+        assertThat(storedBytes(DELTA, noise, 4)).isCloseTo(storedBytes(ColumnCodec.ZSTD, noise, 4), within(100L));
     }
 
     @Test
