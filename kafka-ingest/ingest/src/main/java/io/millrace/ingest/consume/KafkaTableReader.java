@@ -104,14 +104,7 @@ public final class KafkaTableReader implements AutoCloseable {
 
     static KafkaTableReader open(KafkaTableSettings settings, KafkaClientConfig config, String table, Schema columns,
             Set<String> wanted, RecordDecoder decoder, Ledgers ledgers, Duration timeout) {
-        Set<VirtualColumn> virtuals = EnumSet.noneOf(VirtualColumn.class);
-        for (String name : wanted) {
-            if (columns.indexOf(name) < 0) {
-                VirtualColumn.byName(name)
-                        .filter(c -> settings.errorMode() == ErrorMode.STREAM || !c.isErrorColumn())
-                        .ifPresent(virtuals::add);
-            }
-        }
+        Set<VirtualColumn> virtuals = virtualsAmong(wanted, columns, settings);
         Map<String, Object> properties = KafkaConnection.consumerProperties(config, "millrace-select-" + table,
                 settings.pollMaxBatch());
         if (!settings.group().isEmpty()) {
@@ -131,6 +124,18 @@ public final class KafkaTableReader implements AutoCloseable {
         } catch (KafkaException e) {
             throw unreachable(e);
         }
+    }
+
+    static Set<VirtualColumn> virtualsAmong(Set<String> wanted, Schema columns, KafkaTableSettings settings) {
+        Set<VirtualColumn> virtuals = EnumSet.noneOf(VirtualColumn.class);
+        for (String name : wanted) {
+            if (columns.indexOf(name) < 0) {
+                VirtualColumn.byName(name)
+                        .filter(c -> settings.errorMode() == ErrorMode.STREAM || !c.isErrorColumn())
+                        .ifPresent(virtuals::add);
+            }
+        }
+        return virtuals;
     }
 
     /** Those that a pattern finds are the ones that are there now. */

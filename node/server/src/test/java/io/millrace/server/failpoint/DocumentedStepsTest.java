@@ -41,6 +41,7 @@ final class DocumentedStepsTest {
             new Protocol("drop", "replication/storage/src/main/java/io/millrace/storage/merging", "Steps of a drop"),
             new Protocol("mutate", "replication/storage/src/main/java/io/millrace/storage/merging",
                     "Steps of a mutation"),
+            new Protocol("recover", "replication/storage/src/main/java/io/millrace/storage/recovery", "Steps"),
             new Protocol("prepare", "replication/storage/src/main/java/io/millrace/storage/store",
                     "Steps of taking in a block's parts"),
             new Protocol("import", "replication/storage/src/main/java/io/millrace/storage/store",

@@ -21,13 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QueryContext implements FunctionContext {
     private final Builder made;
+    private final Instant now;
     private final Map<String, String> settings;
     /** The query that this one is a part of, with settings of its own; null at the top. */
     private final @Nullable QueryContext whole;
     private final LongAdder readRows = new LongAdder();
     private final LongAdder readBytes = new LongAdder();
 
-    private QueryContext(Builder made, Map<String, String> settings, @Nullable QueryContext whole) {
+    private QueryContext(Builder made, Map<String, String> settings, @Nullable QueryContext whole, Instant now) {
+        this.now = now;
         this.made = made;
         this.settings = settings;
         this.whole = whole;
@@ -37,7 +39,12 @@ public final class QueryContext implements FunctionContext {
     public QueryContext withSettings(Map<String, String> changed) {
         Map<String, String> merged = new HashMap<>(settings);
         merged.putAll(changed);
-        return new QueryContext(made, Map.copyOf(merged), this);
+        return new QueryContext(made, Map.copyOf(merged), this, now);
+    }
+
+    /** The same at another time. */
+    public QueryContext withNow(Instant time) {
+        return new QueryContext(made, settings, this, time);
     }
 
     /** Memory and time of the query. */
@@ -51,7 +58,7 @@ public final class QueryContext implements FunctionContext {
 
     @Override
     public Instant now() {
-        return made.now;
+        return now;
     }
 
     @Override
@@ -218,7 +225,7 @@ public final class QueryContext implements FunctionContext {
         }
 
         public QueryContext build() {
-            return new QueryContext(this, settings, null);
+            return new QueryContext(this, settings, null, now);
         }
     }
 }

@@ -172,6 +172,20 @@ final class MergePublisher {
         return new LogEntry.MutationChanged("mutation-" + context.replicas().partIds().get(), replica.replica(), event);
     }
 
+    void declareLost(PartFact missing, PartId lost, String reason, Runnable confirmation) {
+        LogEntry entry = new LogEntry.PartLost("lost-" + context.replicas().partIds().get(), replica.replica(), lost,
+                reason);
+        awaitVisible(repeat(() -> {
+            Map<String, Integer> versions = catchUp(List.of(missing.tablePartition()));
+            requireNeighbours(replica.storage().index(), List.of(missing));
+            if (replica.storage().index().describe(missing.partId()).isPresent()) {
+                throw new SourcesGoneException();
+            }
+            confirmation.run();
+            return append(entry, versions);
+        }));
+    }
+
     void raiseStructureVersions() {
         repeat(() -> Optional.of(new Tables(context.replicas().znodes()).raiseStructureVersions(replica.path())));
     }

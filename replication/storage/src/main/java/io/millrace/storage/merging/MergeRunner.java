@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Runs the merges of one table from claim to commit. For any thread; a call does its work on the caller's thread. */
@@ -130,7 +131,7 @@ final class MergeRunner {
                 if (reason != RunningMerge.Reason.REPAIR && !secondCopy.await(sources, job::checkpoint)) {
                     return Outcome.NOT_NOW;
                 }
-                job.run(held.parts());
+                job.run(held.parts(), _ -> {});
                 return Outcome.COMMITTED;
             }
         } catch (SourcesGoneException e) {
@@ -138,6 +139,13 @@ final class MergeRunner {
         } finally {
             claims.release(sources);
         }
+    }
+
+    /** See {@link PartRepairs#merge}. */
+    void repair(PartFact missing, List<VisiblePart> pieces, Allowance allowance, Consumer<PartFact> check) {
+        claims.requireRunning();
+        new Job(RunningMerge.Reason.REPAIR, List.of(missing),
+                new MutatingRecipe(recipes.get(), index, pieces, missing.mutatedUpTo()), allowance).run(pieces, check);
     }
 
     /** One merge. Owned by the thread that runs it. */
@@ -157,7 +165,7 @@ final class MergeRunner {
             this.allowance = allowance;
         }
 
-        void run(List<VisiblePart> parts) {
+        void run(List<VisiblePart> parts, Consumer<PartFact> check) {
             RunningMerge merge = new RunningMerge(replica.tableId(), reason,
                     parts.stream().map(VisiblePart::fact).toList(), context.replicas().clock().millis(),
                     context.nowNs(), progress);
@@ -173,7 +181,10 @@ final class MergeRunner {
                 context.reach(MergeFailpoints.BEFORE_WRITE);
                 Optional<PartFact> result = reason == RunningMerge.Reason.REPAIR ? writeInRounds(parts) : write(parts); // step 1
                 new MergePublisher(context, replica, PUBLISH_TIMEOUT, this::requireRunning).replace(token, sources,
-                        result, recipe.hasMutations(), recipe::confirm);
+                        result, recipe.hasMutations(), () -> {
+                            result.ifPresent(check);
+                            recipe.confirm();
+                        });
                 committed = result;
             } catch (RuntimeException e) {
                 failure = Optional.of(e);

@@ -1,10 +1,10 @@
 package io.millrace.storage.merging;
 
 /** Another merge or a drop took a source first. */
-final class SourcesGoneException extends RuntimeException {
+public final class SourcesGoneException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    SourcesGoneException() {
+    public SourcesGoneException() {
         super("a source part was merged or dropped in the meantime");
     }
 }

@@ -102,6 +102,10 @@ public final class TableMerges implements AutoCloseable {
         return recipe.get();
     }
 
+    public PartRepairs repairs() {
+        return new PartRepairs(this::publisher, runner);
+    }
+
     public PartDrops drops() {
         return new PartDrops(context, replica, this);
     }

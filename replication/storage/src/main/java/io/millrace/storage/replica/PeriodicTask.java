@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** A thread that waits, does one round of work, and repeats until it is closed. What a round throws is a fault of the node. */
-final class PeriodicTask implements AutoCloseable {
+public final class PeriodicTask implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
     private final Bell stop;
@@ -18,7 +18,7 @@ final class PeriodicTask implements AutoCloseable {
      * @param activity what the thread does, for the report of a fault
      * @param round    gets a way to ask whether it should end early
      */
-    PeriodicTask(ReplicaContext context, String threadName, String activity, Duration interval,
+    public PeriodicTask(ReplicaContext context, String threadName, String activity, Duration interval,
             Consumer<BooleanSupplier> round) {
         this.stop = context.threads().newBell();
         this.thread = context.threads().start(threadName, () -> {
@@ -44,10 +44,15 @@ final class PeriodicTask implements AutoCloseable {
 
     @Override
     public void close() {
+        stop(STOP_TIMEOUT);
+    }
+
+    /** Waits at most this long for the round to end. */
+    public void stop(Duration timeout) {
         isStopping = true;
         stop.ring();
         try {
-            thread.join(STOP_TIMEOUT);
+            thread.join(timeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -1,0 +1,159 @@
+package io.millrace.ingest.consume;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.DecoderUnavailableException;
+import io.millrace.ingest.block.RecordDecoder;
+import io.millrace.ingest.block.VirtualColumns;
+import io.millrace.ingest.fetch.ListedRun;
+import io.millrace.ingest.fetch.Message;
+import io.millrace.ingest.fetch.MessageRun;
+import io.millrace.ingest.settings.ErrorMode;
+import io.millrace.ingest.settings.KafkaClientConfig;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.ingest.source.KafkaConnection;
+import io.millrace.ingest.source.TopicIds;
+import io.millrace.ingest.source.ViewDeserializer;
+import io.millrace.storage.recovery.NotRebuildableException;
+import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+
+/** Reads the block of some offset ranges again, outside the consumer group. Used once, by one thread. */
+public final class RangeReader {
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final int EXPECTED_ROWS = 256;
+    /** Only the ranges of a merged part can be this large. */
+    private static final long MAX_BYTES = 3L * Tuning.DEFAULT.maxBlockBytes();
+
+    private final KafkaTableSettings settings;
+    private final RecordDecoder decoder;
+    private final BlockBuilder rows;
+    private final VirtualColumns virtuals;
+    private final Duration timeout;
+
+    /**
+     * @param table   the value of {@code _table}
+     * @param wanted  the columns that the views read
+     * @param timeout for each answer of the brokers
+     */
+    public RangeReader(KafkaTableSettings settings, String table, Schema columns, Set<String> wanted,
+            FormatSettings baseFormat, Duration timeout) {
+        this.settings = settings;
+        this.decoder = KafkaTableConsumer.decoders(columns, settings, baseFormat).get();
+        this.rows = new BlockBuilder(columns, EXPECTED_ROWS);
+        this.virtuals = new VirtualColumns(KafkaTableReader.virtualsAmong(wanted, columns, settings), table,
+                EXPECTED_ROWS);
+        this.timeout = timeout;
+    }
+
+    /**
+     * The rows in the order of a {@link SourceBlock}.
+     *
+     * @throws NotRebuildableException the brokers say that messages are gone
+     * @throws RetriableException      the brokers, or a service that the format needs, do not answer
+     */
+    public Block read(KafkaClientConfig config, String clientId, List<SourceRange> ranges) {
+        try (KafkaConnection topics = new KafkaConnection(config, settings.group(), clientId, clientId, 1,
+                settings.pollMaxBatch(), timeout)) {
+            Map<String, Object> properties = KafkaConnection.consumerProperties(config, clientId,
+                    settings.pollMaxBatch());
+            properties.put(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10); // the fetch beyond one range holds up the next range
+            Consumer<ByteBuffer, ByteBuffer> client = new KafkaConsumer<>(properties, new ViewDeserializer(),
+                    new ViewDeserializer());
+            try {
+                return read(client, topics, ranges);
+            } finally {
+                client.close(CloseOptions.timeout(Duration.ZERO));
+            }
+        } catch (KafkaException | DecoderUnavailableException e) {
+            throw new RetriableException(
+                    "messages cannot be read from " + settings.brokerList() + " now: " + e.getMessage(), e);
+        }
+    }
+
+    Block read(Consumer<ByteBuffer, ByteBuffer> client, TopicIds topics, List<SourceRange> ranges) {
+        Map<String, Optional<String>> topicIds = new HashMap<>();
+        for (SourceRange range : ranges.stream()
+                .sorted(Comparator.comparing(SourceRange::topic).thenComparingInt(SourceRange::topicPartition))
+                .toList()) {
+            if (topicIds.computeIfAbsent(range.topic(), topics::lookup)
+                    .filter(id -> !TopicIds.areOfTwo(id, range.topicId()))
+                    .isEmpty()) {
+                throw new NotRebuildableException("topic " + range.topic() + " was deleted");
+            }
+            try {
+                append(client, range);
+            } catch (OffsetOutOfRangeException e) {
+                throw new NotRebuildableException("Kafka no longer has the offsets " + e.offsetOutOfRangePartitions(),
+                        e);
+            }
+        }
+        Block built = rows.build();
+        return new Block(
+                new Schema(Stream.concat(built.schema().fields().stream(), virtuals.fields().stream()).toList()),
+                Stream.concat(built.columns().stream(), virtuals.build().stream()).toList(), built.rowCount());
+    }
+
+    private void append(Consumer<ByteBuffer, ByteBuffer> client, SourceRange range) {
+        TopicPartition partition = new TopicPartition(range.topic(), range.topicPartition());
+        client.assign(List.of(partition));
+        client.seek(partition, range.firstOffset());
+        virtuals.enter(range.topic(), range.topicPartition());
+        long idlePolls = 0;
+        while (client.position(partition, timeout) < range.endOffsetExclusive()) {
+            List<MessageRun> runs = ListedRun.of(client.poll(POLL));
+            idlePolls = runs.isEmpty() ? idlePolls + 1 : 0;
+            if (idlePolls > timeout.dividedBy(POLL)) {
+                throw new RetriableException("no message of " + partition + " came from " + settings.brokerList()
+                        + " within " + timeout.toSeconds() + " s");
+            }
+            for (MessageRun run : runs) {
+                while (run.hasNext()) {
+                    Message message = run.next();
+                    if (message.offset() < range.endOffsetExclusive()) {
+                        decode(message);
+                    }
+                }
+            }
+            if (rows.sizeBytes() + virtuals.sizeBytes() > MAX_BYTES) {
+                throw new NotRebuildableException("its messages are too many for one block");
+            }
+        }
+    }
+
+    private void decode(Message message) {
+        try {
+            int appended = decoder.decode(message, rows);
+            if (appended > 0) {
+                virtuals.append(message, appended);
+            }
+        } catch (UserException e) {
+            // In other modes the message was skipped, or else the range would have ended before it.
+            if (settings.errorMode() == ErrorMode.STREAM) {
+                for (int i = 0; i < rows.schema().size(); i++) {
+                    rows.column(i).appendDefault();
+                }
+                virtuals.appendBroken(message, String.valueOf(e.getMessage()));
+            }
+        }
+    }
+}
