@@ -30,14 +30,18 @@ public final class MergeCost {
     private static final String TOPIC = "events";
     private static final Duration DEADLINE = Duration.ofMinutes(15);
     private static final double TARGET = 0.8;
-    /** With fewer merged rows for each ingested one, the rate says nothing about merges. */
-    private static final double LEAST_MERGED = 0.25;
+    /** If merges are under way for less of the ingestion, the rate says nothing about them. */
+    private static final double LEAST_OVERLAP = 0.5;
 
-    private record Pass(double rowsPerSecond, long mergedRows, double mergeCpuSeconds, long partCount) {}
+    /** @param overlap the share of the time in which a merge was under way */
+    private record Pass(double rowsPerSecond, double overlap, long mergedRows, double mergeCpuSeconds,
+            long partCount) {}
 
     private final LocalCluster cluster;
     private final NodeSql sql;
     private final long rowCount;
+    private long sampledNs;
+    private long mergingNs;
 
     private MergeCost(LocalCluster cluster, NodeSql sql, long rowCount) {
         this.cluster = cluster;
@@ -74,24 +78,26 @@ public final class MergeCost {
 
     private void compare(int rounds) throws IOException, InterruptedException {
         read("warm_up", true);
-        TextTable table = TextTable.markdown(List.of("rows/s without merges", "rows/s with merges", "ratio",
-                "rows read by merges", "merge CPU s", "parts without", "parts with"));
+        TextTable table = TextTable
+                .markdown(List.of("rows/s without merges", "rows/s with merges", "ratio", "share of time with merges",
+                        "rows read by merges", "merge CPU s", "parts without", "parts with"));
         List<Double> ratios = new ArrayList<>();
-        long leastMergedRows = Long.MAX_VALUE;
+        double leastOverlap = 1;
         for (int round = 1; round <= rounds; round++) {
             Pass alone = read("alone_" + round, false);
             Pass merged = read("merged_" + round, true);
             ratios.add(merged.rowsPerSecond() / alone.rowsPerSecond());
-            leastMergedRows = Math.min(leastMergedRows, merged.mergedRows());
+            leastOverlap = Math.min(leastOverlap, merged.overlap());
             table.row(List.of(Numbers.whole(alone.rowsPerSecond()), Numbers.whole(merged.rowsPerSecond()),
-                    Numbers.decimal(ratios.getLast()), Numbers.whole(merged.mergedRows()),
+                    Numbers.decimal(ratios.getLast()), Numbers.decimal(merged.overlap()),
+                    Numbers.whole(merged.mergedRows()),
                     Numbers.decimal(merged.mergeCpuSeconds()), Numbers.whole(alone.partCount()),
                     Numbers.whole(merged.partCount())));
         }
         table.lines().forEach(System.out::println);
-        if (leastMergedRows < rowCount * LEAST_MERGED || ratios.contains(Double.NaN)) {
-            throw new CommandException("too short to judge: merges read " + leastMergedRows + " rows while " + rowCount
-                    + " were ingested; raise --count");
+        if (leastOverlap < LEAST_OVERLAP || ratios.contains(Double.NaN)) {
+            throw new CommandException("too short to judge: merges ran for " + Numbers.decimal(leastOverlap)
+                    + " of the time; raise --count");
         }
         Spread kept = Spread.of(ratios);
         System.out.println("Beside merges, ingestion keeps " + kept.text(Numbers::decimal) + " of its rate.");
@@ -110,8 +116,11 @@ public final class MergeCost {
         reading.prepare(sql);
         long rowsBefore = mergedRows();
         double secondsBefore = mergeCpuSeconds();
-        Arrivals arrivals = reading.read(sql, this::demandAlive);
-        Pass pass = new Pass(arrivals.steadyRowsPerSecond(), mergedRows() - rowsBefore,
+        sampledNs = System.nanoTime();
+        mergingNs = 0;
+        Arrivals arrivals = reading.read(sql, this::sample);
+        Pass pass = new Pass(arrivals.steadyRowsPerSecond(), mergingNs / 1e9 / arrivals.lastSeconds(),
+                mergedRows() - rowsBefore,
                 mergeCpuSeconds() - secondsBefore, reading.finish(sql).partCount());
         sql.run("DROP TABLE " + table + " SYNC"); // its merges must not run beside the next pass
         System.err.println(table + ": " + Numbers.whole(pass.rowsPerSecond()) + " rows/s");
@@ -128,6 +137,15 @@ public final class MergeCost {
         ThreadUsage threads = new ThreadUsage(cluster.nodes().getFirst().process().pid());
         threads.sample();
         return Objects.requireNonNull(threads.secondsByName().get("merge-*"), "merge threads");
+    }
+
+    private void sample() throws IOException, InterruptedException {
+        demandAlive();
+        long nowNs = System.nanoTime();
+        if (sql.numbers("SELECT count() FROM system.merges").getFirst() > 0) {
+            mergingNs += nowNs - sampledNs;
+        }
+        sampledNs = nowNs;
     }
 
     private void demandAlive() throws IOException {

@@ -29,7 +29,7 @@ public record TopicReading(String database, String table, String createTarget, S
     /** What is asked while the rows come: whether all processes live. */
     @FunctionalInterface
     public interface Alive {
-        void demand() throws IOException;
+        void demand() throws IOException, InterruptedException;
     }
 
     /** Parts of the table and their bytes. */

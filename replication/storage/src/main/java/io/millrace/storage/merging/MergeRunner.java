@@ -33,10 +33,8 @@ import java.util.function.Supplier;
 final class MergeRunner {
     /** How long a finished result waits for ZooKeeper. */
     private static final Duration PUBLISH_TIMEOUT = Duration.ofSeconds(30);
-    /** During heavy inserts a background merge rests after each stretch of work, until a table partition has this many parts. */
-    private static final int URGENT_PARTS = 80;
+    /** During heavy inserts a background merge rests after each stretch of work. */
     private static final Duration STRETCH = Duration.ofMillis(50);
-    private static final Duration REST = Duration.ofMillis(150);
 
     /** How a merge ended, unless it failed. */
     enum Outcome {
@@ -248,9 +246,9 @@ final class MergeRunner {
             if (stretch.isPassed()) {
                 MergePublisher.requireNeighbours(index, sources); // only to give up early
                 recipe.requireNotKilled();
-                if (reason == RunningMerge.Reason.BACKGROUND && context.load().isHeavy(context.nowNs())
-                        && index.mostPartsInPartition() < URGENT_PARTS) {
-                    context.sleep(REST);
+                if (reason == RunningMerge.Reason.BACKGROUND && context.load().isHeavy(context.nowNs())) {
+                    context.sleep(MergePace.restAfter(STRETCH, index.mostPartsInPartition(), recipe.settings(),
+                            context.history().running().size(), Runtime.getRuntime().availableProcessors()));
                 }
                 stretch = context.deadline(STRETCH);
             }
