@@ -39,6 +39,7 @@ public final class ZnodeMap {
 
     private static final Logger LOG = LoggerFactory.getLogger(ZnodeMap.class);
     private static final ValueFormat FORMAT = new ValueFormat("keeper-row", 1);
+    private static final Duration READ_PATIENCE = Duration.ofSeconds(2);
     private static final int DELETES_PER_MULTI = 2_000;
 
     private final Znodes znodes;
@@ -176,14 +177,14 @@ public final class ZnodeMap {
 
     // step 1
     private <T> T current(Supplier<T> reads) {
-        try {
-            return fence.readSettled(() -> {
-                fence.writeOnce(List.of());
-                return reads.get();
-            });
-        } catch (UnknownOutcomeException e) {
-            throw new RetriableException("the connection broke before " + root + " was read", e);
-        }
+        // Another thread may raise the fence at any time.
+        return Retry.every(Duration.ofMillis(10))
+                .call(Deadline.after(fence.ticker(), READ_PATIENCE),
+                        List.of(RetriableException.class, UnknownOutcomeException.class),
+                        () -> fence.readSettled(() -> {
+                            fence.writeOnce(List.of());
+                            return reads.get();
+                        }), (last, _) -> new RetriableException(root + " cannot be read: " + last.getMessage(), last));
     }
 
     private List<byte[]> values(Seen seen) {

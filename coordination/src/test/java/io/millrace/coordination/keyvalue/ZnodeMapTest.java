@@ -115,6 +115,14 @@ class ZnodeMapTest {
 
     @ParameterizedTest
     @EnumSource(MultiFault.class)
+    void aReadOutlastsOneFault(MultiFault fault) {
+        put(map, 1);
+        znodes.failNextMulti(fault);
+        assertThat(values()).containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(MultiFault.class)
     void aChangeIsAppliedOnce(MultiFault fault) {
         put(map, 1);
         failFirstChange(fault);
