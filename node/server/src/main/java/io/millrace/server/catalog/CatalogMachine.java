@@ -110,7 +110,8 @@ public final class CatalogMachine {
             next = next.without(main.name());
             effects.add(new Effect.Dropped(existing.get()));
         }
-        for (TableEntry entry : entries) {
+        for (TableEntry created : entries) {
+            TableEntry entry = KeeperMapDefinition.linked(created, catalog);
             next = next.with(entry);
             effects.add(new Effect.Appeared(entry));
         }

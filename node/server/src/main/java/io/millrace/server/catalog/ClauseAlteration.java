@@ -38,7 +38,8 @@ final class ClauseAlteration {
         old.settings().forEach(setting -> settings.put(setting.name(), setting));
         for (Setting change : changes) {
             String name = change.name();
-            if (FIXED_SETTINGS.contains(name)) {
+            if (FIXED_SETTINGS.contains(name)
+                    || (table.kind() != TableKind.MERGE_TREE && table.kind() != TableKind.KAFKA)) {
                 throw new UserException(ErrorCode.READONLY_SETTING,
                         "Setting " + name + " of table " + table.name() + " can be set only in CREATE TABLE");
             }

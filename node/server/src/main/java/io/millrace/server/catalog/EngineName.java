@@ -22,7 +22,16 @@ public enum EngineName {
     REPLICATED_VERSIONED_COLLAPSING("ReplicatedVersionedCollapsingMergeTree", MergeVariant.VERSIONED_COLLAPSING),
     KAFKA("Kafka", TableKind.KAFKA),
     NULL("Null", TableKind.NULL),
-    MEMORY("Memory", TableKind.MEMORY);
+    MEMORY("Memory", TableKind.MEMORY),
+    LOG("Log", TableKind.LOG),
+    TINY_LOG("TinyLog", TableKind.LOG),
+    STRIPE_LOG("StripeLog", TableKind.LOG),
+    SET("Set", TableKind.SET),
+    JOIN("Join", TableKind.JOIN),
+    EMBEDDED_ROCKSDB("EmbeddedRocksDB", TableKind.KEY_VALUE),
+    KEEPER_MAP("KeeperMap", TableKind.KEEPER_MAP),
+    BUFFER("Buffer", TableKind.BUFFER),
+    DISTRIBUTED("Distributed", TableKind.DISTRIBUTED);
 
     private final String text;
     private final TableKind kind;
@@ -31,7 +40,7 @@ public enum EngineName {
     EngineName(String text, TableKind kind) {
         this.text = text;
         this.kind = kind;
-        this.variant = MergeVariant.PLAIN;
+        this.variant = kind == TableKind.JOIN ? MergeVariant.FIRST_ROW : MergeVariant.PLAIN;
     }
 
     EngineName(String text, MergeVariant variant) {

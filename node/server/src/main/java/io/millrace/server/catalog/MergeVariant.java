@@ -3,5 +3,8 @@ package io.millrace.server.catalog;
 /** What an engine does with rows that have the same sorting key. */
 public enum MergeVariant {
     /** Keeps them all. */
-    PLAIN, REPLACING, SUMMING, AGGREGATING, COLLAPSING, VERSIONED_COLLAPSING
+    PLAIN,
+    /** Keeps the oldest, for Join tables. */
+    FIRST_ROW,
+    REPLACING, SUMMING, AGGREGATING, COLLAPSING, VERSIONED_COLLAPSING
 }

@@ -88,7 +88,8 @@ final class NameQualifier {
             case FromItem.Table t -> t.name().database() == null && commonTables.contains(t.name().name())
                     ? t
                     : new FromItem.Table(t.name().inDatabase(database), t.alias(), t.isFinal(), t.sample());
-            case FromItem.Function f -> f;
+            case FromItem.Function f ->
+                new FromItem.Function(TableArguments.qualify(f.call(), database, otherNames), f.alias());
             case FromItem.QuerySource q -> new FromItem.QuerySource(query(q.query()), q.alias());
             case FromItem.Join j ->
                 new FromItem.Join(present(j.left()), present(j.right()), j.kind(), j.strictness(),
@@ -114,7 +115,7 @@ final class NameQualifier {
         return switch (e) {
             case Expression.Subquery s -> new Expression.Subquery(query(s.query()));
             case Expression.Aliased a -> aliased(a);
-            case Expression.FunctionCall f -> call(f);
+            case Expression.FunctionCall f -> call(TableArguments.qualify(f, database, otherNames));
             case Expression.Lambda l -> new Expression.Lambda(l.parameters(), expression(l.body()));
             case Expression.Cast c -> new Expression.Cast(expression(c.value()), c.type());
             case Expression.ArrayExpression a -> new Expression.ArrayExpression(all(a.elements()));

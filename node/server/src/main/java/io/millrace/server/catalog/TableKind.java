@@ -5,13 +5,27 @@ import java.util.Set;
 /** What a table is, and so what reads and writes of it mean. */
 public enum TableKind {
     /** Parts in the store, replicated through the table's log. */
-    MERGE_TREE(Feature.PARTS, Feature.SETTINGS, Feature.ADD_COLUMN),
+    MERGE_TREE(Feature.PARTS, Feature.REPLICA, Feature.SETTINGS, Feature.ADD_COLUMN),
     /** Rows in this node's memory. */
     MEMORY(Feature.ADD_COLUMN),
     /** Keeps nothing; views of it get every block. */
     NULL(Feature.ADD_COLUMN),
     /** A Kafka topic: read by consumers, written by a producer. */
     KAFKA(Feature.STREAM, Feature.SETTINGS, Feature.ADD_COLUMN),
+    /** Rows in the order of insertion. */
+    LOG(Feature.REPLICA, Feature.SETTINGS),
+    /** Distinct rows, for IN. */
+    SET(Feature.REPLICA, Feature.SETTINGS),
+    /** The right side of a JOIN, and of joinGet. */
+    JOIN(Feature.REPLICA, Feature.SETTINGS),
+    /** The last row of each key, in parts. */
+    KEY_VALUE(Feature.REPLICA, Feature.PRIMARY_KEY, Feature.SETTINGS),
+    /** The last row of each key, in ZooKeeper. */
+    KEEPER_MAP(Feature.PRIMARY_KEY, Feature.SETTINGS),
+    /** Reads and writes another table. */
+    BUFFER(Feature.ADD_COLUMN),
+    /** Reads and writes another table, on a cluster of one shard. */
+    DISTRIBUTED(Feature.ADD_COLUMN, Feature.SETTINGS),
     /** A stored query. */
     VIEW,
     /** A stored query that runs over every block inserted into its source, into a target. */
@@ -23,6 +37,10 @@ public enum TableKind {
     public enum Feature {
         /** Has sorting and partition keys, and keeps parts in a replica. */
         PARTS,
+        /** Has a replica on each node. Without {@link #PARTS}, that is the replica of its {@link BackingTable}. */
+        REPLICA,
+        /** Has one row for each PRIMARY KEY, and no other keys. */
+        PRIMARY_KEY,
         /** Its views see the rows that are consumed, not those that are inserted. Its columns have no defaults. */
         STREAM,
         /** Takes a SETTINGS clause. */

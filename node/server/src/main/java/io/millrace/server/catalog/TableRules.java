@@ -78,6 +78,11 @@ final class TableRules {
                                 + " table to be sorted, use ORDER BY tuple()");
             }
             Settings.texts(storage.settings()).forEach(MergeTreeSettings::check);
+        } else if (kind.has(TableKind.Feature.PRIMARY_KEY)) {
+            if (storage.orderBy() != null || storage.partitionBy() != null) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                        "Engine " + engine.name() + " takes a PRIMARY KEY, and no ORDER BY or PARTITION BY");
+            }
         } else if (hasKey || storage.partitionBy() != null) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Engine " + engine.name()
                     + " doesn't support PARTITION_BY, PRIMARY_KEY, ORDER_BY or SAMPLE_BY clauses");

@@ -19,6 +19,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** SYSTEM statements of this node. Any thread. */
@@ -62,6 +63,12 @@ final class NodeCommands implements SystemCommands {
             case "RELOAD CONFIG", "RELOAD USERS" -> reload();
             // System tables are made when they are read, so nothing is ever waiting to be flushed.
             case "FLUSH LOGS" -> Answer.NONE;
+            // Distributed tables write through.
+            case "FLUSH DISTRIBUTED" -> {
+                Optional.ofNullable(command.target())
+                        .ifPresent(name -> catalog.catalog().require(name.inDatabase(context.currentDatabase())));
+                yield Answer.NONE;
+            }
             default ->
                 throw new UserException(ErrorCode.NOT_IMPLEMENTED, "SYSTEM " + command.command() + " is not supported");
         };

@@ -104,7 +104,7 @@ final class Readiness implements NodeHealth {
             // The catalog has a table before the table is opened. One that cannot be opened is not waited for long.
             Optional<TableEntry> unopened = catalog.catalog()
                     .tables()
-                    .filter(table -> table.kind().has(TableKind.Feature.PARTS) && !table.isDetached())
+                    .filter(table -> table.kind().has(TableKind.Feature.REPLICA) && !table.isDetached())
                     .filter(table -> replicas.find(table.uuid()).isEmpty())
                     .findFirst();
             if (unopened.isPresent() && !unopenedFor.isPassed()) {

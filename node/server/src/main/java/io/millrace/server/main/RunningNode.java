@@ -95,7 +95,7 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
 
     @Override
     public Optional<RowsAndBytes> size(TableEntry table) {
-        if (!table.kind().has(TableKind.Feature.PARTS)) {
+        if (!table.kind().has(TableKind.Feature.REPLICA)) {
             return tables.find(table.uuid())
                     .flatMap(TableSource::exactRowCount)
                     .map(rows -> new RowsAndBytes(rows, 0));

@@ -64,6 +64,7 @@ final class Inserts {
 
         TableWriter writer = tables.writer(table, options(insert.source(), settings));
         List<ColumnDefinition> columns = columns(insert, writer.definition(), table);
+        writer.setKeeperMapStrict(text(settings, "keeper_map_strict_mode").equals("1"));
         switch (insert.source()) {
             case Statement.InsertSource.FromQuery q -> fromQuery(q.query(), columns, writer, settings, context);
             case Statement.InsertSource.InlineData d ->

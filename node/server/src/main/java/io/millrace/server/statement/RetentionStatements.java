@@ -11,6 +11,7 @@ import io.millrace.server.catalog.TableKind;
 import io.millrace.server.catalog.TtlClauses;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.LiveTables;
+import io.millrace.server.table.engine.SmallEngine;
 import io.millrace.server.table.mergetree.MergeTreeSource;
 import io.millrace.server.table.mergetree.PartitionClause;
 import io.millrace.server.table.retention.Retention;
@@ -75,12 +76,14 @@ public final class RetentionStatements {
             return;
         }
         TableEntry table = storing(catalog.require(name), catalog);
-        if (table.kind().has(TableKind.Feature.PARTS)) {
+        if (table.kind().has(TableKind.Feature.REPLICA)) {
             requireOneShard(statement.cluster());
             mergesOf(table).drops().dropPartition(Optional.empty(), "TRUNCATE", PATIENCE);
             awaitReplicas(table, false, alterSync(settings));
         } else if (table.kind() != TableKind.MATERIALIZED_VIEW) { // the rows of a view with TO are not its own
-            requireOneNode(statement.cluster(), "TRUNCATE of a " + table.engineName() + " table");
+            if (!(tables.engine(table.uuid()).orElse(null) instanceof SmallEngine)) {
+                requireOneNode(statement.cluster(), "TRUNCATE of a " + table.engineName() + " table");
+            }
             tables.clear(table);
         }
     }
@@ -208,7 +211,7 @@ public final class RetentionStatements {
     }
 
     /** In a catalog that lags behind a RENAME, the name could mean another table. */
-    private Catalog currentCatalog(QualifiedName name, QueryContext context) {
+    Catalog currentCatalog(QualifiedName name, QueryContext context) {
         if (SystemTables.DATABASE.equals(name.database())) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Deleting rows of " + name + " is not supported");
         }

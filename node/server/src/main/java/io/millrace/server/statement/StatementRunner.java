@@ -2,6 +2,7 @@ package io.millrace.server.statement;
 
 import io.millrace.coordination.meter.Meters;
 import io.millrace.server.catalog.NestedColumns;
+import io.millrace.server.catalog.TableArguments;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.ddl.DdlService;
@@ -54,6 +55,7 @@ public final class StatementRunner implements QueryService {
     private final SystemCommands systemCommands;
     private final MergeStatements merges;
     private final RetentionStatements retention;
+    private final SmallTableStatements small;
     private final MemoryBudget memory;
     private final Instant startedAt = Instant.now();
     private final Map<String, QueryContext> running = new ConcurrentHashMap<>();
@@ -67,6 +69,7 @@ public final class StatementRunner implements QueryService {
         this.ddl = ddl;
         this.merges = merges;
         this.retention = retention;
+        this.small = new SmallTableStatements(catalog, tables, retention);
         this.memory = memory;
         this.tables = tables;
         this.shows = new Shows(catalog, tables);
@@ -282,6 +285,10 @@ public final class StatementRunner implements QueryService {
             case Statement.ShowOther s -> throw unsupported("SHOW " + s.subject());
             case Statement.Describe s -> rows(shows.describe(s, effective, context), format, effective, context);
             case Statement.Exists s -> rows(shows.exists(s, context), format, effective, context);
+            case DdlStatement s when small.takes(s, context) -> {
+                small.run(s, context);
+                yield done(context);
+            }
             case DdlStatement.Optimize s -> { merges.optimize(s, settings, context); yield done(context); }
             case DdlStatement.Truncate s -> { retention.truncate(s, settings, context); yield done(context); }
             case DdlStatement.AlterTable s -> {
@@ -331,7 +338,8 @@ public final class StatementRunner implements QueryService {
         boolean isThere = statement instanceof DdlStatement.CreateTable create && create.ifNotExists()
                 && catalog.catalog().entry(create.name().inDatabase(database)).isPresent();
         NestedColumns nested = new NestedColumns(catalog.catalog(), database, text(settings, NestedColumns.SETTING));
-        ddl.execute(nested.flatten(statement), database, timeout, query -> columns(query, context));
+        ddl.execute(nested.flatten(TableArguments.qualify(statement, database)), database, timeout,
+                query -> columns(query, context));
         if (!isThere && statement instanceof DdlStatement.CreateTable create
                 && create.as() instanceof DdlStatement.CreateSource.OfQuery query) {
             inserts.fill(create.name().inDatabase(database), query.query(), effective, context);

@@ -2,6 +2,7 @@ package io.millrace.server.system;
 
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.CatalogColumn;
+import io.millrace.server.catalog.KeeperMapDefinition;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.catalog.UnreadDefinition;
@@ -104,6 +105,7 @@ public final class ShownStatements {
     private static DdlStatement.Storage storage(DdlStatement.Storage s, TableKind kind) {
         List<Setting> settings = new ArrayList<>(s.settings()
                 .stream()
+                .filter(setting -> !setting.name().equals(KeeperMapDefinition.MAP_ID))
                 .map(setting -> SecretText.isSecret(setting.name()) ? new Setting(setting.name(), HIDDEN) : setting)
                 .toList());
         // The old syntax has the granularity among its arguments.
@@ -116,7 +118,8 @@ public final class ShownStatements {
         return new DdlStatement.Storage(
                 engine == null || !engine.argumentList().isEmpty() ? engine
                         : new DdlStatement.Engine(engine.name(), null),
-                s.partitionBy(), s.primaryKey(), s.orderBy() == null ? s.primaryKey() : s.orderBy(), s.sampleBy(),
+                s.partitionBy(), s.primaryKey(),
+                s.orderBy() == null && kind.has(TableKind.Feature.PARTS) ? s.primaryKey() : s.orderBy(), s.sampleBy(),
                 s.ttl(),
                 settings);
     }

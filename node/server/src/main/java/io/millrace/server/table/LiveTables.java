@@ -18,6 +18,7 @@ import io.millrace.server.table.insert.InsertPlan;
 import io.millrace.server.table.insert.InsertPlanner;
 import io.millrace.server.table.insert.TableWriter;
 import io.millrace.server.table.mergetree.MergeTreeDefinition;
+import io.millrace.server.table.small.ShardCheck;
 import io.millrace.server.table.ttl.TableTtl;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.execution.SelectExecutor;
@@ -61,6 +62,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     /** Why attached tables do not run. */
     private final Map<UUID, UserException> failures = new ConcurrentHashMap<>();
     private final Consumption consumption;
+    private final ShardCheck shards;
     private volatile Catalog catalog = Catalog.EMPTY;
     private volatile @Nullable SystemTables systemTables;
     /** Plans of the present catalog, made when first wanted. */
@@ -68,6 +70,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     public LiveTables(TableServices services) {
         this.services = services;
+        this.shards = new ShardCheck(services);
         this.consumption = new Consumption(services, this::planOf);
     }
 
@@ -171,6 +174,11 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         catalog = step.next();
         plans = new ConcurrentHashMap<>();
         consumption.follow(catalog, tables);
+        for (Effect effect : step.effects()) { // last, because it may fail without ZooKeeper
+            if (effect instanceof Effect.Dropped dropped) {
+                engineOf(dropped.table()).dropShared(catalog);
+            }
+        }
         if (failure != null) {
             throw failure;
         }
@@ -310,6 +318,15 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     /** Empties a table that has no parts, on this node. */
     public void clear(TableEntry entry) {
         liveOf(entry).clear();
+    }
+
+    public Optional<TableEngine> engine(UUID table) {
+        return Optional.ofNullable(tables.get(table));
+    }
+
+    @Override
+    public void requireOneShard(String what) {
+        shards.requireOne(what);
     }
 
     public Optional<TableSource> find(UUID table) {

@@ -22,6 +22,11 @@ public final class BlockInserter {
         this.visibleTimeout = visibleTimeout;
     }
 
+    /** For targets that commit something other than parts. */
+    public ReplicaContext context() {
+        return context;
+    }
+
     /**
      * Writes the parts of all targets, visible to nobody. // step 1
      *

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The thread {@code ddl} opens, closes and drops. Any thread may read and write an open engine.
  */
 public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullEngine, KafkaEngine, ViewEngine,
-        MaterializedViewEngine, UnreadableEngine {
+        MaterializedViewEngine, SmallEngine, UnreadableEngine {
     /**
      * Never fails, so that a table with a wrong definition can be dropped.
      *
@@ -33,6 +33,9 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
         return switch (entry.kind()) {
             case MERGE_TREE -> new MergeTreeEngine(entry, services);
             case MEMORY -> new MemoryEngine(entry, services);
+            case LOG, SET, JOIN, KEY_VALUE -> new BackedEngine(entry, services);
+            case KEEPER_MAP -> new KeeperMapEngine(entry, services);
+            case BUFFER, DISTRIBUTED -> new ForwardingEngine(entry, services, resolver);
             case NULL -> new NullEngine(entry, services);
             case KAFKA -> new KafkaEngine(entry, services);
             case VIEW -> new ViewEngine(entry, services, resolver);
@@ -97,6 +100,9 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
     default void detach() {
         close();
     }
+
+    /** After {@link #drop}: deletes data that tables can share, unless one in this catalog still uses them. */
+    default void dropShared(Catalog after) {}
 
     /** Stops the table and deletes its data, whether it was open or not. */
     default void drop() {

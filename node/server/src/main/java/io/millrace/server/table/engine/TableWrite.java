@@ -1,5 +1,6 @@
 package io.millrace.server.table.engine;
 
+import io.millrace.server.table.small.KeeperPut;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.InsertRows;
 import java.util.function.UnaryOperator;
@@ -14,6 +15,9 @@ public sealed interface TableWrite {
      */
     record Parts(TableReplica replica, InsertRows rows, boolean isDeduplicating,
             UnaryOperator<InsertRows> merge) implements TableWrite {}
+
+    /** The rows become znodes, in the same commit. */
+    record Keys(KeeperPut put) implements TableWrite {}
 
     /** The rows are copied to another system before the commit: at least once. */
     record BeforeCommit(Runnable send) implements TableWrite {}

@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** Reduces each run of equal keys. Finds its columns by name, so blocks need only those of {@link #columnsFor}. Immutable; any thread. */
 public abstract sealed class KeyRule implements MergeRule
-        permits ReplacingRule, FoldingRule, CollapsingRule, VersionedCollapsingRule {
+        permits FirstRowRule, ReplacingRule, FoldingRule, CollapsingRule, VersionedCollapsingRule {
     /** Reduces the blocks of one stream, in order. */
     interface Reducer {
         /** @param isOpen whether the last run goes on in the next block */

@@ -42,7 +42,7 @@ public final class VariantDefinition {
             throw error(ErrorCode.BAD_ARGUMENTS, "The ZooKeeper path and the replica name must be string literals");
         }
         switch (variant) {
-            case PLAIN, AGGREGATING -> requireArguments(0, 0, "no arguments");
+            case PLAIN, FIRST_ROW, AGGREGATING -> requireArguments(0, 0, "no arguments");
             case REPLACING -> requireArguments(0, 2, "the arguments ([version [, is_deleted]])");
             case SUMMING -> requireArguments(0, 1, "at most one argument: a column or a tuple of columns");
             case COLLAPSING -> requireArguments(1, 1, "the argument (sign)");
@@ -75,6 +75,7 @@ public final class VariantDefinition {
     public Optional<KeyRule> rule(Set<String> inKeys) {
         return switch (variant) {
             case PLAIN -> Optional.empty();
+            case FIRST_ROW -> Optional.of(new FirstRowRule());
             case REPLACING -> Optional.of(new ReplacingRule(arguments.isEmpty() ? null : version(0),
                     arguments.size() < 2 ? null : isDeleted()));
             case SUMMING -> Optional.of(FoldingRule.summing(stored, inKeys, columnsToSum(inKeys)));
@@ -87,7 +88,7 @@ public final class VariantDefinition {
     /** Refuses settings that would change the rule and, in a new table, columns whose values merges would lose. */
     public void check(Set<String> inKeys, boolean isNew) {
         List<String> unsupported = switch (variant) {
-            case PLAIN -> List.of();
+            case PLAIN, FIRST_ROW -> List.of();
             case REPLACING ->
                 List.of("clean_deleted_rows", "enable_replacing_merge_with_cleanup_for_min_age_to_force_merge");
             case SUMMING, AGGREGATING -> List.of("allow_tuple_element_aggregation");

@@ -1,12 +1,16 @@
 package io.millrace.server.table.insert;
 
 import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.TableArguments;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.catalog.ViewSources;
 import io.millrace.server.table.definition.TargetColumns;
 import io.millrace.server.table.engine.TableEngine;
+import io.millrace.server.table.small.SmallRows;
 import io.millrace.sql.execution.CompiledView;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
@@ -20,8 +24,10 @@ import io.millrace.values.type.Schema;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Makes insert plans of one catalog and the tables that are live under it. Used by one thread at a time. */
 public final class InsertPlanner {
@@ -76,7 +82,29 @@ public final class InsertPlanner {
         List<InsertPlan.View> views = hasViews
                 ? catalog.viewsOf(table.name()).map(view -> view(view, engine, depth)).toList()
                 : List.of();
-        return new InsertPlan(engine, columns, views);
+        Optional<InsertPlan.View> onward = TableArguments.destination(table).map(name -> forward(engine, name, depth));
+        return new InsertPlan(engine, columns, Stream.concat(onward.stream(), views.stream()).toList());
+    }
+
+    /** Buffer and Distributed work like a view that selects the columns which their destination takes. */
+    private InsertPlan.View forward(TableEngine source, QualifiedName destination, int depth) {
+        TableEntry table = source.entry();
+        InsertPlan target = plan(catalog.require(destination), depth + 1);
+        TableDefinition taken = target.table().describe();
+        List<Expression> shared = source.describe()
+                .columns()
+                .stream()
+                .filter(column -> column.isStored() && taken.column(column.name()).isPresent())
+                .<Expression> map(column -> Expression.Identifier.of(column.name()))
+                .toList();
+        if (shared.isEmpty()) {
+            throw new UserException(ErrorCode.THERE_IS_NO_COLUMN,
+                    "Table " + table.name() + " has no column in common with its destination " + destination);
+        }
+        return new InsertPlan.View(table.name().toString(), table.uuid().toString(), table.schemaVersion(),
+                CompiledView.compile(SmallRows.select(shared, FromItem.Table.of(table.name()), null), source.describe(),
+                        resolver, contexts),
+                target);
     }
 
     private InsertPlan.View view(TableEntry view, TableEngine source, int depth) {

@@ -24,9 +24,12 @@ final class PreparedWrites implements PreparedInsert {
     private final PreparedParts parts;
     private final List<Runnable> afterCommit;
     private final List<Runnable> beforeCommit;
+    private final KeeperWrites keeper;
     private boolean isSent;
 
-    private PreparedWrites(PreparedParts parts, List<Runnable> afterCommit, List<Runnable> beforeCommit) {
+    private PreparedWrites(KeeperWrites keeper, PreparedParts parts, List<Runnable> afterCommit,
+            List<Runnable> beforeCommit) {
+        this.keeper = keeper;
         this.parts = parts;
         this.afterCommit = afterCommit;
         this.beforeCommit = beforeCommit;
@@ -41,6 +44,7 @@ final class PreparedWrites implements PreparedInsert {
             BiFunction<String, TableWrite.Parts, Optional<BlockHash>> hashes, long maxPartitions, boolean optimize,
             BlockInserter inserter) {
         List<InsertTarget> targets = new ArrayList<>();
+        KeeperWrites keeper = new KeeperWrites();
         List<Runnable> afterCommit = new ArrayList<>();
         List<Runnable> beforeCommit = new ArrayList<>();
         for (InsertPlan.Routed r : routed) {
@@ -48,6 +52,7 @@ final class PreparedWrites implements PreparedInsert {
                 case TableWrite.Parts write -> targets.add(new InsertTarget(write.replica(),
                         optimize ? write.merge().apply(write.rows()) : write.rows(), r.viewPath(),
                         r.viewVersion(), hashes.apply(r.viewPath(), write)));
+                case TableWrite.Keys write -> keeper.add(write.put());
                 case TableWrite.BeforeCommit write -> beforeCommit.add(write.send());
                 case TableWrite.AfterCommit write -> afterCommit.add(write.keep());
                 case TableWrite.None write -> {
@@ -55,7 +60,7 @@ final class PreparedWrites implements PreparedInsert {
                 }
             }
         }
-        return new PreparedWrites(inserter.prepare(token, targets), afterCommit, beforeCommit);
+        return new PreparedWrites(keeper, inserter.prepare(token, targets), afterCommit, beforeCommit);
     }
 
     /** Commits; may be called again after a RetriableException or UnknownOutcomeException. */
@@ -65,7 +70,7 @@ final class PreparedWrites implements PreparedInsert {
             beforeCommit.forEach(Runnable::run);
             isSent = true;
         }
-        CommitOutcome outcome = parts.commit(ledgers);
+        CommitOutcome outcome = keeper.commitWith(parts, ledgers);
         switch (outcome) {
             case CommitOutcome.Committed c ->
                 afterCommit.forEach(Runnable::run);
@@ -89,8 +94,13 @@ final class PreparedWrites implements PreparedInsert {
     Optional<PreparedWrites> prepareDropped(CommitOutcome outcome, BlockInserter inserter) {
         List<InsertTarget> missing = parts.droppedDuplicates(outcome);
         return missing.isEmpty() ? Optional.empty()
-                : Optional.of(new PreparedWrites(inserter.prepare(UUID.randomUUID().toString(), missing), List.of(),
+                : Optional.of(new PreparedWrites(new KeeperWrites(),
+                        inserter.prepare(UUID.randomUUID().toString(), missing), List.of(),
                         List.of()));
+    }
+
+    KeeperWrites keeper() {
+        return keeper;
     }
 
     /** Whether the rows themselves stay in a table; parts and messages have copies. */

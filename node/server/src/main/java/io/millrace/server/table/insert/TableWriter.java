@@ -38,6 +38,7 @@ public final class TableWriter {
     private long blockNumber;
     private long rows;
     private long bytes;
+    private boolean isKeeperMapStrict;
 
     /**
      * How to insert.
@@ -98,6 +99,7 @@ public final class TableWriter {
     }
 
     private CommitOutcome commit(PreparedWrites insert) {
+        insert.keeper().setStrict(isKeeperMapStrict);
         Deadline deadline = Deadline.after(ticker, options.timeout());
         Retry retry = Retry.doubling(FIRST_PAUSE, LAST_PAUSE);
         while (true) {
@@ -138,6 +140,11 @@ public final class TableWriter {
     /** The table as it was when the INSERT began. All its blocks are written so, even after an ALTER. */
     public TableDefinition definition() {
         return plan.table().describe();
+    }
+
+    /** {@code keeper_map_strict_mode}: a key that exists fails the block. */
+    public void setKeeperMapStrict(boolean isStrict) {
+        isKeeperMapStrict = isStrict;
     }
 
     public long writtenRows() {

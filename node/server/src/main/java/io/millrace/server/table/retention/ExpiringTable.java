@@ -6,6 +6,7 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.server.catalog.BackingTable;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TtlClauses;
 import io.millrace.server.table.mergetree.AddedColumns;
@@ -123,7 +124,9 @@ final class ExpiringTable {
         if (node.catalog()
                 .require()
                 .tables()
-                .noneMatch(now -> now.uuid().equals(entry.uuid()) && now.keepsColumnsOf(entry)
+                .filter(now -> now.uuid().equals(entry.uuid()))
+                .map(BackingTable::entryOf)
+                .noneMatch(now -> now.keepsColumnsOf(entry)
                         && TtlClauses.of(now).equals(TtlClauses.of(entry)))) {
             throw new UserException(ErrorCode.ABORTED,
                     "The TTL of " + entry.name() + " was changed while it was applied");

@@ -178,6 +178,18 @@ final class RetentionTest {
     }
 
     @Test
+    void expiredKeysOfEmbeddedRocksDbAreHiddenAndThenDeleted() {
+        catalog = Catalogs.after("CREATE TABLE t (k UInt64, d DateTime) ENGINE = EmbeddedRocksDB(100) PRIMARY KEY k")
+                .at(DdlLog.START);
+        tables.start(catalog);
+        insertAt(1); // in 1970, while queries have the real time
+        assertThat(roundAt(101)).isZero();
+        assertThat(levels()).hasSize(1);
+        roundAt(102);
+        assertThat(levels()).isEmpty();
+    }
+
+    @Test
     void anExpiredPartIsDroppedOnTimeWithoutBeingReadAgain() {
         create("", "TTL d + INTERVAL 10 DAY", ", ttl_only_drop_parts = 1");
         insertAt(100, 200);
