@@ -91,6 +91,8 @@ public final class RetentionStatements {
     /** @param ddl runs the statement through the DDL log, if it belongs there */
     void alter(DdlStatement.AlterTable statement, Runnable ddl, Map<String, String> settings, QueryContext context) {
         List<AlterAction> actions = statement.actions();
+        QualifiedName name = statement.name().inDatabase(context.currentDatabase());
+        Optional<TableEntry> before = retention.catalog().applied().get().attached(name);
         if (actions.stream().anyMatch(RetentionStatements::changesParts)) {
             alterParts(statement, settings, context);
         } else if (actions.stream().anyMatch(action -> setsTtl(action) || removesTtl(action))) {
@@ -98,6 +100,13 @@ public final class RetentionStatements {
         } else {
             ddl.run();
         }
+        before.ifPresent(old -> retention.catalog()
+                .applied()
+                .get()
+                .attached(name)
+                .filter(now -> now.uuid().equals(old.uuid()))
+                .ifPresent(now -> merges.find(now.uuid())
+                        .ifPresent(open -> new ColumnRewrite(old, now).run(open, alterSync(settings)))));
     }
 
     private static boolean changesParts(AlterAction action) {
