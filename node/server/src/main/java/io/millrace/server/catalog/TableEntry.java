@@ -78,6 +78,11 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
         return create instanceof DdlStatement.CreateTable t ? t.storage() : DdlStatement.Storage.NONE;
     }
 
+    /** Columns, indexes and constraints as they are written; none for a view. */
+    public DdlStatement.TableElements elements() {
+        return create instanceof DdlStatement.CreateTable t ? t.definition() : DdlStatement.TableElements.NONE;
+    }
+
     /** The engine as it was written; views have none. */
     public Optional<DdlStatement.Engine> engine() {
         return Optional.ofNullable(storage().engine());

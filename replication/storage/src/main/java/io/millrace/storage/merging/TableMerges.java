@@ -14,6 +14,7 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -98,8 +99,13 @@ public final class TableMerges implements AutoCloseable {
     }
 
     /** For a merge that starts now. */
-    public MergeRecipe recipe() {
+    MergeRecipe recipe() {
         return recipe.get();
+    }
+
+    /** Rewrites the parts that have these skip indexes without them. */
+    public void clearIndexes(Set<String> names, Optional<String> partition, Duration patience, Allowance allowance) {
+        new IndexClearing(context, this, replica.storage().index(), names, allowance).run(partition, patience);
     }
 
     public PartRepairs repairs() {

@@ -31,15 +31,21 @@ public final class AliasColumns {
     @Nullable
     public Expression expressionOf(CatalogColumn column) {
         Expression written = column.written().defaultExpression();
-        return written == null ? null : new Expansion(column).expand(written, Set.of(), List.of(column.name()));
+        return written == null ? null
+                : new Expansion("Column " + column.name()).expand(written, Set.of(), List.of(column.name()));
     }
 
-    /** Of one column's expression. */
+    /** @param owner what the expression belongs to, for messages */
+    public Expression expand(Expression written, String owner) {
+        return new Expansion(owner).expand(written, Set.of(), List.of());
+    }
+
+    /** Of one expression. */
     private final class Expansion {
-        private final CatalogColumn of;
+        private final String of;
         private int elementCount;
 
-        Expansion(CatalogColumn of) {
+        Expansion(String of) {
             this.of = of;
         }
 
@@ -49,7 +55,7 @@ public final class AliasColumns {
          */
         private Expression expand(Expression e, Set<String> hidden, List<String> path) {
             if (++elementCount > MAX_ELEMENTS) {
-                throw new UserException(ErrorCode.TOO_BIG_AST, "Column " + of.name() + " of table " + table.name()
+                throw new UserException(ErrorCode.TOO_BIG_AST, of + " of table " + table.name()
                         + " has more than " + MAX_ELEMENTS + " elements after expanding ALIAS columns");
             }
             return switch (e) {

@@ -8,6 +8,7 @@ import io.millrace.server.table.definition.Definitions;
 import io.millrace.server.table.definition.ExpressionTraits;
 import io.millrace.server.table.definition.StoredCast;
 import io.millrace.server.table.definition.TableServices;
+import io.millrace.server.table.index.SkipIndex;
 import io.millrace.server.table.mergetree.AddedColumns;
 import io.millrace.server.table.mergetree.BackPressure;
 import io.millrace.server.table.mergetree.MergeTreeDefinition;
@@ -45,6 +46,7 @@ final class MergeTreeEngine implements TableEngine {
     private final TableEntry entry;
     private final TableServices services;
     private volatile @Nullable MergeTreeSource source;
+    private volatile @Nullable MergeTreeDefinition compiledMeaning;
     /** Compiled for the first insert, so that a table whose keys do not compile can still be read. */
     private volatile @Nullable MergeTreeRows keys;
 
@@ -63,7 +65,13 @@ final class MergeTreeEngine implements TableEngine {
     }
 
     private MergeTreeDefinition meaning() {
-        return MergeTreeDefinition.of(entry, services.macros());
+        MergeTreeDefinition known = compiledMeaning;
+        if (known == null) {
+            MergeTreeDefinition plain = MergeTreeDefinition.of(entry, services.macros());
+            known = plain.withLayout(SkipIndex.addAll(entry, plain.layout(), services.contexts()));
+            compiledMeaning = known;
+        }
+        return known;
     }
 
     @Override

@@ -2,16 +2,21 @@ package io.millrace.server.table.mergetree;
 
 import io.millrace.server.table.definition.StoredCast;
 import io.millrace.server.table.family.KeyRule;
+import io.millrace.server.table.index.IndexPruner;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.part.RowOrder;
 import io.millrace.storage.part.SortKey;
+import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.table.GranulePruner;
 import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.number.NumberRules;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -19,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Chooses the granules that FINAL reads, and groups the parts that may share a key. Pure. */
 final class FinalPlan {
@@ -39,13 +45,21 @@ final class FinalPlan {
     private final GranulePruner byKeptValues;
     private final GranulePruner byAll;
 
-    FinalPlan(MergeTreeDefinition table, KeyRule rule, ScanRequest request) {
+    FinalPlan(MergeTreeDefinition table, KeyRule rule, ScanRequest request, QueryContext context) {
         this.table = table;
         // A row that fails the filter may replace one that passes it. Only the key is the same in both.
-        this.byKey = MergeTreeSource.pruner(request, table.layout(),
+        this.byKey = pruner(request, table.layout(), context,
                 name -> table.sortingKey().contains(Expression.Identifier.of(name)));
-        this.byKeptValues = MergeTreeSource.pruner(request, table.layout(), name -> !rule.computes(name));
-        this.byAll = MergeTreeSource.pruner(request, table.layout(), name -> true);
+        this.byKeptValues = pruner(request, table.layout(), context, name -> !rule.computes(name));
+        this.byAll = pruner(request, table.layout(), context, name -> true);
+    }
+
+    /** Indexes of float keys are not used: 0.0 and -0.0 are one key, but an expression can tell them apart. */
+    private static GranulePruner pruner(ScanRequest request, TableLayout layout, QueryContext context,
+            Predicate<String> isUsable) {
+        return new IndexPruner(MergeTreeSource.pruner(request, layout, isUsable), layout, request, context,
+                column -> isUsable.test(column.name()) && !(layout.sortingKey().contains(column.name())
+                        && TypeTraits.contains(column.type(), NumberRules::isFloating)));
     }
 
     List<Group> groups(List<VisiblePart> parts, boolean isByPartition) {

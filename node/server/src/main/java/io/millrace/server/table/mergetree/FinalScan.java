@@ -79,7 +79,8 @@ final class FinalScan implements BlockStream {
                     "FINAL with defer_partition_pruning_after_final = 0 is not supported for table "
                             + table.definition().fullName() + ". Use do_not_merge_across_partitions_select_final = 1");
         }
-        this.groups = new FinalPlan(table.meaning(), rule, request).groups(snapshot.parts(), isByPartition).iterator();
+        this.groups = new FinalPlan(table.meaning(), rule, request, context).groups(snapshot.parts(), isByPartition)
+                .iterator();
     }
 
     @Override

@@ -70,6 +70,11 @@ public record MergeTreeDefinition(TablePath path, String replica, List<Expressio
                 descending(table, sorting.size()), variant);
     }
 
+    public MergeTreeDefinition withLayout(TableLayout other) {
+        return new MergeTreeDefinition(path, replica, sortingKey, primaryKey, partitionKey, other, isDeduplicating,
+                allowsNullableKey, descending, variant);
+    }
+
     /** The table's log in ZooKeeper, if it can be told: also of a table whose definition is wrong otherwise. */
     public static Optional<TablePath> path(TableEntry table, Macros macros) {
         if (table.kind() != TableKind.MERGE_TREE) {

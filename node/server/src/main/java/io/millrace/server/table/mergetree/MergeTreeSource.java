@@ -1,5 +1,6 @@
 package io.millrace.server.table.mergetree;
 
+import io.millrace.server.table.index.IndexPruner;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanPredicate;
@@ -48,11 +49,16 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
     public BlockStream scan(ScanRequest request, QueryContext context) {
         PartSnapshot snapshot = replica.storage().snapshot();
         try {
+            IndexPruner pruner = new IndexPruner(pruner(request, meaning.layout(), _ -> true), meaning.layout(),
+                    request, context, _ -> true);
+            if (!snapshot.parts().isEmpty()) {
+                pruner.requireForced(request, context);
+            }
             if (request.isFinal()) {
                 return new FinalScan(this, snapshot, request, context);
             }
             ReadRequest read = readRequest(request.columns(), snapshot.parts(),
-                    pruner(request, meaning.layout(), name -> true));
+                    pruner);
             return new Stream(snapshot, snapshot.scan(read), request.columns(), added, context);
         } catch (RuntimeException | Error e) {
             snapshot.close();
