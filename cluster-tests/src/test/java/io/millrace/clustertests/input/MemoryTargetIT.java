@@ -118,6 +118,35 @@ class MemoryTargetIT {
                 .containsExactly(List.of("0", "200", "200"), List.of("1", "200", "200"));
     }
 
+    @Test
+    @Timeout(900)
+    void messagesReachEachEngineForSmallTables() throws Exception {
+        SqlClient sql = cluster.nodes().getFirst().sql();
+        Topics.create(cluster.bootstrap(), "small", 1);
+        sql.run("CREATE TABLE small_queue (k UInt8, v UInt8) ENGINE = Kafka('" + cluster.bootstrap()
+                + "', 'small', 'small', 'CSV') SETTINGS kafka_flush_interval_ms = 100, kafka_max_block_size = 2");
+        sql.run("CREATE TABLE small AS small_queue ENGINE = Null");
+        sql.run("CREATE TABLE small_log AS small ENGINE = Log");
+        List<String> engines = List.of("Distributed(c, default, small_log)", "Set", "Join(ANY, LEFT, k)",
+                "EmbeddedRocksDB PRIMARY KEY k", "KeeperMap('/small') PRIMARY KEY k");
+        for (int i = 0; i < engines.size(); i++) {
+            sql.run("CREATE MATERIALIZED VIEW small" + i + " ENGINE = " + engines.get(i) + " AS SELECT * FROM small");
+        }
+        sql.run("CREATE MATERIALIZED VIEW small_mv TO small AS SELECT * FROM small_queue");
+        try (Messages messages = new Messages(cluster.bootstrap(), "small")) {
+            for (String row : List.of("1,1", "2,2", "1,1", "2,2", "1,10")) {
+                messages.send(0, row);
+            }
+            messages.flush();
+        }
+        List<Integer> sums = List.of(16, 13, 3, 12, 12);
+        for (int i = 0; i < engines.size(); i++) {
+            int at = i;
+            Await.until("the rows of " + engines.get(at), TIMEOUT,
+                    () -> sql.number("SELECT sum(v) FROM small" + at) == sums.get(at));
+        }
+    }
+
     /** Here because this node ingests, and has nothing else to do. */
     @Test
     @Order(Integer.MAX_VALUE)
