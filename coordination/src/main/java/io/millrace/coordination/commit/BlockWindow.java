@@ -10,6 +10,7 @@ import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -34,8 +35,14 @@ public final class BlockWindow {
     private final Tables tables;
     private final TablePath table;
     private final int maxHashes;
-    /** By hash: the number of the transaction that wrote it. */
-    private final Map<String, Long> writtenTxns = new HashMap<>();
+    private final Map<String, Age> ages = new HashMap<>();
+
+    /** The transaction that inserted a block, and the last write of its hash by ZooKeeper's clock. */
+    private record Age(long txn, long writtenAtMs) {
+        static Age of(Znode znode, String path) {
+            return new Age(BlockRecord.insertedTxn(znode, path), znode.writtenAtMs());
+        }
+    }
 
     /** @param maxHashes how many of the newest are kept */
     public BlockWindow(Znodes znodes, TablePath table, int maxHashes) {
@@ -55,47 +62,68 @@ public final class BlockWindow {
      * @throws RetriableException interrupted by a lost connection; the next call goes on
      */
     public int prune() {
+        return prune(WindowLimits.DEFAULT, 0);
+    }
+
+    /** @param nowMs by this node's clock; a hash is too old only if ZooKeeper's clock agrees */
+    public int prune(WindowLimits limits, long nowMs) {
+        int keptCount = limits.maxHashes().orElse(maxHashes);
         Optional<LogHead> head = tables.head(table).map(Versioned::value);
         if (head.isEmpty()) {
             return 0;
         }
         ZnodeOp sameLife = head.get().sameLife(table);
         List<String> names = znodes.children(table.blocks());
-        writtenTxns.keySet().retainAll(new HashSet<>(names));
-        if (names.size() <= maxHashes) {
+        ages.keySet().retainAll(new HashSet<>(names));
+        if (names.size() <= keptCount && limits.maxAge().isEmpty()) {
             return 0;
         }
         learnAges(names);
         // Not of the names: another node may have pruned some of them since they were listed.
-        int surplus = writtenTxns.size() - maxHashes;
-        if (surplus <= 0) {
-            return 0;
-        }
-        List<String> oldest = writtenTxns.entrySet()
+        int surplus = ages.size() - keptCount;
+        long cutoffMs = limits.maxAge().map(age -> cutoffMs(sameLife, age, nowMs)).orElse(Long.MIN_VALUE);
+        List<String> oldest = new ArrayList<>();
+        for (Map.Entry<String, Age> each : ages.entrySet()
                 .stream()
-                .sorted(Map.Entry.comparingByValue(Comparator
-                        .naturalOrder()))
-                .limit(surplus)
-                .map(Map.Entry::getKey)
-                .toList();
+                .sorted(Comparator.comparingLong(entry -> entry.getValue().txn()))
+                .toList()) {
+            if (oldest.size() < surplus || each.getValue().writtenAtMs() < cutoffMs) {
+                oldest.add(each.getKey());
+            }
+        }
         int deleted = 0;
         List<String> stillOldest = withoutRewritten(oldest);
         for (int from = 0; from < stillOldest.size(); from += DELETE_BATCH) {
             deleted += delete(sameLife, stillOldest.subList(from, Math.min(stillOldest.size(), from + DELETE_BATCH)));
         }
         Set<String> gone = new HashSet<>(stillOldest);
-        writtenTxns.keySet().removeAll(gone);
+        ages.keySet().removeAll(gone);
         return deleted;
     }
 
+    /** Hashes from before this time are too old. Only a write tells ZooKeeper's time, so it is asked only when a hash looks old. */
+    private long cutoffMs(ZnodeOp sameLife, Duration maxAge, long nowMs) {
+        if (ages.values().stream().noneMatch(age -> age.writtenAtMs() < nowMs - maxAge.toMillis())) {
+            return Long.MIN_VALUE;
+        }
+        try {
+            znodes.multi(List.of(sameLife, new ZnodeOp.SetData(table.blocks(), "", Znodes.ANY_VERSION)));
+        } catch (ZnodeConflictException | UnknownOutcomeException e) {
+            throw new RetriableException("pruning of " + table + " was interrupted; it continues in the next run", e);
+        }
+        return znodes.read(table.blocks())
+                .map(written -> Math.min(nowMs, written.writtenAtMs()) - maxAge.toMillis())
+                .orElse(Long.MIN_VALUE);
+    }
+
     private void learnAges(List<String> names) {
-        List<String> unknown = names.stream().filter(name -> !writtenTxns.containsKey(name)).toList();
+        List<String> unknown = names.stream().filter(name -> !ages.containsKey(name)).toList();
         for (int from = 0; from < unknown.size(); from += READ_BATCH) {
             List<String> batch = unknown.subList(from, Math.min(unknown.size(), from + READ_BATCH));
             List<Optional<Znode>> read = znodes.readAll(batch.stream().map(this::path).toList());
             for (int i = 0; i < batch.size(); i++) {
                 String name = batch.get(i);
-                read.get(i).ifPresent(znode -> writtenTxns.put(name, BlockRecord.insertedTxn(znode, path(name))));
+                read.get(i).ifPresent(znode -> ages.put(name, Age.of(znode, path(name))));
             }
         }
     }
@@ -111,13 +139,13 @@ public final class BlockWindow {
             List<Optional<Znode>> read = znodes.readAll(batch.stream().map(this::path).toList());
             for (int i = 0; i < batch.size(); i++) {
                 String name = batch.get(i);
-                Long now = read.get(i).map(znode -> BlockRecord.insertedTxn(znode, path(name))).orElse(null);
-                if (now != null && now.equals(writtenTxns.get(name))) {
+                Age now = read.get(i).map(znode -> Age.of(znode, path(name))).orElse(null);
+                if (now != null && now.equals(ages.get(name))) {
                     out.add(name);
                 } else if (now != null) {
-                    writtenTxns.put(name, now);
+                    ages.put(name, now);
                 } else {
-                    writtenTxns.remove(name);
+                    ages.remove(name);
                 }
             }
         }

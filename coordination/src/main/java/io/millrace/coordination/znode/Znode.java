@@ -8,7 +8,7 @@ import java.util.Objects;
  * @param text           the value
  * @param version        how often it was written since its creation
  * @param writtenTxn     the number of the transaction that last wrote it; orders writes over the whole tree
- * @param writtenAtMs    when it was last written, by the clock of the service; for people only
+ * @param writtenAtMs    when it was last written, by the clock of the service; no commit depends on it
  * @param ephemeralOwner the session that it ends with; 0 if persistent
  * @param children       of the same moment
  */

@@ -11,9 +11,11 @@ import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.ZnodeOp.CreateMode;
+import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +23,8 @@ import org.junit.jupiter.api.Test;
 class BlockWindowTest {
     private static final TablePath TABLE = new TablePath("/tables/t/01");
 
-    private final MemoryZooKeeper service = new MemoryZooKeeper(InstantSource.fixed(Instant.EPOCH));
+    private long serviceMs;
+    private final MemoryZooKeeper service = new MemoryZooKeeper(() -> Instant.ofEpochMilli(serviceMs));
     private final MemoryZnodes znodes = service.connect();
     private final BlockWindow window = new BlockWindow(znodes, TABLE, 2);
 
@@ -74,5 +77,27 @@ class BlockWindowTest {
             window.prune();
         }
         assertThat(znodes.children(TABLE.blocks())).containsExactlyInAnyOrder("b", "d");
+    }
+
+    @Test
+    void aTablesOwnSizeReplacesTheDefault() {
+        List.of("a", "b", "c", "d").forEach(this::insert);
+        window.prune(new WindowLimits(OptionalInt.of(3), Optional.empty()), 0);
+        assertThat(znodes.children(TABLE.blocks())).containsExactlyInAnyOrder("b", "c", "d");
+    }
+
+    @Test
+    void aHashExpiresWhenBothClocksSaySoEvenOnAQuietTable() {
+        WindowLimits limits = new WindowLimits(OptionalInt.empty(), Optional.of(Duration.ofSeconds(10)));
+        insert("a");
+        serviceMs = 5_000;
+        insert("b");
+        assertThat(window.prune(limits, 99_000)).isZero();
+        serviceMs = 99_000;
+        assertThat(window.prune(limits, 5_000)).isZero();
+        window.prune(limits, 12_000);
+        assertThat(znodes.children(TABLE.blocks())).containsExactly("b");
+        window.prune(limits, 99_000);
+        assertThat(znodes.children(TABLE.blocks())).isEmpty();
     }
 }
