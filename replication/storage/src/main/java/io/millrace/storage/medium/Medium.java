@@ -28,6 +28,9 @@ public interface Medium extends AutoCloseable {
     /** Bytes that may still be written. */
     long freeBytes();
 
+    /** The size of the disk, or the quota if that is less. */
+    long totalBytes();
+
     /**
      * Lets others see how the medium is; what has nothing to tell tells nothing.
      *

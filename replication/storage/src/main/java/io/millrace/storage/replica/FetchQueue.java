@@ -274,6 +274,13 @@ final class FetchQueue implements AutoCloseable {
                 return Optional.empty();
             }
         }
+        // A covered part replaces its stand-ins, so it may use the reserve.
+        Optional<String> noRoom = fetch.isCovered() ? Optional.empty()
+                : context.store().room().refusal(part.sizeBytes(), 0);
+        if (noRoom.isPresent()) {
+            retryLater(fetch, noRoom.get());
+            return Optional.empty();
+        }
         PartDownload download = new PartDownload(context, fetch.table().tableId(), part, fetch::become);
         // The origin alone first: to look for all replicas is several reads in ZooKeeper for each of them.
         Optional<Peer> origin = peers.origin(fetch.table(), fetch.origin());

@@ -113,9 +113,18 @@ public final class RocksMedium implements Medium {
     }
 
     @Override
+    public long totalBytes() {
+        try {
+            return quota.totalBytes();
+        } catch (IOException e) {
+            throw failures.of(e, "asking for the size of the disk");
+        }
+    }
+
+    @Override
     public long freeBytes() {
         try {
-            return Math.min(quota.freeBytes(), Files.getFileStore(directory).getUsableSpace());
+            return quota.freeBytes();
         } catch (IOException e) {
             throw failures.of(e, "asking for free space");
         }

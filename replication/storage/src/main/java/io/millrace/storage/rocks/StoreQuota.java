@@ -1,6 +1,7 @@
 package io.millrace.storage.rocks;
 
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -20,6 +21,7 @@ final class StoreQuota {
     private static final long TRUSTED_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Path directory;
+    private final FileStore disk;
     private final long quotaBytes;
     private final AtomicLong usedBytes;
     private volatile long measuredAtNs;
@@ -27,6 +29,7 @@ final class StoreQuota {
     /** @param quotaBytes {@link Long#MAX_VALUE} for no limit, which costs nothing */
     StoreQuota(Path directory, long quotaBytes) throws IOException {
         this.directory = directory;
+        this.disk = Files.getFileStore(directory); // once: it reads the list of mounts
         this.quotaBytes = quotaBytes;
         this.usedBytes = new AtomicLong(isLimited() ? measure() : 0);
     }
@@ -62,11 +65,15 @@ final class StoreQuota {
 
     long freeBytes() throws IOException {
         if (!isLimited()) {
-            return Long.MAX_VALUE;
+            return disk.getUsableSpace();
         }
         long measured = measure();
         usedBytes.set(measured);
-        return Math.max(0, quotaBytes - measured);
+        return Math.clamp(quotaBytes - measured, 0, disk.getUsableSpace());
+    }
+
+    long totalBytes() throws IOException {
+        return Math.min(quotaBytes, disk.getTotalSpace());
     }
 
     /** Forgets what was measured. */

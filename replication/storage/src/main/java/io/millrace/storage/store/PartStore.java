@@ -42,6 +42,7 @@ public final class PartStore implements AutoCloseable {
     private final Failpoints failpoints;
     private final InstantSource clock;
     private final Quarantine quarantine;
+    private final DiskRoom room;
     private final DamageReports damage = new DamageReports();
     private final PartDeletion deletion = new PartDeletion(this);
     private final ManifestCache manifests = new ManifestCache();
@@ -55,6 +56,7 @@ public final class PartStore implements AutoCloseable {
         this.failpoints = failpoints;
         this.clock = clock;
         this.quarantine = new Quarantine(this, medium);
+        this.room = new DiskRoom(medium);
     }
 
     /** With the system's clock and no failpoints. */
@@ -86,6 +88,10 @@ public final class PartStore implements AutoCloseable {
                 throw e;
             }
         }
+    }
+
+    public DiskRoom room() {
+        return room;
     }
 
     /** Bytes that the disk still has for this store. */

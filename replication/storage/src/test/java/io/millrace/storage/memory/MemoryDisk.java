@@ -247,6 +247,10 @@ public final class MemoryDisk {
         return Objects.requireNonNull(deleted.get(directory));
     }
 
+    synchronized long totalBytes() {
+        return quotaBytes;
+    }
+
     synchronized long freeBytes() {
         return isFull ? 0 : Math.max(0, quotaBytes - usedBytes);
     }

@@ -44,6 +44,11 @@ final class MemoryMedium implements Medium {
     }
 
     @Override
+    public long totalBytes() {
+        return disk.totalBytes();
+    }
+
+    @Override
     public long freeBytes() {
         return disk.freeBytes();
     }
