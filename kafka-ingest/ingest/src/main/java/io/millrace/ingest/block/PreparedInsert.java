@@ -18,6 +18,14 @@ public interface PreparedInsert extends AutoCloseable {
      */
     CommitOutcome commit(List<LedgerAdvance> advances);
 
+    /**
+     * After a commit, waits a few seconds at most until enough replicas have the block. The consumer goes on only when this returns.
+     *
+     * @throws io.millrace.coordination.failure.RetriableException not yet; called again later
+     * @throws RuntimeException it cannot be confirmed: the consumer's next commit is fenced, and it takes its ledgers again
+     */
+    default void awaitCopies() {}
+
     /** Whether the block's rows, or columns made of them, are read after {@link #close}. If not, their memory is used again. */
     boolean keepsRows();
 

@@ -29,7 +29,7 @@ final class CommitPipeline {
         /** Known: committed, fenced, or its tables are gone. */
         record Decided(CommitOutcome outcome, int rowCount) implements Result {}
 
-        /** Certainly not committed: a view's error, or a target refused it. */
+        /** A view's error, or a target refused it. If only its copies failed it is committed, and the next commit is fenced. */
         record Failed(Throwable cause) implements Result {}
 
         /** Certainly not committed: the topic is not the one that the ledger counts for. */
@@ -74,6 +74,7 @@ final class CommitPipeline {
     /** Written by the consumer's thread only. */
     private volatile @Nullable InFlight inFlight;
     private volatile boolean closed;
+    private volatile String obstacle = "";
 
     CommitPipeline(BlockSink sink, TopicIds topicIds, Executor executor, Bell done, Ticker ticker,
             Retry backoff, ConsumerLog log) {
@@ -90,6 +91,11 @@ final class CommitPipeline {
     boolean isBusy() {
         InFlight current = inFlight;
         return current != null && current.result == null;
+    }
+
+    /** Why the last try of the block in flight failed; empty if none did. */
+    String obstacle() {
+        return obstacle;
     }
 
     /** The block handed over last, until its result was taken. */
@@ -154,6 +160,7 @@ final class CommitPipeline {
             result = new Result.Failed(e);
             throw e;
         } finally {
+            obstacle = "";
             flight.result = result;
             done.ring();
         }
@@ -185,7 +192,8 @@ final class CommitPipeline {
                     if (outcome instanceof CommitOutcome.Committed) {
                         log.visible(block);
                     }
-                    return new Result.Decided(outcome, source.block().rowCount());
+                    return awaitCopies(prepared) ? new Result.Decided(outcome, source.block().rowCount())
+                            : new Result.Abandoned();
                 } catch (RetriableException | UnknownOutcomeException e) {
                     if (!pause("the commit of a block", e)) {
                         return new Result.Abandoned();
@@ -195,6 +203,21 @@ final class CommitPipeline {
         } finally {
             flight.keepsRows = prepared.keepsRows();
             release(prepared);
+        }
+    }
+
+    /** False if the pipeline was closed first. */
+    private boolean awaitCopies(PreparedInsert prepared) {
+        while (true) {
+            try {
+                prepared.awaitCopies();
+                return true;
+            } catch (RetriableException e) {
+                backoff.reset(); // the call itself waits
+                if (!pause("the wait for the copies of a block", e)) {
+                    return false;
+                }
+            }
         }
     }
 
@@ -253,6 +276,7 @@ final class CommitPipeline {
         if (closed) {
             return false;
         }
+        obstacle = String.valueOf(e.getMessage());
         Duration pause = backoff.nextPause();
         log.failed(what + " failed, retrying in " + pause.toMillis() + " ms", e);
         long endNs = ticker.nanoTime() + pause.toNanos();

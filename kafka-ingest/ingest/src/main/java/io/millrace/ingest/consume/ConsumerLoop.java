@@ -82,7 +82,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         }
         boolean isFull = filler.open().isFull() || !filler.polled().isEmpty();
         assignment.applyPauses(isFull || backingOff || !pendingSeeks().isEmpty());
-        display.show(backingOff, isFull && pipeline.isBusy(), nowNs);
+        display.show(backingOff, isFull && pipeline.isBusy(), pipeline.obstacle(), nowNs);
         try {
             filler.polled().add(source.poll(isFull ? Duration.ZERO : pollTimeout(nowNs)));
         } catch (OffsetOutOfRangeException e) {

@@ -30,8 +30,8 @@ final class StateDisplay {
         this.shownNs = connectedNs - SHOW_EVERY_NS;
     }
 
-    /** {@code isBehind}: reading waits for writing. */
-    void show(boolean isBackingOff, boolean isBehind, long nowNs) {
+    /** {@code isBehind}: reading waits for writing. {@code obstacle}: what holds a block up, or empty. */
+    void show(boolean isBackingOff, boolean isBehind, String obstacle, long nowNs) {
         if (nowNs - shownNs < SHOW_EVERY_NS) {
             return;
         }
@@ -61,7 +61,8 @@ final class StateDisplay {
         } else if (assignment.isEmpty()) {
             log.become(ConsumerState.UNASSIGNED, topicWatch.missing());
         } else {
-            log.become(isBehind ? ConsumerState.COMMIT_BOUND : ConsumerState.CONSUMING, topicWatch.missing());
+            log.become(isBehind ? ConsumerState.COMMIT_BOUND : ConsumerState.CONSUMING,
+                    obstacle.isEmpty() ? topicWatch.missing() : obstacle);
         }
     }
 
