@@ -32,6 +32,7 @@ import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.replica.QuorumMark;
 import io.millrace.coordination.replica.ReplicaOwner;
 import io.millrace.coordination.replica.ReplicaState;
 import io.millrace.coordination.table.LogHead;
@@ -104,6 +105,11 @@ class GoldenTest {
                                 .withFormatLevel(2),
                         NodeInfo::encode, NodeInfo::decode),
                 of("replica", new ReplicaState("n1", 42, "0a0b"), ReplicaState::encode, ReplicaState::decode),
+                of("quorum",
+                        QuorumMark.NONE.raised(3, 200)
+                                .raised(2, 450)
+                                .withTurn(Optional.of(new QuorumMark.Turn("tok-1", 2, 260))),
+                        QuorumMark::encode, QuorumMark::decode),
                 of("alive", new ReplicaOwner("n1", "inst", "run"), ReplicaOwner::encode, ReplicaOwner::decode),
                 of("ddl",
                         LoggedStatement.of("tok-8", "n1", "CREATE TABLE t (a UInt8)\nENGINE = MergeTree ORDER BY a",

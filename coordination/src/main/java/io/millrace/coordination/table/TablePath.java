@@ -68,6 +68,11 @@ public record TablePath(String path) implements Comparable<TablePath> {
         return structure() + "/" + ZnodeName.escape(tablePartition);
     }
 
+    /** Which blocks may belong to quorum inserts. */
+    public String quorum() {
+        return path + "/quorum";
+    }
+
     /** The parent of the replicas. */
     public String replicas() {
         return path + "/replicas";

@@ -42,6 +42,8 @@ final class DocumentedStepsTest {
             new Protocol("mutate", "replication/storage/src/main/java/io/millrace/storage/merging",
                     "Steps of a mutation"),
             new Protocol("recover", "replication/storage/src/main/java/io/millrace/storage/recovery", "Steps"),
+            new Protocol("quorum", "replication/storage/src/main/java/io/millrace/storage/quorum",
+                    "Steps of a quorum insert"),
             new Protocol("prepare", "replication/storage/src/main/java/io/millrace/storage/store",
                     "Steps of taking in a block's parts"),
             new Protocol("import", "replication/storage/src/main/java/io/millrace/storage/store",

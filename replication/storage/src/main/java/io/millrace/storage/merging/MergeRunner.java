@@ -83,6 +83,7 @@ final class MergeRunner {
     private final Supplier<MergeRecipe> recipes;
     private final MergeClaims claims;
     private final SecondCopy secondCopy;
+    private final QuorumCopies quorumCopies;
 
     MergeRunner(MergeContext context, TableReplica replica, Supplier<MergeRecipe> recipes, MergeClaims claims) {
         this.context = context;
@@ -91,6 +92,11 @@ final class MergeRunner {
         this.recipes = recipes;
         this.claims = claims;
         this.secondCopy = new SecondCopy(context, replica);
+        this.quorumCopies = new QuorumCopies(context, replica);
+    }
+
+    boolean waitsForQuorum(PartFact part) {
+        return quorumCopies.isHeld(part);
     }
 
     /** @param sources neighbours in the part set; for a repair, the one missing part */
@@ -126,7 +132,8 @@ final class MergeRunner {
                 // A repair makes the missing part again. Later mutations could fail it.
                 long lastId = reason == RunningMerge.Reason.REPAIR ? facts.getFirst().mutatedUpTo() : lastMutationId;
                 Job job = new Job(reason, facts, new MutatingRecipe(recipe, index, held.parts(), lastId), allowance);
-                if (reason != RunningMerge.Reason.REPAIR && !secondCopy.await(sources, job::checkpoint)) {
+                if (reason != RunningMerge.Reason.REPAIR && !(secondCopy.await(sources, job::checkpoint)
+                        && quorumCopies.await(facts, job::checkpoint))) {
                     return Outcome.NOT_NOW;
                 }
                 job.run(held.parts(), _ -> {});

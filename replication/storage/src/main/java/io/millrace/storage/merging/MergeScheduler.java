@@ -221,6 +221,7 @@ final class MergeScheduler {
         for (PartRecord part : parts) {
             Optional<VisiblePart> here = index.describe(part.partId());
             if (here.isPresent() && !here.get().stored().mergeNotes().isUnsorted() && claims.isFree(part.fact())
+                    && !runner.waitsForQuorum(part.fact())
                     && !setAside.containsKey(part.partId()) && !index.mutations().isStuck(part.fact())
                     && part.fact().schemaVersion() <= current.layout().schemaVersion()) {
                 runs.getLast().add(here.get());

@@ -80,7 +80,8 @@ public final class Chores implements AutoCloseable {
         }
         log.rollIfNeeded();
         windows.computeIfAbsent(replica.tableId(),
-                id -> new BlockWindow(context.znodes(), replica.path(), limits.maxHashes())).prune();
+                id -> new BlockWindow(context.znodes(), replica.path(), limits.maxHashes()))
+                .prune(replicas.windowOf(replica.tableId()), context.clock().millis());
     }
 
     private static void attempt(String of, Runnable chore) {

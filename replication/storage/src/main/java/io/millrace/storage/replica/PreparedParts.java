@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -171,11 +172,7 @@ public final class PreparedParts implements AutoCloseable {
 
     /** The rows that a commit left out as duplicates although they were dropped since. They need an insert of their own. */
     public List<InsertTarget> droppedDuplicates(CommitOutcome outcome) {
-        List<? extends TargetResult> results = switch (outcome) {
-            case CommitOutcome.Committed c -> c.targets();
-            case CommitOutcome.Duplicate d -> d.targets();
-            case CommitOutcome.Fenced _,CommitOutcome.Overtaken _,CommitOutcome.TableGone _ -> List.of();
-        };
+        List<? extends TargetResult> results = resultsOf(outcome);
         List<OfTarget> wanted = targets.stream().filter(t -> !t.parts().isEmpty()).toList();
         List<InsertTarget> missing = new ArrayList<>();
         for (int i = 0; i < results.size(); i++) {
@@ -185,6 +182,30 @@ public final class PreparedParts implements AutoCloseable {
             }
         }
         return missing;
+    }
+
+    /** What a commit did with the parts of one target. */
+    public record Placed(TableReplica table, List<PartId> parts, TargetResult result) {}
+
+    /** Empty unless the rows are known to be in their tables. */
+    public List<Placed> placed(CommitOutcome outcome) {
+        List<? extends TargetResult> results = resultsOf(outcome);
+        List<OfTarget> wanted = targets.stream().filter(t -> !t.parts().isEmpty()).toList();
+        return IntStream.range(0, results.size())
+                .mapToObj(i -> new Placed(wanted.get(i).target().table(), wanted.get(i).ids(), results.get(i)))
+                .toList();
+    }
+
+    public String token() {
+        return token;
+    }
+
+    private static List<? extends TargetResult> resultsOf(CommitOutcome outcome) {
+        return switch (outcome) {
+            case CommitOutcome.Committed c -> c.targets();
+            case CommitOutcome.Duplicate d -> d.targets();
+            case CommitOutcome.Fenced _,CommitOutcome.Overtaken _,CommitOutcome.TableGone _ -> List.of();
+        };
     }
 
     private void count(List<OfTarget> wanted, List<TargetResult> results) {

@@ -4,6 +4,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
+import io.millrace.storage.transfer.PeerAddress;
 import io.millrace.storage.transfer.RefusedException;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What merges and drops need of a replica. For any thread; each call blocks its own. */
+/** What merges, drops and quorum inserts need of a replica. For any thread; each call blocks its own. */
 public final class ReplicaChanges {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaChanges.class);
 
@@ -64,19 +65,34 @@ public final class ReplicaChanges {
         return fetches.peers().of(replica).stream().map(Peers.Peer::replica).toList();
     }
 
-    /** Asks another replica which parts it has. Empty if it does not answer. */
-    public Set<PartId> localPartsOf(String other) {
-        Optional<Peers.Peer> peer = fetches.peers()
+    /** Where another live replica is asked. */
+    public Optional<PeerAddress> addressOf(String other) {
+        return fetches.peers()
                 .of(replica)
                 .stream()
                 .filter(each -> each.replica().equals(other))
+                .map(Peers.Peer::address)
                 .findFirst();
+    }
+
+    /** Whether these blocks are applied, and all their rows are verified and synced here. Both bounds are included. Never blocks. */
+    public boolean holds(long firstBlock, long lastBlock) {
+        return replica.view().appliedIndex() >= lastBlock && replica.storage().index().holds(firstBlock, lastBlock);
+    }
+
+    public ReplicaContext context() {
+        return context;
+    }
+
+    /** Asks another replica which parts it has. Empty if it does not answer. */
+    public Set<PartId> localPartsOf(String other) {
+        Optional<PeerAddress> peer = addressOf(other);
         if (peer.isEmpty()) {
             return Set.of();
         }
         try {
             return context.transfers()
-                    .fetchState(peer.get().address(), replica.tableId())
+                    .fetchState(peer.get(), replica.tableId())
                     .parts()
                     .stream()
                     .map(PartRecord::decode)

@@ -1,5 +1,6 @@
 package io.millrace.storage.replica;
 
+import io.millrace.coordination.commit.WindowLimits;
 import io.millrace.coordination.failure.FaultHandler;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
@@ -8,8 +9,10 @@ import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.storage.medium.PartFile;
+import io.millrace.storage.store.DiskRoom;
 import io.millrace.storage.store.MetaSpace;
 import io.millrace.storage.store.StoredPart;
+import io.millrace.storage.transfer.CopyQuestion;
 import io.millrace.storage.transfer.ServedFile;
 import io.millrace.storage.transfer.TableState;
 import io.millrace.storage.transfer.TransferSource;
@@ -38,6 +41,7 @@ public final class Replicas implements AutoCloseable {
     private final ReplicaContext context;
     private final FetchQueue fetches;
     private final Map<UUID, Running> tables = new ConcurrentHashMap<>();
+    private final Map<UUID, WindowLimits> windows = new ConcurrentHashMap<>();
     private final MetaSpace drops;
 
     /** A replica and the thread that owns it. */
@@ -117,6 +121,15 @@ public final class Replicas implements AutoCloseable {
         return replica;
     }
 
+    /** Sets a table's deduplication window. Call it before {@link #open}, or the default may cut a larger window short. */
+    public void limitWindow(UUID tableId, WindowLimits limits) {
+        windows.put(tableId, limits);
+    }
+
+    WindowLimits windowOf(UUID tableId) {
+        return windows.getOrDefault(tableId, WindowLimits.DEFAULT);
+    }
+
     /** Stops following; parts and progress stay on disk. */
     public void close(UUID tableId) {
         Running running = tables.remove(tableId);
@@ -135,6 +148,7 @@ public final class Replicas implements AutoCloseable {
         if (running != null) {
             running.stop(true);
         }
+        windows.remove(tableId);
         finishDrops();
     }
 
@@ -167,6 +181,10 @@ public final class Replicas implements AutoCloseable {
         return fetches.fetches();
     }
 
+    public DiskRoom diskRoom() {
+        return context.store().room();
+    }
+
     /** What other nodes may take. */
     public TransferSource source() {
         return new TransferSource() {
@@ -178,6 +196,12 @@ public final class Replicas implements AutoCloseable {
             @Override
             public boolean isCovered(PartId part) {
                 return fetches.find(part).filter(Fetch::isCovered).isPresent();
+            }
+
+            @Override
+            public boolean holds(CopyQuestion question) {
+                return find(question.table()).filter(table -> table.replica().equals(question.replica())
+                        && table.changes().holds(question.firstBlock(), question.lastBlock())).isPresent();
             }
 
             @Override

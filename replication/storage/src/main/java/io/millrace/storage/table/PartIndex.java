@@ -34,6 +34,7 @@ public final class PartIndex {
     private final NavigableMap<PartPosition, PartRecord> partSet = new TreeMap<>();
     private final NavigableMap<PartPosition, VisiblePart> visible = new TreeMap<>();
     private final NavigableMap<PartPosition, PartRecord> standIns = new TreeMap<>();
+    private final Map<PartId, PartFact> missing = new HashMap<>();
     private final Map<String, Integer> partsByPartition = new TreeMap<>();
     /** For each number of parts, how many table partitions have it. */
     private final NavigableMap<Integer, Integer> partitionsByParts = new TreeMap<>();
@@ -78,6 +79,8 @@ public final class PartIndex {
         if (member.visible() != null) {
             visible.put(position, member.visible());
             rowCount += record.fact().rowCount();
+        } else {
+            missing.put(record.partId(), record.fact());
         }
     }
 
@@ -87,6 +90,7 @@ public final class PartIndex {
             return;
         }
         PartPosition position = PartPosition.of(member.record().fact());
+        missing.remove(part);
         standIns.remove(position);
         if (partSet.remove(position) != null) {
             count(position.partition(), -1);
@@ -202,6 +206,14 @@ public final class PartIndex {
     /** The parts of the set, then the stand-ins. */
     public synchronized List<PartFact> partsAndStandIns() {
         return Stream.concat(partSet.values().stream(), standIns.values().stream()).map(PartRecord::fact).toList();
+    }
+
+    /** Whether each part that spans one of these blocks is local or wholly covered. Both bounds are included. */
+    public synchronized boolean holds(long firstBlock, long lastBlock) {
+        return !isClosed && missing.values()
+                .stream()
+                .noneMatch(part -> part.minBlock() <= lastBlock && part.maxBlock() >= firstBlock
+                        && wholeCover(part.partId()).isEmpty());
     }
 
     /** Rises with every change. */

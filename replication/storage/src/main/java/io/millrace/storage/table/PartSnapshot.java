@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 
 /** The visible parts at one moment, kept readable until closed. Safe for use by many threads; closed once. */
 public final class PartSnapshot implements AutoCloseable {
@@ -18,6 +19,11 @@ public final class PartSnapshot implements AutoCloseable {
     /** By table partition, then block number. */
     public List<VisiblePart> parts() {
         return set.parts();
+    }
+
+    /** Another snapshot, of some of these parts; close it too. */
+    public PartSnapshot only(Predicate<VisiblePart> which) {
+        return new PartSnapshot(new PartSet(set.parts().stream().filter(which).toList()));
     }
 
     /** Without reading anything. */

@@ -27,6 +27,8 @@ final class Frames {
     static final byte PROOF = 9;
     static final byte PROVEN = 10;
     static final byte WELCOME = 11;
+    static final byte HAS_COPY = 20;
+    static final byte COPY = 21;
     static final byte GET_HOLDINGS = 12;
 
     static final byte NOT_HERE = 1;
@@ -104,6 +106,7 @@ final class Frames {
         return switch (type) {
             case PART -> 18;
             case STATE -> 14;
+            case COPY -> 1;
             case CHALLENGE -> ClusterSecret.NONCE_BYTES;
             case PROVEN -> 1 + ClusterSecret.CODE_BYTES;
             default -> 0;

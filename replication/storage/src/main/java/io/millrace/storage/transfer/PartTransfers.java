@@ -50,4 +50,10 @@ public interface PartTransfers {
     default TableState fetchHoldings(PeerAddress peer, UUID table) throws IOException, RefusedException {
         throw new RefusedException(RefusedException.Reason.NOT_UNDERSTOOD, "this transport cannot ask for holdings");
     }
+
+    /** The peer's {@link TransferSource#holds}. The peer may wait a moment before it says no. */
+    default boolean holds(PeerAddress peer, CopyQuestion question) throws IOException, RefusedException {
+        throw new RefusedException(RefusedException.Reason.NOT_UNDERSTOOD,
+                "copies cannot be confirmed over this transport");
+    }
 }

@@ -20,9 +20,12 @@ import java.util.UUID;
 /** Over TCP. Stateless but for its settings; a call never blocks longer without progress than the stall time. */
 public final class TransferClient implements PartTransfers {
     private static final int CHUNK_BYTES = 256 << 10;
+    /** An insert waits for this answer, and can ask another replica. */
+    private static final Duration COPY_TIMEOUT = Duration.ofSeconds(2);
 
     private final String clusterId;
     private final PeerConnector connector;
+    private final PeerConnector impatient;
     private final Complaints complaints = new Complaints();
 
     /** As of a cluster without certificates and secret. */
@@ -34,6 +37,7 @@ public final class TransferClient implements PartTransfers {
     public TransferClient(String clusterId, Duration connectTimeout, Duration stallTimeout, ClientGuard guard) {
         this.clusterId = clusterId;
         this.connector = new PeerConnector(clusterId, connectTimeout, stallTimeout, guard);
+        this.impatient = new PeerConnector(clusterId, COPY_TIMEOUT, COPY_TIMEOUT, guard);
     }
 
     @Override
@@ -47,8 +51,8 @@ public final class TransferClient implements PartTransfers {
     }
 
     /** One question on a connection of its own. Distrust is logged here, because it is asked again and again. */
-    private <T> T ask(PeerAddress peer, Exchange<T> exchange) throws IOException, RefusedException {
-        try (Socket socket = connector.connect(peer)) {
+    private <T> T ask(PeerConnector by, PeerAddress peer, Exchange<T> exchange) throws IOException, RefusedException {
+        try (Socket socket = by.connect(peer)) {
             T answer = exchange.with(socket);
             complaints.settled(peer.toString());
             return answer;
@@ -61,7 +65,7 @@ public final class TransferClient implements PartTransfers {
     @Override
     public PartHeader fetchPart(PeerAddress peer, PartId part, IncomingFile file, HeaderCheck check)
             throws IOException, RefusedException {
-        return ask(peer, socket -> {
+        return ask(connector, peer, socket -> {
             long offset = file.sizeBytes();
             ByteBuffer request = Frames.request(clusterId, Frames.GET_PART, 24);
             request.putLong(part.high()).putLong(part.low()).putLong(offset);
@@ -108,7 +112,7 @@ public final class TransferClient implements PartTransfers {
     }
 
     private TableState fetchRecords(PeerAddress peer, byte type, UUID table) throws IOException, RefusedException {
-        return ask(peer, socket -> {
+        return ask(connector, peer, socket -> {
             ByteBuffer request = Frames.request(clusterId, type, 16);
             request.putLong(table.getMostSignificantBits()).putLong(table.getLeastSignificantBits());
             Frames.send(socket, request);
@@ -127,6 +131,15 @@ public final class TransferClient implements PartTransfers {
                 parts.add(bytes);
             }
             return new TableState(appliedIndex, hash, parts, MutationList.decode(mutations));
+        });
+    }
+
+    @Override
+    public boolean holds(PeerAddress peer, CopyQuestion question) throws IOException, RefusedException {
+        byte[] argument = question.encode();
+        return ask(impatient, peer, socket -> {
+            Frames.send(socket, Frames.request(clusterId, Frames.HAS_COPY, argument.length).put(argument));
+            return Frames.receive(new DataInputStream(socket.getInputStream()), Frames.COPY).get() == 1;
         });
     }
 }

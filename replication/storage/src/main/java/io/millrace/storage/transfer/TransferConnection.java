@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
 final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
     private static final Logger LOG = LoggerFactory.getLogger(TransferConnection.class);
     private static final int CHUNK_BYTES = 1 << 16;
+    private static final int COPY_WAIT_MS = 50;
 
     private final String clusterId;
     private final TransferSource source;
@@ -97,6 +98,7 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
         return switch (type) {
             case Frames.GET_PART -> argumentBytes == 24;
             case Frames.GET_STATE, Frames.GET_HOLDINGS -> argumentBytes == 16;
+            case Frames.HAS_COPY -> argumentBytes > CopyQuestion.FIXED_BYTES;
             case Frames.HELLO -> introduction.isSecretKnown() && argumentBytes == ClusterSecret.NONCE_BYTES;
             case Frames.PROOF -> introduction.isSecretKnown() && argumentBytes % ClusterSecret.CODE_BYTES == 1;
             default -> false;
@@ -137,6 +139,10 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
             return;
         }
         hasAsked = true;
+        if (type == Frames.HAS_COPY) {
+            confirmCopy(ctx, CopyQuestion.decode(frame.nioBuffer()), COPY_WAIT_MS);
+            return;
+        }
         long high = frame.readLong();
         long low = frame.readLong();
         if (type == Frames.GET_STATE) {
@@ -145,6 +151,16 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
             sendState(ctx, new UUID(high, low), source::holdings);
         } else {
             sendPart(ctx, new PartId(high, low), frame.readLong());
+        }
+    }
+
+    /** The rows are usually on their way, and a short wait here is cheaper than another connection. */
+    private void confirmCopy(ChannelHandlerContext ctx, CopyQuestion question, int leftMs) {
+        boolean isHere = source.holds(question);
+        if (isHere || leftMs == 0) {
+            ctx.writeAndFlush(frame(ctx, Frames.COPY, 1).writeBoolean(isHere));
+        } else {
+            ctx.executor().schedule(() -> confirmCopy(ctx, question, leftMs - 1), 1, TimeUnit.MILLISECONDS);
         }
     }
 

@@ -24,4 +24,9 @@ public interface TransferSource {
     default Optional<TableState> holdings(UUID tableId) {
         return Optional.empty();
     }
+
+    /** Whether this node is that replica and has all those rows, verified and synced. */
+    default boolean holds(CopyQuestion question) {
+        return false;
+    }
 }

@@ -23,6 +23,8 @@
  * 10 PROVEN     index u8 of the client's code that the server knows | the server's code, 32 bytes
  * 11 WELCOME    nothing: the server accepts the client's certificate
  * 12 GET_HOLDINGS  as GET_STATE (format level 4); the answer lists what {@link TransferSource#holdings} gives
+ * 20 HAS_COPY   cluster id (u16 + UTF-8) | table id, 16 bytes | first block i64 | last block i64 | replica (UTF-8); format level 4
+ * 21 COPY       u8: 1 if that replica holds all rows of the blocks; 0 if it still does not after about 50 ms
  * </pre>
  *
  * On the port with TLS the same frames travel inside it, and both sides show certificates. There the server speaks first, by

@@ -1,0 +1,145 @@
+package io.millrace.storage.quorum;
+
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.ledger.LedgerKey;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.member.NodeBehind;
+import io.millrace.coordination.replica.QuorumMarks;
+import io.millrace.coordination.replica.ReplicaStatus;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** What the quorum inserts into one table share on this node. For any thread; calls ask ZooKeeper and may throw {@link RetriableException}. */
+public final class TableQuorum {
+    /** The mark is kept between one and two times this many blocks ahead. */
+    private static final int MARK_AHEAD = 100;
+    private static final Duration EARLIER_PATIENCE = Duration.ofSeconds(2);
+
+    private final String name;
+    private final TableReplica replica;
+    private final boolean isStrict;
+    private final ReplicaContext context;
+    private final ClusterLevel level;
+    private final QuorumMarks marks;
+    private final Copies copies;
+    private final Turns turns;
+    /** The epochs in which the blocks of earlier owners were found to have their copies. */
+    private final Map<LedgerKey, Long> checkedEpochs = new ConcurrentHashMap<>();
+
+    /** @param isStrict false if a quorum above the number of replicas means all replicas */
+    public TableQuorum(String name, TableReplica replica, boolean isStrict) {
+        this.name = name;
+        this.replica = replica;
+        this.isStrict = isStrict;
+        this.context = replica.changes().context();
+        this.level = new ClusterLevel(context.znodes(), context.members());
+        this.marks = new QuorumMarks(context.znodes(), replica.path());
+        this.copies = new Copies(replica, context);
+        this.turns = new Turns(replica, marks, copies, context.ticker());
+    }
+
+    String name() {
+        return name;
+    }
+
+    TableReplica replica() {
+        return replica;
+    }
+
+    ReplicaContext context() {
+        return context;
+    }
+
+    QuorumMarks marks() {
+        return marks;
+    }
+
+    Turns turns() {
+        return turns;
+    }
+
+    Deadline deadline(Duration timeout) {
+        return Deadline.after(context.ticker(), timeout);
+    }
+
+    /** Reads from a ZooKeeper server that has all writes which came before this call. */
+    <T> T latest(Supplier<T> read) {
+        try {
+            return context.fence().readSettled(() -> {
+                context.fence().writeOnce(List.of());
+                return read.get();
+            });
+        } catch (UnknownOutcomeException e) {
+            throw new RetriableException("the connection to ZooKeeper was lost", e);
+        }
+    }
+
+    int copyCount(Quorum quorum, int replicaCount) {
+        int count = quorum.copiesAmong(replicaCount);
+        return isStrict ? count : Math.min(count, replicaCount);
+    }
+
+    /** Returns how many copies the quorum means, if so many replicas are alive. */
+    int requireLive(Quorum quorum) {
+        List<ReplicaStatus> all = replica.registry().list();
+        if (all.stream().noneMatch(each -> each.replica().equals(replica.replica()))) {
+            throw new RetriableException("this replica of " + name + " is not registered yet");
+        }
+        int wanted = copyCount(quorum, all.size());
+        if (wanted < 2) {
+            return wanted;
+        }
+        if (!level.has(FormatLevel.FOURTH)) {
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
+                    "insert_quorum cannot be used until these nodes are upgraded: "
+                            + String.join(", ",
+                                    level.behind(FormatLevel.FOURTH).stream().map(NodeBehind::node).toList()));
+        }
+        long liveCount = all.stream()
+                .filter(each -> each.isAlive() || each.replica().equals(replica.replica()))
+                .count();
+        if (liveCount < wanted) {
+            throw new UserException(ErrorCode.TOO_FEW_LIVE_REPLICAS, "insert_quorum needs " + wanted
+                    + " replicas of table " + name + ", but only " + liveCount + " of " + all.size() + " are alive");
+        }
+        return wanted;
+    }
+
+    /** The previous owner of a ledger may have left while its last block waited for copies. */
+    void requireEarlierCopies(List<LedgerAdvance> ledgers, int copyCount) {
+        if (ledgers.stream().allMatch(each -> checkedEpochs.getOrDefault(each.key(), -1L) == each.next().epoch())) {
+            return;
+        }
+        long last = Math.min(marks.read().lastBlock(2), replica.changes().endOfLog());
+        if (last >= 0) {
+            requireCopies("earlier blocks", BlockSpan.upTo(last), copyCount, deadline(EARLIER_PATIENCE));
+        }
+        ledgers.forEach(each -> checkedEpochs.put(each.key(), each.next().epoch()));
+    }
+
+    void requireCopies(String what, BlockSpan blocks, int copyCount, Deadline deadline) {
+        List<String> holders = copies.await(blocks, copyCount, deadline);
+        if (holders.size() < copyCount) {
+            throw new RetriableException(
+                    "insert_quorum needs " + copyCount + " copies of " + what + " in table " + name + ", but has "
+                            + holders.size() + " " + holders + "; see system.replication_queue on the other replicas");
+        }
+    }
+
+    /** Keeps the mark ahead of a block. Returns the last marked block. */
+    long markBeyond(long block, int copyCount) {
+        return marks.update(mark -> mark.lastBlock(copyCount) >= block + MARK_AHEAD ? mark
+                : mark.raised(copyCount, block + 2 * MARK_AHEAD)).lastBlock(copyCount);
+    }
+}
