@@ -44,9 +44,15 @@ public sealed interface LogEntry {
     /**
      * A merge or a mutation: the result stands for its sources.
      *
-     * @param replica the executor, which has the result's file first
+     * @param replica     the executor, which has the result's file first
+     * @param isOverwrite the result has rows from elsewhere and cannot be made of the sources; format level 4
      */
-    record PartsReplaced(String token, String replica, List<PartId> sources, PartFact result) implements LogEntry {
+    record PartsReplaced(String token, String replica, List<PartId> sources, PartFact result,
+            boolean isOverwrite) implements LogEntry {
+        public PartsReplaced(String token, String replica, List<PartId> sources, PartFact result) {
+            this(token, replica, sources, result, false);
+        }
+
         public PartsReplaced {
             requireNames(token, replica);
             sources = List.copyOf(sources);

@@ -19,7 +19,8 @@ public final class LogEntryCodec {
                 e.blockHash().ifPresent(hash -> f.with("block", hash.toString()));
                 yield f.withObjects("parts", e.parts().stream().map(LogEntryCodec::part).toList());
             }
-            case LogEntry.PartsReplaced e -> start("parts-replaced", e).withStrings("sources", ids(e.sources()))
+            case LogEntry.PartsReplaced e -> start(e.isOverwrite() ? "parts-overwritten" : "parts-replaced", e)
+                    .withStrings("sources", ids(e.sources()))
                     .with("result", part(e.result()));
             case LogEntry.PartsDropped e -> start("parts-dropped", e).withStrings("parts", ids(e.parts()))
                     .with("reason", e.reason());
@@ -46,6 +47,8 @@ public final class LogEntryCodec {
                         f.objects("parts").stream().map(LogEntryCodec::part).toList());
                 case "parts-replaced" -> new LogEntry.PartsReplaced(token, replica, ids(f, "sources"),
                         part(f.object("result")));
+                case "parts-overwritten" ->
+                    new LogEntry.PartsReplaced(token, replica, ids(f, "sources"), part(f.object("result")), true);
                 case "parts-dropped" -> new LogEntry.PartsDropped(token, replica, ids(f, "parts"),
                         f.string("reason"));
                 case "schema-changed" -> new LogEntry.SchemaChanged(token, replica, f.intValue("schemaVersion"),

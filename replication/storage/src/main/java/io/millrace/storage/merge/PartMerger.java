@@ -64,8 +64,23 @@ public final class PartMerger {
 
     /** As {@link #merge}, but only writes the file: the caller ingests the preparation. */
     public Optional<PartFact> write(Preparation preparation, PartId resultId, List<VisiblePart> sources) {
+        progress.writes(resultId, recipe.layout().columns().size());
         try (StreamedPart result = preparation.stream(specOf(resultId, sources))) {
             return allowance.during(() -> copy(sources, result));
+        } finally {
+            hold(-heldBytes);
+        }
+    }
+
+    /** Writes all these rows as a part that has no block number yet. No rule is applied. The caller ingests the preparation. */
+    public PartFact writeNew(Preparation preparation, PartSpec spec, List<SortedRows> sources) {
+        try (StreamedPart result = preparation.stream(spec)) {
+            return allowance.during(() -> {
+                appendAll(MergedRows.of(
+                        sources.stream().<SortedRows> map(rows -> new CountedRows(rows, new MergeNotes())).toList()),
+                        result);
+                return result.finish(PartFact.OWN_LOG_INDEX, PartFact.OWN_LOG_INDEX, this::check);
+            });
         } finally {
             hold(-heldBytes);
         }
@@ -91,11 +106,7 @@ public final class PartMerger {
         SortedRows rows = recipe.rule()
                 .apply(MergedRows
                         .of(sources.stream().map(part -> read(part, sources.size())).toList()));
-        for (KeyedBlock block = rows.next(); block != null; block = rows.next()) {
-            check();
-            append(block, result);
-        }
-        flush(result);
+        appendAll(rows, result);
         if (result.rowCount() == 0) {
             return Optional.empty();
         }
@@ -107,6 +118,14 @@ public final class PartMerger {
     private SortedRows read(VisiblePart part, int sourceCount) {
         SortedRows rows = new CountedRows(recipe.read(part), part.stored().mergeNotes());
         return sourceCount == 1 ? rows : new OrderCheck(part, rows);
+    }
+
+    private void appendAll(SortedRows rows, StreamedPart result) {
+        for (KeyedBlock block = rows.next(); block != null; block = rows.next()) {
+            check();
+            append(block, result);
+        }
+        flush(result);
     }
 
     private void append(KeyedBlock block, StreamedPart result) {

@@ -41,13 +41,22 @@ public final class PartDrops {
         List<PartFact> dropped = merges.drop(
                 part -> part.minBlock() <= start && partition.map(part.tablePartition()::equals).orElse(true), reason,
                 timeout);
-        finish(() -> blocks.forgetPartition(partition, start, dropped), timeout);
+        forgetPartition(partition, start, dropped, timeout);
+    }
+
+    /** Lets rows be inserted again that have left the table. See {@link DroppedBlocks#forgetPartition}. */
+    public void forgetPartition(Optional<String> partition, long upToIndex, List<PartFact> gone, Duration timeout) {
+        finish(() -> blocks.forgetPartition(partition, upToIndex, gone), timeout);
+    }
+
+    public void forgetParts(List<PartFact> gone, Duration timeout) {
+        finish(() -> gone.forEach(blocks::forgetPart), timeout);
     }
 
     /** Returns false if the part set has no part of exactly this name. */
     public boolean dropPart(String name, Duration timeout) {
         List<PartFact> dropped = merges.drop(part -> part.name().equals(name), "DROP PART", timeout);
-        finish(() -> dropped.forEach(blocks::forgetPart), timeout);
+        forgetParts(dropped, timeout);
         return !dropped.isEmpty();
     }
 

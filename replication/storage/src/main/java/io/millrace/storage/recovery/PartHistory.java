@@ -19,7 +19,7 @@ import java.util.Set;
 final class PartHistory {
     private static final int BATCH = 200;
 
-    /** @param sources empty for an insert */
+    /** @param sources empty for an insert and an overwrite */
     record Step(PartFact fact, List<PartId> sources, long loggedAtMs) {
         Step {
             sources = List.copyOf(sources);
@@ -46,7 +46,8 @@ final class PartHistory {
         if (entry instanceof LogEntry.PartsAdded added) {
             added.parts().forEach(part -> add(new Step(part, List.of(), indexed.loggedAtMs())));
         } else if (entry instanceof LogEntry.PartsReplaced replaced) {
-            add(new Step(replaced.result(), replaced.sources(), indexed.loggedAtMs()));
+            add(new Step(replaced.result(), replaced.isOverwrite() ? List.of() : replaced.sources(),
+                    indexed.loggedAtMs()));
         } else if (entry instanceof LogEntry.PartLost lost) {
             declaredLost.add(lost.part());
         }

@@ -70,7 +70,11 @@ final class EntryApplication {
     private void replace(LogEntry.PartsReplaced entry, long loggedAtMs) {
         List<PartFact> sources = entry.sources().stream().flatMap(id -> find(id).stream()).toList();
         if (sources.size() == entry.sources().size()) {
-            change.replace(entry.sources(), entry.result(), entry.replica());
+            if (entry.isOverwrite()) {
+                change.overwrite(entry.sources(), entry.result(), entry.replica());
+            } else {
+                change.replace(entry.sources(), entry.result(), entry.replica());
+            }
             // A mutation that was found to change no source while they were merged must not become pending again.
             advance(entry.result().partId(), sources.stream().mapToLong(this::dataVersion).min().orElseThrow());
             sources.forEach(this::countOut);

@@ -6,8 +6,6 @@ public final class MergeNotes {
     private volatile boolean isUnsorted;
     private volatile boolean keepsFailing;
 
-    MergeNotes() {}
-
     /** The size in memory of the largest granule that was read; 0 before the first. */
     public long widestGranuleBytes() {
         return widestGranuleBytes;

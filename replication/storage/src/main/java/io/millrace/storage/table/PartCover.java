@@ -51,6 +51,12 @@ final class PartCover {
         }
     }
 
+    /** As {@link #replace}, but the result keeps its own lineage, so its stand-ins never cover it wholly. */
+    void overwrite(List<PartId> sources, PartRecord result) {
+        replace(sources, result);
+        set(result.partId(), result);
+    }
+
     private static PartRecord asStandIn(PartRecord part) {
         return part.withState(PartState.STAND_IN, part.changedAtMs());
     }

@@ -21,6 +21,8 @@ public final class PartSetChange {
 
     record Replace(List<PartId> sources, PartFact result, String origin) implements Op {}
 
+    record Overwrite(List<PartId> sources, PartFact result, String origin) implements Op {}
+
     record Reset(List<PartRecord> partSet, long logIndex, String replica) implements Op {}
 
     record Arrive(StoredPart part) implements Op {}
@@ -68,6 +70,12 @@ public final class PartSetChange {
     /** The log replaces these parts of the set. Queries read the sources that are here until the result is local. */
     public PartSetChange replace(List<PartId> sources, PartFact result, String origin) {
         ops.add(new Replace(List.copyOf(sources), result, origin));
+        return this;
+    }
+
+    /** As {@link #replace}, but the result has other rows than the sources. */
+    public PartSetChange overwrite(List<PartId> sources, PartFact result, String origin) {
+        ops.add(new Overwrite(List.copyOf(sources), result, origin));
         return this;
     }
 

@@ -97,6 +97,8 @@ final class PartSetCommit {
             case PartSetChange.Add add -> cover.add(admit(add.fact(), add.origin()));
             case PartSetChange.Replace replace ->
                 cover.replace(replace.sources(), admit(replace.result(), replace.origin()));
+            case PartSetChange.Overwrite overwrite ->
+                cover.overwrite(overwrite.sources(), admit(overwrite.result(), overwrite.origin()));
             case PartSetChange.Reset reset -> reset(reset);
             case PartSetChange.Advance advance -> cover.advance(advance.part(), advance.dataVersion());
             case PartSetChange.SetMutations set -> mutations = set.mutations();
