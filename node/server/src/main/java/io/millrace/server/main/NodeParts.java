@@ -56,6 +56,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.SizeLimit;
 import io.millrace.storage.merging.MergeLimits;
 import io.millrace.storage.merging.Merges;
+import io.millrace.storage.recovery.Recovery;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.Chores;
 import io.millrace.storage.replica.ReplicaContext;
@@ -234,7 +235,7 @@ final class NodeParts {
                         config.macros().getOrDefault("shard", ""), config.test().chores(),
                         () -> truncation.run(() -> CatalogSnapshot.of(catalog.catalog())))));
         keep.accept(new Scrub(replicas, context, ScrubLimits.DEFAULT));
-        keep.accept(retention);
+        keep.accept(new Recovery(context, replicas, merges, tables.replay(), mergeLimits.repairAfter(), meters)); keep.accept(retention);
         retention.start();
         DdlService ddlService = new DdlService(config.nodeName(), log, members, level, catalog, tables, applier, ticker,
                 end,

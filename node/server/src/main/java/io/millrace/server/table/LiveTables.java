@@ -31,6 +31,7 @@ import io.millrace.sql.table.BuiltInTables;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
+import io.millrace.storage.recovery.BlockReplay;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
@@ -337,7 +338,10 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         return consumption.status();
     }
 
-    public Consumption consumption() {
+    /** For parts that no replica has. */
+ public BlockReplay replay() { return (table, ranges, committedAt, taker) -> new ViewReplay(catalog, this::writable, this, services, table).run(ranges, committedAt, taker); }
+
+ public Consumption consumption() {
         return consumption;
     }
 
