@@ -162,7 +162,7 @@ final class Auditor {
         for (String hash : hashes) {
             List<String> live = new ArrayList<>(table.hashes().keySet());
             int newer = live.size() - 1 - live.indexOf(hash);
-            if (!isWithEntry && newer < hashWindow) {
+            if (!isWithEntry && newer < hashWindow && !table.mayBeLost(hash)) {
                 throw new Violation(Kind.DISHONEST_DEDUPLICATION, table.path() + ": block hash " + hash
                         + " was forgotten though only " + newer + " are newer; the window keeps " + hashWindow);
             }

@@ -250,7 +250,8 @@ final class Calm {
                 throw new Violation(Kind.LOST_WRITE,
                         "insert " + insert.number() + " was acknowledged and is not in " + model.path());
             }
-            if (times > 1 && insert.hash() != null && world.plan().hashWindow() >= 10_000) {
+            if (times > 1 && insert.hash() != null && !model.mayBeLost(insert.hash())
+                    && world.plan().hashWindow() >= 10_000) {
                 throw new Violation(Kind.DUPLICATE,
                         "insert " + insert.number() + " is " + times + " times in " + model.path());
             }

@@ -237,7 +237,8 @@ final class FaultDriver {
     private void damage(FaultKind kind) {
         SimulatedNode node = anyNode();
         // After a wipe, stand-ins may be the last copy.
-        if (!world.counts().hasFired(Set.of(FaultKind.DISK_WIPED)) && node.disk().damage(kind, dice)) {
+        if (!world.counts().hasFired(Set.of(FaultKind.DISK_WIPED, FaultKind.LAST_COPY_LOST))
+                && node.disk().damage(kind, dice)) {
             fired(kind);
         }
     }

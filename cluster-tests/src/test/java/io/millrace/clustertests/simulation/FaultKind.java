@@ -52,5 +52,7 @@ enum FaultKind {
     /** The disk of a merge's executor is lost right after the commit. */
     DISK_WIPED,
     /** Rows are deleted or updated; such a mutation is killed. */
-    MUTATION, MUTATION_KILLED
+    MUTATION, MUTATION_KILLED,
+    /** A disk is lost with parts that nobody has fetched. */
+    LAST_COPY_LOST
 }

@@ -83,6 +83,10 @@ final class KafkaSide implements Auditor.KafkaTruth {
         return topicIds.contains(id);
     }
 
+    boolean isBrokerAway() {
+        return fibers.nowNs() < brokerAwayUntilNs;
+    }
+
     boolean isTopicThere() {
         return kafka.topicId(Tables.TOPIC).isPresent();
     }

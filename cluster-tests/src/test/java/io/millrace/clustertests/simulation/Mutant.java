@@ -29,6 +29,7 @@ record Mutant(String name, String breaks, List<Edit> edits) {
     private static final String REPLICA = "io.millrace.storage.replica.";
     private static final String COVER = "io.millrace.storage.table.PartCover";
     private static final String MERGING = "io.millrace.storage.merging.";
+    private static final String RECOVERY = "io.millrace.storage.recovery.";
     private static final String MEMORY = "io.millrace.storage.memory.";
     private static final String CONSUME = "io.millrace.ingest.consume.";
 
@@ -139,6 +140,20 @@ record Mutant(String name, String breaks, List<Edit> edits) {
                         edit(MERGING + "MutationPurge", "areOldFilesGone", MutantAdvice.AlwaysTrue.class)),
                 of("no-repair", "a result that nobody has is waited for forever",
                         edit(REPLICA + "ReplicaChanges", "isUnavailable", MutantAdvice.Skip.class)),
+                of("rebuild-without-checksum", "any rows of the right number replace a part",
+                        edit(RECOVERY + "PartRebuild", "hasWantedContent", MutantAdvice.AlwaysTrue.class)),
+                of("lost-without-census", "a part is declared lost although a replica is away",
+                        edit(RECOVERY + "PartRecovery", "obstacle", MutantAdvice.NoHash.class)),
+                of("lost-without-broker", "a broker that is away counts as messages that are gone",
+                        edit(RECOVERY + "PartRebuild", "run", MutantAdvice.AwayIsGone.class)),
+                of("lost-with-sources", "sources on the replicas are not looked for",
+                        edit(RECOVERY + "RecoveryPlan", "contains", MutantAdvice.Skip.class)),
+                of("lost-hash-stays", "a lost INSERT still counts as a duplicate",
+                        edit(COMMIT + "DroppedBlocks", "forgetPart", MutantAdvice.Skip.class)),
+                of("lost-twice", "a source is declared lost again",
+                        edit(RECOVERY + "PartHistory", "isDeclaredLost", MutantAdvice.Skip.class)),
+                of("half-a-clone-answers", "a new replica answers before it has the parts",
+                        edit(REPLICA + "FirstFill", "isMissing", MutantAdvice.Skip.class)),
                 of("fetch-forgotten", "a fetch that failed is not tried again",
                         edit(REPLICA + "FetchQueue", "retryLater", MutantAdvice.Skip.class)));
     }

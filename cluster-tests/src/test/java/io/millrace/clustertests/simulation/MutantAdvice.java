@@ -2,10 +2,12 @@ package io.millrace.clustertests.simulation;
 
 import static net.bytebuddy.implementation.bytecode.assign.Assigner.Typing.DYNAMIC;
 
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.IndexedEntry;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.storage.recovery.NotRebuildableException;
 import io.millrace.storage.table.PartIndex;
 import java.util.ArrayList;
 import java.util.List;
@@ -227,6 +229,15 @@ final class MutantAdvice {
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
         static boolean enter() {
             return MutantActions.oneIn(6);
+        }
+    }
+
+    static final class AwayIsGone {
+        @Advice.OnMethodExit(onThrowable = RetriableException.class)
+        static void exit(@Advice.Thrown(readOnly = false) Throwable thrown) {
+            if (thrown != null) {
+                thrown = new NotRebuildableException("no answer", thrown);
+            }
         }
     }
 }

@@ -97,6 +97,14 @@ final class Network {
                 pass(host, peer.host(), listener);
                 return state.orElseThrow(() -> refused("no state of " + table));
             }
+
+            @Override
+            public TableState fetchHoldings(PeerAddress peer, UUID table) throws IOException, RefusedException {
+                Listener listener = connect(host, peer.host());
+                Optional<TableState> holdings = listener.source().holdings(table);
+                pass(host, peer.host(), listener);
+                return holdings.orElseThrow(() -> refused("no holdings of " + table));
+            }
         };
     }
 

@@ -215,6 +215,7 @@ final class NodeProcess {
         node.rejoined();
         merges = world.mergeWork().startOn(this, context);
         kept.push(merges());
+        kept.push(world.recoveryWork().startOn(this, context));
         KafkaTableConsumer made2 = newConsumer(ledgers, instance);
         consumer = made2;
         made2.start();

@@ -3,6 +3,7 @@ package io.millrace.clustertests.simulation;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -11,6 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What one table's log has said since its beginning, replayed by a few lines of another hand. One thread. */
@@ -36,6 +40,8 @@ final class TableModel {
     private final Set<String> forked = new HashSet<>();
     private final Set<PartId> droppedInserts = new HashSet<>();
     private final MutationModel mutations = new MutationModel(this);
+    private BiConsumer<Part, Part> lossJudge = (_, _) -> {};
+    private final Set<String> wipedHashes = new HashSet<>();
     private long lastIndex = -1;
     private long high;
     private long low;
@@ -129,7 +135,7 @@ final class TableModel {
                         .forEach(id -> droppedInserts.addAll(parts.get(id).inserts()));
                 e.parts().forEach(this::remove);
             }
-            case LogEntry.PartLost e -> remove(e.part());
+            case LogEntry.PartLost e -> lose(e.part());
             case LogEntry.PartsReplaced e -> replace(e);
             case LogEntry.MutationChanged e -> mutations.append(index, e);
             case LogEntry.SchemaChanged _ -> {
@@ -139,6 +145,54 @@ final class TableModel {
         lastIndex = index;
         entryCount++;
         stateHashes.put(index, stateHash());
+    }
+
+    /** Notes the block hashes of inserts that are on no disk any more. */
+    void wiped(Predicate<PartId> isOnNoDisk) {
+        Set<Long> blocks = parts.values()
+                .stream()
+                .flatMap(part -> part.inserts().stream())
+                .filter(isOnNoDisk)
+                .map(insert -> everParts.get(insert).fact().minBlock())
+                .collect(Collectors.toSet());
+        hashesOfEntries.forEach((hash, token) -> {
+            if (blocks.contains(tokens.get(token))) {
+                wipedHashes.add(hash);
+            }
+        });
+    }
+
+    boolean mayBeLost(String hash) {
+        return wipedHashes.contains(hash);
+    }
+
+    /** The judge gets each lost part, and the part of the set that has its rows. */
+    void onLoss(BiConsumer<Part, Part> judge) {
+        lossJudge = judge;
+    }
+
+    /** A part of the set, or one that was merged into such a part. */
+    private void lose(PartId id) {
+        Part lost = parts.getOrDefault(id, everParts.get(id));
+        Part whole = parts.containsKey(id) ? lost
+                : parts.values()
+                        .stream()
+                        .filter(part -> part.inserts().containsAll(lost.inserts()))
+                        .findFirst()
+                        .orElseThrow(() -> new Violation(Violation.Kind.DUPLICATE,
+                                path + ": " + id + " is declared lost twice, or after a drop"));
+        lossJudge.accept(lost, everParts.get(whole.fact().partId()));
+        droppedInserts.addAll(lost.inserts());
+        if (parts.containsKey(id)) {
+            remove(id);
+            return;
+        }
+        List<Message> rows = new ArrayList<>(whole.rows());
+        lost.rows()
+                .forEach(
+                        gone -> rows.stream().filter(row -> row.id() == gone.id()).findFirst().ifPresent(rows::remove));
+        parts.put(whole.fact().partId(), new Part(whole.fact(), whole.origin(), rows,
+                whole.inserts().stream().filter(insert -> !isDropped(insert)).toList()));
     }
 
     private void replace(LogEntry.PartsReplaced entry) {

@@ -36,6 +36,7 @@ final class World {
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Ambush ambush;
     private final MergeWork mergeWork;
+    private final RecoveryWork recoveryWork;
     private final @Nullable StringBuilder trace;
     private Phase phase = Phase.CHAOS;
     private @Nullable Violation violation;
@@ -67,6 +68,7 @@ final class World {
         this.network = new Network(this);
         this.ambush = new Ambush(this);
         this.mergeWork = new MergeWork(this);
+        this.recoveryWork = new RecoveryWork(this);
         for (int i = 0; i < plan.nodes(); i++) {
             nodes.add(new SimulatedNode(this, "n" + i));
         }
@@ -81,7 +83,9 @@ final class World {
             nodes.forEach(node -> fibers.after(root.between(0, 500) * 1_000_000L, node::start));
             new Workload(this).start();
             mergeWork.start();
-            fibers.afterEachEvent(() -> judge(() -> nodes.forEach(node -> node.reader().look())));
+            recoveryWork.start();
+            fibers.afterEachEvent(
+                    () -> judge(() -> { nodes.forEach(node -> node.reader().look()); recoveryWork.look(); }));
             new FaultDriver(this).start();
             runUntil(START_NS + plan.chaos().toNanos());
             if (violation == null) {
@@ -225,6 +229,10 @@ final class World {
         return counts;
     }
 
+    RecoveryWork recoveryWork() {
+        return recoveryWork;
+    }
+
     MergeWork mergeWork() {
         return mergeWork;
     }
@@ -260,6 +268,7 @@ final class World {
         return name -> {
             counts.reached(name);
             mergeWork.reached(node, process, name);
+            recoveryWork.reached(node, process, name);
             ambush.reached(node, process, name);
         };
     }

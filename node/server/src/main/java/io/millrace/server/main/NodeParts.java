@@ -235,7 +235,8 @@ final class NodeParts {
                         config.macros().getOrDefault("shard", ""), config.test().chores(),
                         () -> truncation.run(() -> CatalogSnapshot.of(catalog.catalog())))));
         keep.accept(new Scrub(replicas, context, ScrubLimits.DEFAULT));
-        keep.accept(new Recovery(context, replicas, merges, tables.replay(), mergeLimits.repairAfter(), meters)); keep.accept(retention);
+        keep.accept(new Recovery(context, replicas, merges, tables.replay(), mergeLimits.repairAfter(), meters));
+        keep.accept(retention);
         retention.start();
         DdlService ddlService = new DdlService(config.nodeName(), log, members, level, catalog, tables, applier, ticker,
                 end,

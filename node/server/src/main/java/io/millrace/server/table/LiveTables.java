@@ -339,9 +339,12 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     }
 
     /** For parts that no replica has. */
- public BlockReplay replay() { return (table, ranges, committedAt, taker) -> new ViewReplay(catalog, this::writable, this, services, table).run(ranges, committedAt, taker); }
+    public BlockReplay replay() {
+        return (table, ranges, committedAt, taker) -> new ViewReplay(catalog, this::writable, this, services, table)
+                .run(ranges, committedAt, taker);
+    }
 
- public Consumption consumption() {
+    public Consumption consumption() {
         return consumption;
     }
 
