@@ -25,7 +25,7 @@ final class Alteration {
                 TableEdits.withComment(table, a.comment().isEmpty() ? null : a.comment());
             case AlterAction.ModifyOrderBy a -> ClauseAlteration.modifyOrderBy(table, a.expression());
             case AlterAction.ModifyTtl a -> ClauseAlteration.withTtl(table, a.ttl());
-            case AlterAction.OfElement a -> throw unsupported("INDEX or CONSTRAINT");
+            case AlterAction.OfElement a -> ElementAlteration.apply(table, a);
             case AlterAction.RemoveTtl a -> ClauseAlteration.removeTtl(table);
             case AlterAction.MaterializeTtl _,AlterAction.DropPart _,AlterAction.DropPartition _,AlterAction.OnPartition _ ->
                 throw new UserException(ErrorCode.NOT_IMPLEMENTED, "A change of parts cannot be run from the DDL log");

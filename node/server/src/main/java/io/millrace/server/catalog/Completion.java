@@ -112,7 +112,10 @@ public final class Completion {
                                     .stream()
                                     .map(column -> copyFor(s.storage().engine(), column.written()))
                                     .toList(),
-                            List.of(), List.of());
+                            has(s.storage().engine(), TableKind.Feature.PARTS, true) ? source.elements().indexes()
+                                    : List.of(),
+                            has(s.storage().engine(), TableKind.Feature.STREAM, false) ? List.of()
+                                    : source.elements().constraints());
                 }
                 if (storage.engine() == null) {
                     DdlStatement.Storage copied = source.storage();
@@ -133,6 +136,11 @@ public final class Completion {
         return new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(), full(s.name()), uuid(s.uuid()),
                 null,
                 typed(definition), complete(storage), null, s.comment());
+    }
+
+    private static boolean has(DdlStatement.@Nullable Engine engine, TableKind.Feature feature, boolean ifCopied) {
+        return engine == null ? ifCopied
+                : EngineName.find(engine.name()).filter(name -> name.kind().has(feature)).isPresent();
     }
 
     /** A copied column loses its TTL in an engine without parts. */

@@ -58,8 +58,7 @@ final class TableRules {
     /** What no version has accepted: checked whenever an entry is made, stored ones included. */
     static void checkTable(DdlStatement.CreateTable s, DdlStatement.Engine engine, TableKind kind) {
         DdlStatement.Storage storage = s.storage();
-        refuse(!s.definition().indexes().isEmpty(), "INDEX", s.name());
-        refuse(!s.definition().constraints().isEmpty(), "CONSTRAINT", s.name());
+        ElementAlteration.check(s, engine, kind);
         refuse(storage.sampleBy() != null, "SAMPLE BY", s.name());
         TtlClauses.check(storage.ttl(), kind, s.name());
         for (DdlStatement.ColumnDefinition column : s.definition().columns()) {

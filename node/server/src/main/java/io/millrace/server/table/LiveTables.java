@@ -11,6 +11,7 @@ import io.millrace.server.catalog.TtlClauses;
 import io.millrace.server.catalog.ViewSources;
 import io.millrace.server.ddl.TableHost;
 import io.millrace.server.system.SystemTables;
+import io.millrace.server.table.definition.Constraints;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.engine.KafkaEngine;
 import io.millrace.server.table.engine.TableEngine;
@@ -133,6 +134,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     private void checkTable(TableEntry entry, Catalog after, Optional<TableEntry> before) {
         engineOf(entry).check(after, before.isEmpty());
+        new Constraints(entry, services.contexts());
         // Only a new TTL: a wrong one that an early release stored must not block ATTACH or ALTER.
         if (entry.kind().has(TableKind.Feature.PARTS)
                 && before.map(TtlClauses::of).filter(TtlClauses.of(entry)::equals).isEmpty()) {

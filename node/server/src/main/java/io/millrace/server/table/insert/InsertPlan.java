@@ -1,6 +1,7 @@
 package io.millrace.server.table.insert;
 
 import io.millrace.formats.input.OmittedMask;
+import io.millrace.server.table.definition.Constraints;
 import io.millrace.server.table.definition.TargetColumns;
 import io.millrace.server.table.engine.TableEngine;
 import io.millrace.sql.execution.CompiledView;
@@ -16,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  * Where a block for one table goes: into it, and through its views into others. Made of one catalog. Immutable; any thread.
  *
  * @param columns null for a Kafka table that is consumed: its block is complete
+ * @param constraints null for rows that are read again from Kafka
  */
-public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, List<View> views) {
+public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nullable Constraints constraints,
+        List<View> views) {
     public InsertPlan {
         views = List.copyOf(views);
     }
@@ -47,6 +50,9 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, Lis
 
     private void insert(Block given, @Nullable OmittedMask omitted, String path, int version, Consumer<Routed> out) {
         Block complete = columns == null ? given : columns.complete(given, omitted);
+        if (constraints != null) {
+            constraints.check(complete);
+        }
         out.accept(new Routed(table, complete, path, version));
         pass(complete, path, out);
     }

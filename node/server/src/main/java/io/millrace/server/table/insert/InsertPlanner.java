@@ -5,6 +5,7 @@ import io.millrace.server.catalog.TableArguments;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.catalog.ViewSources;
+import io.millrace.server.table.definition.Constraints;
 import io.millrace.server.table.definition.TargetColumns;
 import io.millrace.server.table.engine.TableEngine;
 import io.millrace.server.table.small.SmallRows;
@@ -83,7 +84,8 @@ public final class InsertPlanner {
                 ? catalog.viewsOf(table.name()).map(view -> view(view, engine, depth)).toList()
                 : List.of();
         Optional<InsertPlan.View> onward = TableArguments.destination(table).map(name -> forward(engine, name, depth));
-        return new InsertPlan(engine, columns, Stream.concat(onward.stream(), views.stream()).toList());
+        return new InsertPlan(engine, columns, new Constraints(table, contexts),
+                Stream.concat(onward.stream(), views.stream()).toList());
     }
 
     /** Buffer and Distributed work like a view that selects the columns which their destination takes. */

@@ -22,7 +22,8 @@ public final class ReplayPlan {
     }
 
     private InsertPlan pruned(InsertPlan from) {
-        return new InsertPlan(from.table(), from.columns(), from.views()
+        // The rows were accepted once. A constraint that was added later must not lose them.
+        return new InsertPlan(from.table(), from.columns(), null, from.views()
                 .stream()
                 .map(view -> new InsertPlan.View(view.name(), view.id(), view.version(), view.program(),
                         pruned(view.target())))

@@ -1,0 +1,131 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.server.config.ConfigFiles;
+import io.millrace.server.config.ConfigInForce;
+import io.millrace.storage.part.PartLayout;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Skip indexes read less, and never change an answer. {@code -Dseed} and {@code -Dconditions} vary the random part. */
+final class SkipIndexIT {
+
+    private static final Pattern READ_ROWS = Pattern.compile("\"read_rows\":\"(\\d+)\"");
+    private static final long SEED = Long.getLong("seed", 1);
+    private static final int CONDITIONS = Integer.getInteger("conditions", 300);
+    private static final int GRANULE = PartLayout.GRANULE_ROWS;
+
+    @TempDir
+    private static Path dir;
+    private static NodeServer node;
+    private static HttpClient client;
+
+    @BeforeAll
+    static void start() throws Exception {
+        Path config = Files.writeString(dir.resolve("config.yaml"),
+                "path: " + dir.resolve("data") + "\nhttp_port: 0\ninterserver_http_port: 0\nrpc_port: 0\n");
+        node = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
+        client = HttpClient.newHttpClient();
+        for (String table : List.of("inserted", "merged")) {
+            run("CREATE TABLE " + table + """
+                     (k UInt32, g String, id String, body String, m Map(LowCardinality(String), String), tags Array(String),
+                        low String ALIAS lower(body), INDEX a g TYPE minmax, INDEX b upper(g) TYPE set(10) GRANULARITY 2,
+                        INDEX c id TYPE bloom_filter(0.001), INDEX d lower(body) TYPE tokenbf_v1(512, 3, 0),
+                        INDEX e body TYPE ngrambf_v1(3, 512, 3, 0), INDEX f mapKeys(m) TYPE bloom_filter,
+                        INDEX g mapValues(m) TYPE bloom_filter, INDEX h tags TYPE bloom_filter,
+                        INDEX i arrayMap(x -> upper(x), tags) TYPE bloom_filter)
+                    ENGINE = MergeTree ORDER BY k""");
+            run("INSERT INTO " + table
+                    + " SELECT 24575 - number AS k, concat('g', toString(intDiv(k, 8192))) AS g, toString(k),"
+                    + " concat('Word ', g, 'É end'), map(g, 'v', 'all', g), [g, 'all'] FROM numbers(24576)");
+        }
+        run("OPTIMIZE TABLE merged FINAL");
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        node.close();
+    }
+
+    private static HttpResponse<String> send(String statement) throws Exception {
+        return client.send(HttpRequest
+                .newBuilder(
+                        URI.create("http://127.0.0.1:" + node.httpPort() + "/?wait_end_of_query=1&mutations_sync=1"))
+                .timeout(Duration.ofSeconds(60))
+                .POST(HttpRequest.BodyPublishers.ofString(statement))
+                .build(), HttpResponse.BodyHandlers.ofString());
+    }
+
+    private static HttpResponse<String> run(String statement) throws Exception {
+        HttpResponse<String> response = send(statement);
+        assertThat(response.statusCode()).as("seed %d: %s: %s", SEED, statement, response.body()).isEqualTo(200);
+        return response;
+    }
+
+    private static long readRows(HttpResponse<String> response) {
+        return Long.parseLong(READ_ROWS.matcher(response.headers().firstValue("X-ClickHouse-Summary").orElseThrow())
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1));
+    }
+
+    /** The rows that indexes save; -1 if the query is invalid. Fails if they change the answer. */
+    private static long skippedRows(String table, String condition) throws Exception {
+        String query = "SELECT count(), sum(intHash32(k)) FROM " + table + " WHERE " + condition;
+        HttpResponse<String> without = send(query + " SETTINGS use_skip_indexes = 0");
+        if (without.statusCode() != 200) {
+            return -1;
+        }
+        HttpResponse<String> with = run(query);
+        assertThat(with.body()).as("seed %d: %s", SEED, query).isEqualTo(without.body());
+        return readRows(without) - readRows(with);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"g = 'g1'", "NOT g <= 'g1'", "g IN ('g0', 'x')", "g LIKE 'g2%'", "reverse(upper(g)) = '2G'",
+        "id = '9000'", "NOT (id != '1' AND id NOT IN ('2', '3'))", "has(['1'], id)", "hasToken(low, 'g1É')",
+        "lower(body) LIKE '% g1É %'", "body LIKE '%1É e%'", "startsWith(body, 'Word g0')", "endsWith(body, '0É end')",
+        "multiSearchAny(body, ['d g2', 'none'])", "mapContains(m, 'g1')", "m['g1'] != ''", "m['all'] = 'g1'",
+        "m['all'] IN ('g1', 'x')", "has(tags, 'g1')", "hasAny(tags, ['g1', 'x'])", "hasAll(tags, ['g1', 'all'])",
+        "has(arrayMap(t -> upper(t), tags), 'G1')", "(id = '1' OR g = 'g0') AND k % 2 = 0"})
+    void readsOneOfThreeGranules(String condition) throws Exception {
+        assertThat(skippedRows("inserted", condition)).isEqualTo(2 * GRANULE);
+        assertThat(skippedRows("merged", condition)).isEqualTo(2 * GRANULE);
+    }
+
+    @Test
+    void aValueThatFailsTheExpressionIsStoredAndRead() throws Exception {
+        run("CREATE TABLE odd (k UInt8, s String, INDEX i toUInt8(s) TYPE set(0)) ENGINE = MergeTree PARTITION BY k ORDER BY k");
+        run("INSERT INTO odd VALUES (1, 'x'), (1, '5'), (2, '6')");
+        assertThat(skippedRows("odd", "s != 'x' AND toUInt8(s) = 5")).isEqualTo(1);
+    }
+
+    @Test
+    void randomConditionsHaveTheSameAnswersWithoutIndexes() throws Exception {
+        RandomIndexCases cases = new RandomIndexCases(SEED);
+        run("CREATE TABLE r (" + RandomIndexCases.elements()
+                + ") ENGINE = ReplacingMergeTree PARTITION BY p ORDER BY k");
+        run("INSERT INTO r VALUES " + cases.rows());
+        int skipping = 0;
+        for (int i = 0; i < CONDITIONS; i++) {
+            skipping += skippedRows(i % 4 == 0 ? "r FINAL" : "r", cases.condition()) > 0 ? 1 : 0;
+        }
+        assertThat(skipping).isGreaterThan(CONDITIONS / 3);
+    }
+}
