@@ -92,7 +92,7 @@ public final class DdlProgress {
         return new Entry(fields.string("installation"), fields.longValue("index"));
     }
 
-    private static String path(String node) {
+    static String path(String node) {
         return ROOT + "/" + ZnodeName.escape(node);
     }
 }

@@ -29,4 +29,9 @@ public record KnownWriter(String node, String installationId, String instanceId,
         }
         return out;
     }
+
+    /** The znode of the node's fence. */
+    public static String path(String node) {
+        return WriterRecord.path(node);
+    }
 }

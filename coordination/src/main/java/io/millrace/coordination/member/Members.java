@@ -51,7 +51,7 @@ public final class Members {
         return live(znodes);
     }
 
-    static List<NodeInfo> live(Znodes znodes) {
+    public static List<NodeInfo> live(Znodes znodes) {
         List<String> paths = znodes.children(ROOT).stream().sorted().map(child -> ROOT + "/" + child).toList();
         return znodes.readAll(paths)
                 .stream()

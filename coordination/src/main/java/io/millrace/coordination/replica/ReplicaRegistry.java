@@ -163,6 +163,24 @@ public final class ReplicaRegistry {
         }
     }
 
+    /**
+     * Removes a replica unless it is alive. Harmless to repeat.
+     *
+     * @throws ConflictException  it is alive
+     * @throws RetriableException perhaps not removed; call again
+     */
+    public void removeStopped(String replica) {
+        try {
+            znodes.multi(List.of(new ZnodeOp.Delete(path(replica), Znodes.ANY_VERSION)));
+        } catch (ZnodeConflictException e) {
+            if (e.kind() != Kind.NO_NODE) {
+                throw new ConflictException("replica " + replica + " of " + table + " is alive", e);
+            }
+        } catch (UnknownOutcomeException e) {
+            throw new RetriableException("replica " + replica + " of " + table + " may not be removed yet", e);
+        }
+    }
+
     private String path(String replica) {
         return table.replicas() + "/" + ZnodeName.escape(replica);
     }

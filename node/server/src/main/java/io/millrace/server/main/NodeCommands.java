@@ -9,6 +9,7 @@ import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.statement.MergeStatements;
+import io.millrace.server.statement.ReplicaDrops;
 import io.millrace.server.statement.RetentionStatements;
 import io.millrace.server.statement.SystemCommands;
 import io.millrace.sql.syntax.Statement;
@@ -32,11 +33,13 @@ final class NodeCommands implements SystemCommands {
     private final Replicas replicas;
     private final MergeStatements merges;
     private final RetentionStatements retention;
+    private final ReplicaDrops replicaDrops;
     private final Ticker ticker;
 
     NodeCommands(ConfigInForce config, CatalogHolder catalog, Replicas replicas, MergeStatements merges,
             RetentionStatements retention,
-            Ticker ticker) {
+            ReplicaDrops replicaDrops, Ticker ticker) {
+        this.replicaDrops = replicaDrops;
         this.config = config;
         this.catalog = catalog;
         this.replicas = replicas;
@@ -60,6 +63,7 @@ final class NodeCommands implements SystemCommands {
                 retention.setStopped(command, command.command().startsWith("STOP"), context);
                 yield Answer.NONE;
             }
+            case "DROP REPLICA" -> { replicaDrops.run(command, context.currentDatabase()); yield Answer.NONE; }
             case "RELOAD CONFIG", "RELOAD USERS" -> reload();
             // System tables are made when they are read, so nothing is ever waiting to be flushed.
             case "FLUSH LOGS" -> Answer.NONE;

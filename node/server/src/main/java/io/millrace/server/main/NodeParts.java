@@ -39,6 +39,7 @@ import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.meter.MeterList;
 import io.millrace.server.rpc.AdminServer;
 import io.millrace.server.statement.MergeStatements;
+import io.millrace.server.statement.ReplicaDrops;
 import io.millrace.server.statement.RetentionStatements;
 import io.millrace.server.statement.StatementRunner;
 import io.millrace.server.system.SystemTables;
@@ -245,7 +246,8 @@ final class NodeParts {
         MergeStatements mergeStatements = new MergeStatements(catalog, tables, merges, members);
         RetentionStatements retentionStatements = new RetentionStatements(tables, merges, retention, members, ticker);
         StatementRunner statements = new StatementRunner(inForce, catalog, ddlService, tables,
-                new NodeCommands(inForce, catalog, replicas, mergeStatements, retentionStatements, ticker),
+                new NodeCommands(inForce, catalog, replicas, mergeStatements, retentionStatements,
+                        new ReplicaDrops(catalog::catalog, replicas, new Macros(config.macros()), znodes), ticker),
                 mergeStatements, retentionStatements, memory, meters);
         FirstStart first = new FirstStart(config.nodeName(), znodes, new Leases(znodes, ephemerals), log,
                 () -> catalog.catalog().ddlIndex(), statements);

@@ -284,6 +284,8 @@ public final class StatementRunner implements QueryService {
             case Statement.ShowColumns s -> throw unsupported("SHOW COLUMNS; use DESCRIBE TABLE");
             case Statement.ShowOther s -> throw unsupported("SHOW " + s.subject());
             case Statement.Describe s -> rows(shows.describe(s, effective, context), format, effective, context);
+            case Statement.CheckTable s ->
+                rows(new TableCheck(catalog.catalog(), tables, context).run(s), format, effective, context);
             case Statement.Exists s -> rows(shows.exists(s, context), format, effective, context);
             case DdlStatement s when small.takes(s, context) -> {
                 small.run(s, context);

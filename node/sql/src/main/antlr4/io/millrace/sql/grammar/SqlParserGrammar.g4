@@ -54,6 +54,7 @@ statement
     | EXISTS TEMPORARY? (TABLE | VIEW | DATABASE)? qualifiedName # exists
     | EXPLAIN explainKind? settingList? statement # explain
     | KILL (QUERY | MUTATION) onCluster? WHERE aliasedExpression (SYNC | ASYNC | TEST)? # kill
+    | CHECK TABLE qualifiedName partChoice? # checkTable
     | SYSTEM systemWord+ # system
     ;
 

@@ -2,6 +2,7 @@ package io.millrace.sql.parser;
 
 import io.millrace.sql.grammar.SqlParserGrammar.AlterTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AttachContext;
+import io.millrace.sql.grammar.SqlParserGrammar.CheckTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateDatabaseContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateDatabaseStatementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateIndexContext;
@@ -38,6 +39,7 @@ import io.millrace.sql.syntax.DdlStatement.Storage;
 import io.millrace.sql.syntax.DdlStatement.TableElements;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Setting;
+import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.Statement.EntityKind;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -110,6 +112,12 @@ final class DdlReader {
                     cluster(delete.onCluster()), tree.expressions().aliased(delete.aliasedExpression()));
             default -> throw LiteralReader.unknown(context);
         };
+    }
+
+    Statement checkTable(CheckTableContext context) {
+        return new Statement.CheckTable(tree.name(context.qualifiedName()),
+                context.partChoice() == null ? null
+                        : new PartitionCommandReader(tree, alterations).parts(context.partChoice()));
     }
 
     private DdlStatement optimize(OptimizeContext context) {

@@ -35,7 +35,7 @@ record PartitionCommandReader(TreeReader tree, AlterReader alter) {
         };
     }
 
-    private PartitionCommand.Parts parts(PartChoiceContext choice) {
+    PartitionCommand.Parts parts(PartChoiceContext choice) {
         return choice.PART() != null ? new PartitionCommand.NamedPart(DdlReader.text(choice.STRING()))
                 : new PartitionCommand.InPartition(partition(choice.partition()));
     }

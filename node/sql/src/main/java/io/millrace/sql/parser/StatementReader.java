@@ -1,5 +1,6 @@
 package io.millrace.sql.parser;
 
+import io.millrace.sql.grammar.SqlParserGrammar.CheckTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DescribeContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ExistsContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ExplainContext;
@@ -86,6 +87,7 @@ final class StatementReader {
             case UseContext use -> new Statement.Use(TreeReader.identifier(use.identifier()));
             case SetContext set -> new Statement.SetSettings(TreeReader.settings(set.settingList()));
             case DescribeContext describe -> new Statement.Describe(tree.queries().table(describe.tableItem()));
+            case CheckTableContext check -> ddl.checkTable(check);
             case ExistsContext exists -> new Statement.Exists(
                     exists.VIEW() != null ? EntityKind.VIEW
                             : exists.DATABASE() != null ? EntityKind.DATABASE : EntityKind.TABLE,

@@ -36,7 +36,7 @@ final class SystemReader {
             .toList();
 
     private static final List<String> MODIFIERS = List.of("STRICT", "LIGHTWEIGHT", "PULL", "FROM", "TABLE", "DATABASE",
-            "ALL", "IF", "EXISTS");
+            "ZKPATH", "ALL", "IF", "EXISTS");
 
     private final List<String> tokens;
     private int next;

@@ -25,7 +25,7 @@ record PartitionCommandText(TextWriter out, DdlText ddl) {
         }
     }
 
-    private void parts(String command, PartitionCommand.Parts parts) {
+    void parts(String command, PartitionCommand.Parts parts) {
         out.text(command);
         switch (parts) {
             case PartitionCommand.NamedPart part -> out.text("PART ").text(SqlText.string(part.name()));

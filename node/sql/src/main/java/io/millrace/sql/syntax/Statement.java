@@ -7,7 +7,8 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Statement
         permits Statement.SelectStatement, Statement.Insert, Statement.Use, Statement.SetSettings,
         Statement.ShowTables, Statement.ShowDatabases, Statement.ShowCreate, Statement.ShowColumns,
-        Statement.ShowOther, Statement.Describe, Statement.Exists, Statement.Explain, Statement.Kill,
+        Statement.ShowOther, Statement.Describe, Statement.Exists, Statement.CheckTable, Statement.Explain,
+        Statement.Kill,
         Statement.SystemCommand, DdlStatement {
 
     record SelectStatement(Query query) implements Statement {}
@@ -121,4 +122,7 @@ public sealed interface Statement
     enum EntityKind {
         TABLE, VIEW, DATABASE
     }
+
+    /** @param parts null for all */
+    record CheckTable(QualifiedName name, PartitionCommand.@Nullable Parts parts) implements Statement {}
 }

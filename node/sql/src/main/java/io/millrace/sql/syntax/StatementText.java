@@ -67,6 +67,12 @@ final class StatementText {
                 }
                 queries.source(describe.source());
             }
+            case Statement.CheckTable check -> {
+                out.text("CHECK TABLE ").text(SqlText.name(check.name()));
+                if (check.parts() != null) {
+                    new PartitionCommandText(out, new DdlText(out, queries)).parts(" ", check.parts());
+                }
+            }
             case Statement.Exists exists -> out.text("EXISTS ")
                     .text(exists.temporary() ? "TEMPORARY " : "")
                     .text(exists.kind().name())
@@ -164,7 +170,9 @@ final class StatementText {
             command.modifiers().forEach(modifier -> out.text(" ").text(modifier));
         }
         if (command.target() != null) {
-            out.text(" ").text(SqlText.name(command.target()));
+            out.text(" ")
+                    .text(command.modifiers().contains("ZKPATH") ? SqlText.string(command.target().name())
+                            : SqlText.name(command.target()));
         }
         if (!textFirst) {
             if (command.argument() != null) {
