@@ -61,7 +61,7 @@ final class ArchitectureTest {
             new MavenModule("replication/values", "", "error hash", "calendar", "allowance", "column", "text", "type",
                     "cast registry", "input"),
             new MavenModule("replication/storage", "coordination values", "part", "medium", "rocks", "store", "table",
-                    "merge transfer", "replica", "quorum", "merging", "recovery"),
+                    "folder merge transfer", "replica", "quorum", "merging", "partition recovery"),
             new MavenModule("kafka-ingest/formats", "values", "input output"),
             new MavenModule("kafka-ingest/ingest", "coordination values storage formats", "fetch settings",
                     "source block", "consume produce"),

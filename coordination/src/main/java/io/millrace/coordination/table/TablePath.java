@@ -73,6 +73,11 @@ public record TablePath(String path) implements Comparable<TablePath> {
         return path + "/quorum";
     }
 
+    /** The parent of the receipts of joint commits. */
+    public String receipts() {
+        return path + "/receipts";
+    }
+
     /** The parent of the replicas. */
     public String replicas() {
         return path + "/replicas";

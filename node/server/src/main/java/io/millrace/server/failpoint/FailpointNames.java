@@ -7,6 +7,7 @@ import io.millrace.server.ddl.DdlFailpoints;
 import io.millrace.server.table.kafka.ProduceFailpoints;
 import io.millrace.storage.merging.MergeFailpoints;
 import io.millrace.storage.merging.MutationFailpoints;
+import io.millrace.storage.partition.HandoverFailpoints;
 import io.millrace.storage.quorum.QuorumFailpoints;
 import io.millrace.storage.recovery.RecoveryFailpoints;
 import io.millrace.storage.replica.ReplicaFailpoints;
@@ -25,7 +26,8 @@ public final class FailpointNames {
     /** Where names are declared, each a public constant. */
     static final List<Class<?>> DECLARED = List.of(CommitFailpoints.class, FenceFailpoints.class,
             PrepareFailpoints.class, OpenFailpoints.class, StoreFailpoints.class, ReplicaFailpoints.class,
-            MergeFailpoints.class, QuorumFailpoints.class, RecoveryFailpoints.class, MutationFailpoints.class,
+            MergeFailpoints.class, HandoverFailpoints.class, QuorumFailpoints.class, RecoveryFailpoints.class,
+            MutationFailpoints.class,
             ConsumerFailpoints.class, DdlFailpoints.class, ProduceFailpoints.class,
             StartFailpoints.class);
 

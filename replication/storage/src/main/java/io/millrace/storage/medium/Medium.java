@@ -86,6 +86,11 @@ public interface Medium extends AutoCloseable {
     /** The file itself, where there is one: what the kernel can send without a copy. */
     Optional<Path> path(PartDirectory directory, PartId part);
 
+    /** Empty if the medium is not in a file system. */
+    default Optional<LooseFiles> looseFiles() {
+        return Optional.empty();
+    }
+
     // ---- the database of part files
 
     /** Moves files from {@link PartDirectory#TMP} into the database: all or none, durable, their bytes as they are. */

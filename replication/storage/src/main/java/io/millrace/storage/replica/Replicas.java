@@ -8,6 +8,7 @@ import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
+import io.millrace.storage.folder.DetachedParts;
 import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.store.DiskRoom;
 import io.millrace.storage.store.MetaSpace;
@@ -161,6 +162,9 @@ public final class Replicas implements AutoCloseable {
                     LOG.info("Table {} was dropped; its path {} is kept, because another table uses it now", tableId,
                             dropped);
                 }
+                context.store()
+                        .looseFiles()
+                        .ifPresent(files -> new DetachedParts(files, UUID.fromString(tableId)).deleteAll());
                 drops.delete(tableId);
             } catch (RetriableException e) {
                 LOG.info("Dropped table {} is still in ZooKeeper, trying again later: {}", tableId, e.getMessage());

@@ -5,6 +5,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.storage.medium.IncomingFile;
+import io.millrace.storage.medium.LooseFiles;
 import io.millrace.storage.medium.Medium;
 import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.medium.PartFile;
@@ -280,6 +281,11 @@ public final class RocksMedium implements Medium {
     @Override
     public Optional<Path> path(PartDirectory in, PartId part) {
         return Optional.of(files.path(in, part));
+    }
+
+    @Override
+    public Optional<LooseFiles> looseFiles() {
+        return Optional.of(new LooseFiles(directory, file -> new SstInput(database, failures, file)));
     }
 
     // ---- the database of part files

@@ -7,6 +7,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.storage.medium.IncomingFile;
+import io.millrace.storage.medium.LooseFiles;
 import io.millrace.storage.medium.Medium;
 import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.medium.PartFile;
@@ -46,6 +47,7 @@ public final class PartStore implements AutoCloseable {
     private final DamageReports damage = new DamageReports();
     private final PartDeletion deletion = new PartDeletion(this);
     private final ManifestCache manifests = new ManifestCache();
+    private final PartEvents events = new PartEvents();
     private final OperationGate gate = new OperationGate();
     private final Map<PartId, StoredPart> stored = new ConcurrentHashMap<>();
     private final Queue<Preparation.Scratch> scratches = new ConcurrentLinkedQueue<>();
@@ -339,11 +341,21 @@ public final class PartStore implements AutoCloseable {
         }
     }
 
+    public Optional<LooseFiles> looseFiles() {
+        return medium.looseFiles()
+                .map(files -> new LooseFiles(files.directory(), file -> inside(() -> files.opener().apply(file))));
+    }
+
     public PartDeletion deletion() {
         return deletion;
     }
 
+    public PartEvents events() {
+        return events;
+    }
+
     void forget(StoredPart part) {
+        events.deleted(part.partId(), nowMs());
         stored.remove(part.partId(), part);
     }
 

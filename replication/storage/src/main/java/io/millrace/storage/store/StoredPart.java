@@ -212,6 +212,10 @@ public final class StoredPart {
                 + " query when system.replication_queue no longer has it", cause);
     }
 
+    public int referenceCount() {
+        return references.get();
+    }
+
     /** Takes a reference, unless the last one is gone. Pair with {@link #release}. */
     public boolean tryRetain() {
         int seen = references.get();

@@ -4,6 +4,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.storage.store.PartEvents;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
 import io.millrace.storage.store.PartStore;
@@ -141,12 +142,29 @@ final class PartSetCommit {
         return new PartRecord(table.tableId(), fact, PartState.LOCAL, here.record().token(), origin, nowMs);
     }
 
+    private void note(PartCover.Difference change, StoredPart stored) {
+        PartRecord part = change.after() == null ? change.before() : change.after();
+        if (part == null) {
+            return;
+        }
+        if (change.after() == null) {
+            store.events().outdate(part, stored, nowMs);
+        } else if (came.containsKey(part.partId()) && change.before() != null) {
+            store.events().add(PartEvents.Kind.FETCHED, part, stored, nowMs);
+        } else if (came.containsKey(part.partId()) && part.fact().level() == 0) { // merges have a history of their own
+            store.events().add(PartEvents.Kind.WRITTEN, part, stored, nowMs);
+        }
+    }
+
     private void show(List<PartCover.Difference> differences) {
         List<PartIndex.Member> members = new ArrayList<>();
         for (PartCover.Difference each : differences) {
             StoredPart stored = came.containsKey(each.part()) ? came.get(each.part())
                     : table.index().stored(each.part());
             PartRecord after = each.after();
+            if (stored != null) {
+                note(each, stored);
+            }
             if (stored != null && (after == null || !after.state().hasBytes())) {
                 gone.add(stored);
                 stored = null;

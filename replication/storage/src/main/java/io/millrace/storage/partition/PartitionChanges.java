@@ -1,0 +1,261 @@
+package io.millrace.storage.partition;
+
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.commit.JointCommit;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.member.NodeBehind;
+import io.millrace.storage.folder.Backups;
+import io.millrace.storage.folder.DetachedParts;
+import io.millrace.storage.folder.PartFolder;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The partition commands of one table. Owned by the statement's thread. A command throws {@link UnknownOutcomeException} if its last
+ * handover may be committed, and UNFINISHED if it is. After other failures it is not.
+ */
+public final class PartitionChanges {
+    private static final Logger LOG = LoggerFactory.getLogger(PartitionChanges.class);
+    /** For one handover. It keeps the transaction well below ZooKeeper's limit of 1 MB. */
+    private static final int MAX_PARTS = 500;
+
+    private final CommandContext command;
+    private final PartitionTable table;
+    private final ClusterLevel level;
+    private final DetachedParts detached;
+    private final Set<PartId> verified = new HashSet<>();
+
+    PartitionChanges(CommandContext command, PartitionTable table, ClusterLevel level) {
+        this.command = command;
+        this.table = table;
+        this.level = level;
+        this.detached = command.detachedOf(table);
+    }
+
+    public void detach(PartChoice choice) {
+        requireLevel();
+        long start = command.sync(table);
+        List<PartFact> gone = new ArrayList<>();
+        List<PartFact> some;
+        do {
+            Handover handover = new Handover(command, table);
+            some = command.retry(() -> tryDetach(handover, firstParts(choice, start)));
+            handover.finish(table);
+            gone.addAll(some);
+        } while (some.size() == MAX_PARTS);
+        if (choice.name().isEmpty()) {
+            table.merges().drops().forgetPartition(choice.partition(), start, gone, command.patience());
+        } else if (gone.isEmpty()) {
+            throw new UserException(ErrorCode.NO_SUCH_DATA_PART,
+                    "Table " + table.name() + " has no part " + choice.name().get() + "; it may have been merged");
+        } else {
+            table.merges().drops().forgetParts(gone, command.patience());
+        }
+    }
+
+    private List<PartFact> tryDetach(Handover handover, List<PartFact> parts) {
+        if (parts.isEmpty()) {
+            return parts;
+        }
+        try (PartSnapshot held = table.hold(parts)) {
+            for (VisiblePart part : held.parts()) {
+                command.allowance().checkRunning();
+                if (verified.add(part.partId())) {
+                    part.stored().verifyFile(); // the other replicas are about to delete theirs
+                }
+            }
+            unstageIfRefused(() -> {
+                detached.stageDetach(handover.token(), table.label(held.parts(), origin()));
+                handover.commit(handover.dropping(parts, "DETACH"));
+            });
+        }
+        return parts;
+    }
+
+    /** These two failures mean that nothing was committed. After any other, the next command asks the receipt. */
+    private void unstageIfRefused(Runnable stageAndCommit) {
+        try {
+            stageAndCommit.run();
+        } catch (RetriableException | UserException e) {
+            detached.settle(_ -> false);
+            throw e;
+        }
+    }
+
+    public void attach(PartChoice choice) {
+        requireLevel();
+        command.sync(table);
+        for (List<CheckedFolder> batch : batches(CheckedFolder.check(folders(choice), table, origin()))) {
+            Handover handover = new Handover(command, table);
+            try (HandoverCopies copies = handover.copiesFor(table)) {
+                List<PartFact> written = batch.stream().map(part -> copies.copy(command.files(), part)).toList();
+                unstageIfRefused(() -> {
+                    detached.stageAttach(handover.token(), batch.stream().map(CheckedFolder::folder).toList());
+                    add(handover, copies.adding(written));
+                });
+                handover.finish(table);
+            }
+        }
+    }
+
+    public void dropDetached(PartChoice choice) {
+        folders(choice).forEach(PartFolder::delete);
+    }
+
+    private List<PartFolder> folders(PartChoice choice) {
+        List<PartFolder> found = detached.list().stream().filter(choice::hasFolder).toList();
+        if (found.isEmpty() && choice.name().isPresent()) {
+            throw new UserException(ErrorCode.BAD_DATA_PART_NAME, "Table " + table.name() + " has no detached part "
+                    + choice.name().get() + " on this node; see system.detached_parts");
+        }
+        return found;
+    }
+
+    public void attachFrom(PartitionTable source, PartChoice choice) {
+        requireLevel();
+        try (PartSnapshot held = command.hold(source, choice)) {
+            for (List<VisiblePart> batch : batches(held.parts())) {
+                Handover handover = new Handover(command, table);
+                try (HandoverCopies copies = handover.copiesFor(table)) {
+                    add(handover,
+                            copies.adding(batch.stream().map(part -> copies.copy(source, List.of(part))).toList()));
+                    handover.finish(table);
+                }
+            }
+        }
+    }
+
+    private void add(Handover handover, List<LogEntry> entries) {
+        command.repeat(() -> {
+            command.sync(table); // a table that was closed meanwhile has given up its prepared parts
+            handover.commit(table.entries(Map.of(), entries));
+        });
+    }
+
+    /** @return false if the source has no rows in the table partition; nothing is changed then */
+    public boolean replaceFrom(PartitionTable source, String partition) {
+        requireLevel();
+        PartChoice choice = PartChoice.in(Optional.of(partition));
+        Handover handover = new Handover(command, table);
+        try (PartSnapshot held = command.hold(source, choice); HandoverCopies copies = handover.copiesFor(table)) {
+            if (held.parts().isEmpty()) {
+                return false;
+            }
+            PartFact copy = copies.copy(source, held.parts());
+            long start = command.sync(table);
+            List<PartFact> gone = command.retry(() -> {
+                Map<String, Integer> versions = handover.catchUp(Stream.of(partition));
+                long appliedIndex = table.replica().view().appliedIndex();
+                List<PartFact> old = table.parts(choice, Long.MAX_VALUE);
+                command.sync(table); // fails if the table is closed and only looks empty
+                handover.commit(table.entries(versions, copies.overwriting(old, copy, appliedIndex)));
+                return old;
+            });
+            handover.finish(table);
+            table.merges().drops().forgetPartition(choice.partition(), start, gone, command.patience());
+            return true;
+        }
+    }
+
+    public void moveTo(PartitionTable target, String partition) {
+        requireLevel();
+        if (target.replica().tableId().equals(table.replica().tableId())) {
+            return;
+        }
+        PartChoice choice = PartChoice.in(Optional.of(partition));
+        List<PartFact> gone = new ArrayList<>();
+        while (true) {
+            Handover handover = new Handover(command, table);
+            try (HandoverCopies copies = handover.copiesFor(target)) {
+                // Copying may take long. Afterwards only what was inserted or merged meanwhile is left to copy.
+                Map<PartId, PartFact> copyOf = new HashMap<>();
+                Function<VisiblePart, PartFact> copier = part -> copyOf.computeIfAbsent(part.partId(),
+                        _ -> copies.copy(table, List.of(part)));
+                try (PartSnapshot held = command.hold(table, choice)) {
+                    held.parts()
+                            .stream()
+                            .limit(MAX_PARTS)
+                            .forEach(part -> copyOf.put(part.partId(), copies.copy(table, List.of(part))));
+                }
+                long start = command.sync(table);
+                List<PartFact> some = command.retry(() -> tryMove(handover, firstParts(choice, start), target,
+                        parts -> copies.adding(parts.stream().map(copier).toList())));
+                handover.finish(target, table);
+                gone.addAll(some);
+                if (some.size() < MAX_PARTS) {
+                    table.merges().drops().forgetPartition(choice.partition(), start, gone, command.patience());
+                    return;
+                }
+            }
+        }
+    }
+
+    private List<PartFact> tryMove(Handover handover, List<PartFact> parts, PartitionTable target,
+            Function<List<VisiblePart>, List<LogEntry>> copying) {
+        if (!parts.isEmpty()) {
+            try (PartSnapshot held = table.hold(parts)) {
+                JointCommit.Entries added = target.entries(Map.of(), copying.apply(held.parts()));
+                command.sync(target);
+                handover.commit(handover.dropping(parts, "MOVE PARTITION"), added);
+            }
+        }
+        return parts;
+    }
+
+    /** See {@link Backups#freeze}. */
+    public void freeze(PartChoice choice, String name, String definition) {
+        try (PartSnapshot held = command.hold(table, choice)) {
+            Path folder = backups().freeze(name, table.label(held.parts(), origin()), definition);
+            LOG.info("Froze {} parts of {} in {}", held.parts().size(), table.name(), folder);
+        }
+    }
+
+    public void unfreeze(PartChoice choice, String name) {
+        backups().unfreeze(name, choice::hasFolder);
+    }
+
+    private Backups backups() {
+        return new Backups(command.files(), table.replica().tableId());
+    }
+
+    private String origin() {
+        return table.readOrigin(command.node().znodes());
+    }
+
+    /** Later inserts stay, unless a merge joins them with older rows first. */
+    private List<PartFact> firstParts(PartChoice choice, long lastBlock) {
+        return table.parts(choice, lastBlock).stream().limit(MAX_PARTS).toList();
+    }
+
+    private static <T> List<List<T>> batches(List<T> parts) {
+        return parts.stream().gather(Gatherers.windowFixed(MAX_PARTS)).toList();
+    }
+
+    private void requireLevel() {
+        if (!level.has(FormatLevel.FOURTH)) {
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
+                    "Parts cannot be detached, attached, moved or replaced until these nodes are upgraded: "
+                            + String.join(", ",
+                                    level.behind(FormatLevel.FOURTH).stream().map(NodeBehind::node).toList()));
+        }
+    }
+}
