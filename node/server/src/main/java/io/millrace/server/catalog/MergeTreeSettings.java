@@ -45,6 +45,10 @@ public final class MergeTreeSettings {
             throw new UserException(ErrorCode.UNKNOWN_SETTING, "Unknown setting '" + name + "': for storage MergeTree"
                     + (near.isEmpty() ? "" : ". Maybe you meant " + near));
         }
+        if (name.equals("storage_policy") && !value.equals(known.defaultText())) {
+            throw new UserException(ErrorCode.UNKNOWN_POLICY,
+                    "Unknown storage_policy '" + value + "': a node has one disk, and only the policy 'default'");
+        }
         if (!isOfType(known.type(), value)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Setting " + name + " of a MergeTree table is of type " + known.type() + ", not '" + value + "'");

@@ -3,7 +3,6 @@ package io.millrace.server.catalog;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
-import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.NullableType;
@@ -32,7 +31,7 @@ final class TableRules {
                 if (column.written().ttl() != null && table.innerTable().isEmpty()) {
                     TtlClauses.requireParts(table.kind(), table.name());
                 }
-                column.written().codecs().forEach(codec -> checkCodec(column, codec));
+                column.written().codecs().forEach(codec -> checkCodec("column " + column.name(), codec));
                 if (!table.kind().isView() && TypeTraits.contains(column.type(),
                         t -> t instanceof NullableType n && n.inner() instanceof TupleType)) {
                     throw new UserException(ErrorCode.ILLEGAL_COLUMN,
@@ -44,11 +43,11 @@ final class TableRules {
     }
 
     /** Encodings are chosen for each chunk by what it holds, so a codec that only compresses is kept as a hint. */
-    private static void checkCodec(CatalogColumn column, Expression codec) {
+    static void checkCodec(String owner, Expression codec) {
         String name = codec instanceof Expression.FunctionCall call ? call.name() : Settings.text(codec);
         if (name.startsWith("AES_")) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "CODEC(" + name + ") of column " + column.name() + " is not supported: parts are not encrypted");
+                    "CODEC(" + name + ") of " + owner + " is not supported: parts are not encrypted");
         }
         if (!CODECS.contains(name.toUpperCase(Locale.ROOT))) {
             throw new UserException(ErrorCode.UNKNOWN_CODEC, "Unknown codec family: " + name);
@@ -59,7 +58,9 @@ final class TableRules {
     static void checkTable(DdlStatement.CreateTable s, DdlStatement.Engine engine, TableKind kind) {
         DdlStatement.Storage storage = s.storage();
         ElementAlteration.check(s, engine, kind);
-        refuse(storage.sampleBy() != null, "SAMPLE BY", s.name());
+        if (storage.sampleBy() != null && !kind.has(TableKind.Feature.PARTS)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Engine " + engine.name() + " doesn't support SAMPLE BY");
+        }
         TtlClauses.check(storage.ttl(), kind, s.name());
         for (DdlStatement.ColumnDefinition column : s.definition().columns()) {
             boolean isComputed = column.defaultKind() != null && column.defaultKind() != DdlStatement.DefaultKind.ALIAS;
@@ -92,9 +93,4 @@ final class TableRules {
         }
     }
 
-    private static void refuse(boolean isWritten, String what, QualifiedName table) {
-        if (isWritten) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED, what + " is not supported in table " + table);
-        }
-    }
 }

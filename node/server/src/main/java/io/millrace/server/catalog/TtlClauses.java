@@ -8,6 +8,7 @@ import io.millrace.values.error.UserException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The TTL of a table as it is written.
@@ -40,12 +41,22 @@ public record TtlClauses(List<DdlStatement.TtlElement> ofRows, Map<String, Expre
     static void check(List<DdlStatement.TtlElement> rules, TableKind kind, QualifiedName table) {
         for (DdlStatement.TtlElement rule : rules) {
             requireParts(kind, table);
-            if (rule.destination() != null) {
-                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "TTL … "
-                        + (rule.destination() instanceof DdlStatement.TtlDestination.Move move ? "TO " + move.kind()
-                                : "RECOMPRESS")
-                        + " is not supported in table " + table + ": a node has one disk");
+            if (rule.destination() instanceof DdlStatement.TtlDestination.Move move) {
+                checkMove(move, rule.where() != null, table);
+            } else if (rule.destination() instanceof DdlStatement.TtlDestination.Recompress(List<Expression> codecs)) {
+                codecs.forEach(codec -> TableRules.checkCodec("the TTL of " + table, codec));
             }
+        }
+    }
+
+    private static void checkMove(DdlStatement.TtlDestination.Move move, boolean hasWhere, QualifiedName table) {
+        if (hasWhere || !Set.of("DISK", "VOLUME").contains(move.kind())) {
+            throw new UserException(ErrorCode.SYNTAX_ERROR,
+                    "Syntax error: a TTL moves TO DISK or TO VOLUME, without WHERE");
+        }
+        if (!move.ifExists() && !move.name().equals("default")) {
+            throw new UserException(ErrorCode.BAD_TTL_EXPRESSION, "Table " + table + " cannot move parts TO "
+                    + move.kind() + " '" + move.name() + "': a node has only 'default'");
         }
     }
 

@@ -120,13 +120,18 @@ final class LaterFeatures {
         return isKnown ? Stream.empty() : newest("ALTER TABLE … " + words(action));
     }
 
+    private static boolean keepsRows(List<DdlStatement.TtlElement> rules) {
+        return rules.stream().anyMatch(rule -> rule.destination() != null);
+    }
+
     private static boolean changesOnlyTtl(AlterAction action) {
         if (action instanceof AlterAction.ModifyColumn modify) {
             ColumnDefinition column = modify.column();
             return modify.place() == null && column
                     .equals(new ColumnDefinition(column.name(), null, null, null, null, null, List.of(), column.ttl()));
         }
-        return action instanceof AlterAction.ModifyTtl || action instanceof AlterAction.RemoveTtl
+        return (action instanceof AlterAction.ModifyTtl rules && !keepsRows(rules.ttl()))
+                || action instanceof AlterAction.RemoveTtl
                 || (action instanceof AlterAction.RemoveColumnProperty remove
                         && remove.property() == AlterAction.ColumnProperty.TTL);
     }
@@ -145,7 +150,7 @@ final class LaterFeatures {
                 newest(!definition.indexes().isEmpty(), "INDEX"),
                 newest(!definition.constraints().isEmpty(), "CONSTRAINT"),
                 newest(storage.sampleBy() != null, "SAMPLE BY"),
-                third(!storage.ttl().isEmpty(), "TTL"),
+                third(!storage.ttl().isEmpty(), "TTL"), newest(keepsRows(storage.ttl()), "TTL with TO or RECOMPRESS"),
                 engine(storage),
                 second(storage.orderBy() != null && storage.orderBy().hasDescending(), "DESC in a sorting key"),
                 columns(definition.columns().stream()))

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** {@code system.databases}, {@code tables} and {@code columns}. */
@@ -71,7 +72,7 @@ final class CatalogTables {
                 t.query().map(query -> ShownStatements.line(SqlText.format(query))).orElse(""),
                 definition.map(d -> text(d.partitionKey())).orElse(""),
                 definition.map(d -> list(d.sortingKey())).orElse(""),
-                definition.map(d -> list(d.primaryKey())).orElse(""), "",
+                definition.map(d -> list(d.primaryKey())).orElse(""), text(t.storage().sampleBy()),
                 size.<Object> map(NodeFacts.RowsAndBytes::rows).orElse(null),
                 size.<Object> map(NodeFacts.RowsAndBytes::bytes).orElse(null), t.comment(), t.schemaVersion(),
                 node.reasonNotUsable(t).orElse(""));
@@ -138,7 +139,8 @@ final class CatalogTables {
                             d -> mentions(d.partitionKey() == null ? List.of() : List.of(d.partitionKey()), c.name()))
                             .orElse(false),
                     definition.map(d -> mentions(d.sortingKey(), c.name())).orElse(false),
-                    definition.map(d -> mentions(d.primaryKey(), c.name())).orElse(false), 0, codec(ShownCodecs.of(c)),
+                    definition.map(d -> mentions(d.primaryKey(), c.name())).orElse(false),
+                    mentions(Stream.ofNullable(t.storage().sampleBy()).toList(), c.name()), codec(ShownCodecs.of(c)),
                     null,
                     numeric.precision(),
                     numeric.radix(), numeric.scale(), numeric.dateTimePrecision());

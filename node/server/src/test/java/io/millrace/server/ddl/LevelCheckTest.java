@@ -194,6 +194,12 @@ final class LevelCheckTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
         "CREATE TABLE t (a IPv4) ENGINE = Log | ENGINE = Log",
         "CREATE TABLE t (a AggregateFunction(notInventedYet, UInt8)) ENGINE = Null | the function notInventedYet",
+        "CREATE TABLE t (a UInt8, INDEX i a TYPE minmax) ENGINE = MergeTree ORDER BY a | INDEX",
+        "CREATE TABLE t (a UInt8, CONSTRAINT c CHECK a) ENGINE = Null | CONSTRAINT",
+        "CREATE TABLE t (a UInt8) ENGINE = MergeTree ORDER BY a SAMPLE BY a | SAMPLE BY",
+        "CREATE TABLE t (d Date) ENGINE = MergeTree ORDER BY d TTL d TO DISK 'default' | TTL with TO or RECOMPRESS",
+        "ALTER TABLE t MODIFY TTL d RECOMPRESS CODEC(ZSTD) | ALTER TABLE … MODIFY TTL",
+        "ALTER TABLE t ADD INDEX i a TYPE minmax | ALTER TABLE … ADD INDEX",
         "ALTER TABLE t MODIFY COLUMN a String TTL d + 1 | ALTER TABLE … MODIFY COLUMN",
         "CREATE VIEW v AS SELECT notInventedYetState(a) FROM u | the function notInventedYetState"})
     void whatLevelThreeLacksWaitsForItsUpgrade(String statement, String feature) {

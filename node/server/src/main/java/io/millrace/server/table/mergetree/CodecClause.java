@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Locale;
 
 /** What CODEC(...) means for parts. Refuses nothing: stored definitions may have any arguments. Pure. */
-final class CodecClause {
+public final class CodecClause {
     private CodecClause() {}
 
     /** Of several transforms the first counts, of several compressions the last. */
-    static ColumnCodec meaning(List<Expression> codecs) {
+    public static ColumnCodec meaning(List<Expression> codecs) {
         Transform transform = Transform.NONE;
         ColumnCodec compression = ColumnCodec.DEFAULT;
         for (Expression codec : codecs) {

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public record MergeTreeDefinition(TablePath path, String replica, List<Expression> sortingKey,
         List<Expression> primaryKey,
         List<Expression> partitionKey, TableLayout layout, boolean isDeduplicating, boolean allowsNullableKey,
-        List<Boolean> descending, VariantDefinition variant) {
+        List<Boolean> descending, VariantDefinition variant, Optional<Expression> samplingKey) {
     public MergeTreeDefinition {
         sortingKey = List.copyOf(sortingKey);
         primaryKey = List.copyOf(primaryKey);
@@ -67,12 +67,12 @@ public record MergeTreeDefinition(TablePath path, String replica, List<Expressio
                 layout, isDeduplicating(table, isReplicated),
                 Set.of("1", "true")
                         .contains(Settings.texts(table.storage().settings()).getOrDefault("allow_nullable_key", "0")),
-                descending(table, sorting.size()), variant);
+                descending(table, sorting.size()), variant, Optional.ofNullable(table.storage().sampleBy()));
     }
 
     public MergeTreeDefinition withLayout(TableLayout other) {
         return new MergeTreeDefinition(path, replica, sortingKey, primaryKey, partitionKey, other, isDeduplicating,
-                allowsNullableKey, descending, variant);
+                allowsNullableKey, descending, variant, samplingKey);
     }
 
     /** The table's log in ZooKeeper, if it can be told: also of a table whose definition is wrong otherwise. */

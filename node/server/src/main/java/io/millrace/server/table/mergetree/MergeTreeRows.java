@@ -5,6 +5,7 @@ import io.millrace.server.table.family.InsertMerge;
 import io.millrace.server.table.family.KeyRule;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.table.InsertRows;
@@ -17,6 +18,7 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.state.StateType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.HashSet;
@@ -48,6 +50,7 @@ public final class MergeTreeRows {
             }
         }
         types(partition.fields()).stream().filter(MergeTreeRows::hasTuple).forEach(PartitionIds::checkType);
+        meaning.samplingKey().ifPresent(key -> checkSamplingKey(key, meaning.primaryKey(), sorting.fields()));
         sorting.fields().forEach(MergeTreeRows::refuseStates);
         partition.fields().forEach(MergeTreeRows::refuseStates);
         this.rule = meaning.variant().rule(keyColumns());
@@ -80,6 +83,18 @@ public final class MergeTreeRows {
                 || partition.requiredColumns()
                         .stream()
                         .allMatch(name -> meaning.sortingKey().contains(Expression.Identifier.of(name)));
+    }
+
+    private static void checkSamplingKey(Expression key, List<Expression> primaryKey, List<Field> sorted) {
+        if (!primaryKey.contains(key)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "SAMPLE BY " + SqlText.format(key) + " must be in the primary key");
+        }
+        DataType type = sorted.get(primaryKey.indexOf(key)).type();
+        if (!NumberRules.isInteger(type) || TypeTraits.isSigned(type)) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_COLUMN_FOR_FILTER,
+                    "SAMPLE BY " + SqlText.format(key) + " must be an unsigned integer, not " + type.text());
+        }
     }
 
     private static void refuseStates(Field key) {

@@ -1,6 +1,7 @@
 package io.millrace.server.table.mergetree;
 
 import io.millrace.server.table.index.IndexPruner;
+import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanPredicate;
@@ -35,6 +36,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition definition, TableReplica replica,
         AddedColumns added, Supplier<MergeTreeRows> keys) implements TableSource {
+    @Override
+    public Optional<Expression> samplingKey() {
+        return meaning.samplingKey();
+    }
+
     @Override
     public boolean supportsFinal() {
         return !meaning.variant().isPlain();

@@ -52,6 +52,7 @@ final class ExpiringTable {
     private final MergeRecipe plain;
     private final PartIndex index;
     private final PartBounds bounds;
+    private final Recompression recompression;
     private final boolean onlyDropsParts;
     private final long rewriteEverySeconds;
     private final long openedSeconds;
@@ -68,6 +69,7 @@ final class ExpiringTable {
         this.plain = plain;
         this.index = index;
         this.bounds = new PartBounds(ttl, plain.layout(), added, index);
+        this.recompression = new Recompression(ttl, plain, added, index, settings);
         this.onlyDropsParts = Set.of("1", "true").contains(settings.getOrDefault("ttl_only_drop_parts", "0"));
         this.rewriteEverySeconds = Math.max(0,
                 (int) Double.parseDouble(settings.getOrDefault("merge_with_ttl_timeout", "14400")));
@@ -144,6 +146,7 @@ final class ExpiringTable {
     void expireDue(TableMerges merges, Allowance allowance) {
         long now = node.nowSeconds();
         bounds.forgetGoneParts();
+        recompression.startRound(now);
         rewrittenSeconds.values().removeIf(then -> now - then >= rewriteEverySeconds);
         failedSeconds.values().removeIf(then -> now - then >= PAUSE_AFTER_FAILURE_SECONDS);
         for (String partition : index.partitions()) {
@@ -152,6 +155,7 @@ final class ExpiringTable {
             }
             try {
                 expireDue(merges, partition, now, allowance);
+                recompression.rewriteDue(merges, partition, now, allowance);
             } catch (SupersededException e) {
                 throw e;
             } catch (RetriableException | UnknownOutcomeException | ConflictException e) {

@@ -4,6 +4,7 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.mergetree.MergeTreeDefinition;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.merge.MergeRule;
+import io.millrace.storage.part.ColumnCodec;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
@@ -24,11 +25,26 @@ public final class TableTtl {
      */
     public record Bounds(long firstSeconds, long wholeSeconds) {}
 
+    /** @param expiry only for its bounds: the codec is due when it would delete the whole part */
+    public record Recompressing(TableTtl expiry, ColumnCodec codec) {}
+
     private final List<TtlAction> actions;
+    private final List<Recompressing> recompressions;
 
     /** @throws UserException what is wrong with a rule */
     public TableTtl(TableEntry table, MergeTreeDefinition meaning, Supplier<QueryContext> contexts) {
-        this.actions = new TtlCompiler(table, meaning, contexts).actions();
+        TtlCompiler compiler = new TtlCompiler(table, meaning, contexts);
+        this.actions = compiler.actions();
+        this.recompressions = compiler.recompressions();
+    }
+
+    TableTtl(Expiry expiry) {
+        this.actions = List.of(new RowDeletion(expiry));
+        this.recompressions = List.of();
+    }
+
+    public List<Recompressing> recompressions() {
+        return recompressions;
     }
 
     public MergeRule at(long nowSeconds) {

@@ -3,6 +3,7 @@ package io.millrace.server.table.ttl;
 import io.millrace.server.catalog.CatalogColumn;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.AliasColumns;
+import io.millrace.server.table.mergetree.CodecClause;
 import io.millrace.server.table.mergetree.MergeTreeDefinition;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.syntax.AlterAction;
@@ -41,7 +42,11 @@ final class TtlCompiler {
 
     /** In the order in which ClickHouse applies them: deletions, groupings, columns. */
     List<TtlAction> actions() {
-        List<DdlStatement.TtlElement> rules = table.storage().ttl();
+        List<DdlStatement.TtlElement> rules = table.storage()
+                .ttl()
+                .stream()
+                .filter(rule -> rule.destination() == null)
+                .toList();
         if (rules.stream().filter(rule -> rule.where() == null && rule.groupBy().isEmpty()).count() > 1) {
             throw new UserException(ErrorCode.BAD_TTL_EXPRESSION,
                     "Table " + table.name() + " can have only one TTL that deletes without WHERE");
@@ -58,6 +63,18 @@ final class TtlCompiler {
             }
         }
         return actions;
+    }
+
+    /** Moves are only checked: every part is on the one disk already. */
+    List<TableTtl.Recompressing> recompressions() {
+        List<TableTtl.Recompressing> found = new ArrayList<>();
+        for (DdlStatement.TtlElement rule : table.storage().ttl()) {
+            Expiry expiry = expiry(rule.expression(), null);
+            if (rule.destination() instanceof DdlStatement.TtlDestination.Recompress(List<Expression> codecs)) {
+                found.add(new TableTtl.Recompressing(new TableTtl(expiry), CodecClause.meaning(codecs)));
+            }
+        }
+        return found;
     }
 
     private Expiry expiry(Expression time, @Nullable Expression where) {

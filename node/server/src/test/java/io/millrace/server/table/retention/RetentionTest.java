@@ -56,6 +56,7 @@ import io.millrace.values.type.Block;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -219,6 +220,19 @@ final class RetentionTest {
         assertThat(roundAt(149)).isEqualTo(2);
         assertThat(roundAt(150)).isEqualTo(1);
         assertThat(roundAt(160)).isZero();
+    }
+
+    @Test
+    void aPartIsRecompressedOnceForEachRuleWhenAllItsRowsAreDue() {
+        create("", "TTL d + 100 RECOMPRESS CODEC(ZSTD(9)), d RECOMPRESS CODEC(ZSTD(3))",
+                ", merge_with_recompression_ttl_timeout = 0");
+        insertAt(100, 110);
+        List<Integer> seen = new ArrayList<>();
+        for (long seconds : new long[] {109, 110, 209, 210, DAY}) {
+            assertThat(roundAt(seconds)).isEqualTo(2);
+            seen.addAll(levels());
+        }
+        assertThat(seen).containsExactly(0, 1, 1, 2, 2);
     }
 
     @Test
