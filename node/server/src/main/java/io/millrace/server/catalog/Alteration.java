@@ -30,6 +30,8 @@ final class Alteration {
             case AlterAction.MaterializeTtl _,AlterAction.DropPart _,AlterAction.DropPartition _,AlterAction.OnPartition _ ->
                 throw new UserException(ErrorCode.NOT_IMPLEMENTED, "A change of parts cannot be run from the DDL log");
             case AlterAction.DeleteRows a -> throw unsupported("DELETE");
+            case AlterAction.MaterializeColumn a -> throw unsupported("MATERIALIZE COLUMN");
+            case AlterAction.ApplyDeletedMask a -> throw unsupported("APPLY DELETED MASK");
             case AlterAction.UpdateRows a -> throw unsupported("UPDATE");
         };
     }

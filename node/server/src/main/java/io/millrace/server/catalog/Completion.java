@@ -63,7 +63,8 @@ public final class Completion {
             case DdlStatement.Optimize s ->
                 new DdlStatement.Optimize(full(s.name()), null, s.partition(), s.isFinal(), s.deduplicateBy());
             case DdlStatement.AlterTable s -> alter(s);
-            case DdlStatement.DeleteFrom s -> new DdlStatement.DeleteFrom(full(s.name()), null, s.where());
+            case DdlStatement.DeleteFrom s ->
+                new DdlStatement.DeleteFrom(full(s.name()), null, s.partition(), s.where());
             case DdlStatement.CreateNamedCollection s -> s;
             case DdlStatement.DropNamedCollection s -> s;
         };

@@ -41,7 +41,7 @@ statement
     | ALTER TABLE qualifiedName onCluster? alterItem (COMMA alterItem)* # alterTable
     | CREATE INDEX ifNotExists? identifier ON qualifiedName onCluster? indexBody # createIndex
     | DROP INDEX ifExists? identifier ON qualifiedName onCluster? # dropIndex
-    | DELETE FROM qualifiedName onCluster? WHERE aliasedExpression # deleteFrom
+    | DELETE FROM qualifiedName onCluster? (IN PARTITION partition)? WHERE aliasedExpression # deleteFrom
     | USE identifier # use
     | SET settingList # set
     | SHOW FULL? TEMPORARY? TABLES ((FROM | IN) identifier)? showFilter? # showTables
@@ -209,6 +209,8 @@ alterAction
     | MODIFY ORDER BY aliasedExpression # modifyOrderBy
     | REMOVE TTL # removeTtl
     | MATERIALIZE TTL (IN PARTITION partition)? # materializeTtl
+    | MATERIALIZE COLUMN columnName (IN PARTITION partition)? # materializeColumn
+    | APPLY DELETED MASK (IN PARTITION partition)? # applyDeletedMask
     | DROP PART STRING # dropPart
     | DROP PARTITION partition # dropPartition
     | partitionCommand # alterPartition
@@ -425,7 +427,7 @@ typeWord
     | PIPELINE | PLAN | POPULATE | PRECISION | PROJECTION | QUERY | RECOMPRESS | REFRESH | RENAME | ROLLUP | SECURITY | SETTING | SHOW
     | SIGNED | SQL | SUBSTRING | SYNC | SYNTAX | SYSTEM | TABLE | TABLES | TEMPORARY | TEST | TIMESTAMP | TO
     | TOTALS | TRAILING | TRIM | TRUNCATE | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
-    | DETACHED | FREEZE | MOVE | NAME | UNFREEZE
+    | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNFREEZE
     ;
 
 // -------------------------------------------------------------------------------------------------------- identifiers
@@ -446,7 +448,7 @@ freeWord
     | POPULATE | PRECISION | PRIMARY | PROJECTION | QUERY | RECOMPRESS | REFRESH | REMOVE | RENAME | RESET | ROLLUP | SECURITY | SETTING
     | SHOW | SIGNED | SQL | SUBSTRING | SYNC | SYNTAX | SYSTEM | TABLE | TABLES | TEMPORARY | TEST | TIMESTAMP
     | TO | TOTALS | TRAILING | TRIM | TRUNCATE | TTL | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
-    | DETACHED | FREEZE | MOVE | NAME | UNFREEZE
+    | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNFREEZE
     ;
 
 clauseWord

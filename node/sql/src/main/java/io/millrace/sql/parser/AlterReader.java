@@ -8,6 +8,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.AlterActionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AlterColumnTypeContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AlterItemContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AlterPartitionContext;
+import io.millrace.sql.grammar.SqlParserGrammar.ApplyDeletedMaskContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ClearColumnContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ColumnPlaceContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CommentColumnContext;
@@ -16,6 +17,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.DropColumnContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropElementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropPartContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropPartitionContext;
+import io.millrace.sql.grammar.SqlParserGrammar.MaterializeColumnContext;
 import io.millrace.sql.grammar.SqlParserGrammar.MaterializeTtlContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifyColumnContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifyCommentContext;
@@ -92,6 +94,9 @@ final class AlterReader {
             case DropPartitionContext drop -> new AlterAction.DropPartition(partition(drop.partition()));
             case AlterPartitionContext alter ->
                 new AlterAction.OnPartition(new PartitionCommandReader(tree, this).read(alter.partitionCommand()));
+            case MaterializeColumnContext materialize -> new AlterAction.MaterializeColumn(
+                    TreeReader.columnName(materialize.columnName()), partitionOrNull(materialize.partition()));
+            case ApplyDeletedMaskContext apply -> new AlterAction.ApplyDeletedMask(partitionOrNull(apply.partition()));
             case DeleteRowsContext delete -> new AlterAction.DeleteRows(partitionOrNull(delete.partition()),
                     tree.expressions().aliased(delete.aliasedExpression()));
             case UpdateRowsContext update -> new AlterAction.UpdateRows(

@@ -109,7 +109,9 @@ final class DdlReader {
                     tree.name(exchange.qualifiedName(1)), cluster(exchange.onCluster()));
             case OptimizeContext optimize -> optimize(optimize);
             case DeleteFromContext delete -> new DdlStatement.DeleteFrom(tree.name(delete.qualifiedName()),
-                    cluster(delete.onCluster()), tree.expressions().aliased(delete.aliasedExpression()));
+                    cluster(delete.onCluster()),
+                    delete.partition() == null ? null : alterations.partition(delete.partition()),
+                    tree.expressions().aliased(delete.aliasedExpression()));
             default -> throw LiteralReader.unknown(context);
         };
     }

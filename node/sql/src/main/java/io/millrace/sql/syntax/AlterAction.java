@@ -96,6 +96,12 @@ public sealed interface AlterAction {
 
     record DropConstraint(boolean ifExists, String name) implements OfElement {}
 
+    /** @param partition null: in all */
+    record MaterializeColumn(String column, @Nullable PartitionChoice partition) implements AlterAction {}
+
+    /** @param partition null: in all */
+    record ApplyDeletedMask(@Nullable PartitionChoice partition) implements AlterAction {}
+
     record Assignment(String column, Expression value) {}
 
     /** Where a column goes. */

@@ -77,6 +77,14 @@ final class AlterText {
             case AlterAction.DropPart drop -> out.text("DROP PART ").text(SqlText.string(drop.name()));
             case AlterAction.DropPartition drop -> partition("DROP ", drop.partition());
             case AlterAction.OnPartition on -> new PartitionCommandText(out, ddl).write(on.command());
+            case AlterAction.MaterializeColumn materialize -> {
+                column("MATERIALIZE COLUMN ", false, materialize.column());
+                in(materialize.partition());
+            }
+            case AlterAction.ApplyDeletedMask apply -> {
+                out.text("APPLY DELETED MASK");
+                in(apply.partition());
+            }
             case AlterAction.DeleteRows delete -> {
                 out.text("DELETE");
                 in(delete.partition());

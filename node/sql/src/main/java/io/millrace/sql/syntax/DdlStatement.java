@@ -111,7 +111,8 @@ public sealed interface DdlStatement extends Statement {
     }
 
     /** {@code DELETE FROM t WHERE condition}. */
-    record DeleteFrom(QualifiedName name, @Nullable String cluster, Expression where) implements DdlStatement {}
+    record DeleteFrom(QualifiedName name, @Nullable String cluster, @Nullable PartitionChoice partition,
+            Expression where) implements DdlStatement {}
 
     // ------------------------------------------------------------------------------------------------ their pieces
 

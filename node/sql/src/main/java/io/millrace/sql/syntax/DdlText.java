@@ -106,6 +106,10 @@ final class DdlText {
             case DdlStatement.DeleteFrom delete -> {
                 out.text("DELETE FROM ").text(SqlText.name(delete.name()));
                 cluster(delete.cluster());
+                if (delete.partition() != null) {
+                    out.text(" IN ");
+                    partition(delete.partition());
+                }
                 out.text(" WHERE ");
                 expressions.element(delete.where());
             }

@@ -38,6 +38,14 @@ public final class SqlText {
         return out.toString();
     }
 
+    /** One command of ALTER TABLE, in parentheses. */
+    public static String format(AlterAction action) {
+        TextWriter out = new TextWriter();
+        QueryText queries = new QueryText(out);
+        new AlterText(out, queries, new DdlText(out, queries)).write(action);
+        return out.toString();
+    }
+
     public static String format(Query query) {
         TextWriter out = new TextWriter();
         new QueryText(out).write(query);
