@@ -78,7 +78,7 @@ public final class TableArguments {
         if (arguments.size() > 1 && call.name().equals("cluster")) {
             arguments.set(1, arguments.size() == 2 ? table(arguments.get(1), database, aliases)
                     : database(arguments.get(1), database));
-        } else if (arguments.size() > 1 && call.name().startsWith("joinGet")) {
+        } else if (!arguments.isEmpty() && call.name().matches("joinGet.*|dictGet.*|dictHas|dictionary")) {
             arguments.set(0, table(arguments.getFirst(), database, aliases));
         }
         return new Expression.FunctionCall(call.name(), call.parameters(), arguments);

@@ -90,6 +90,9 @@ final class CallBinder {
                 // below
             }
         }
+        if (DictionaryCalls.isOne(call.name())) {
+            return new DictionaryCalls(call, binder).bind();
+        }
         Expression rewritten = rewriter.rewrite(call, this::intervalOf, this::tupleOf);
         if (rewritten != null) {
             return binder.bind(rewritten);

@@ -47,6 +47,8 @@ final class FromAnalyzer {
             case FromItem.Table t -> table(t);
             case FromItem.Function f when f.call().name().equals("cluster") ->
                 analyze(new Lookups(binder).behindCluster(f));
+            case FromItem.Function f when f.call().name().equals("dictionary") ->
+                analyze(new Lookups(binder).behindDictionary(f));
             case FromItem.Function f -> function(f);
             case FromItem.QuerySource q -> subquery(analyzer.plan(q.query(), scope), q.alias(), List.of());
             case FromItem.ArrayJoin a -> arrayJoin(a);

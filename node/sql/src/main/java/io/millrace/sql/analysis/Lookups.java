@@ -10,11 +10,13 @@ import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.KeyedRows;
 import io.millrace.sql.table.LookupTable;
+import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.nothing.NothingType;
@@ -26,7 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Calls that name a table: {@code joinGet}, IN with a Set table, {@code cluster}. A lookup sees the rows of the time of planning. */
+/** Calls that name a table: {@code joinGet}, IN with a Set table, {@code cluster}. A query sees one state of the table. */
 final class Lookups {
     private static final LookupTable.Purpose LEFT_ANY = new LookupTable.Purpose.Joining(FromItem.JoinStrictness.ANY,
             FromItem.JoinKind.LEFT);
@@ -84,8 +86,8 @@ final class Lookups {
                                 + call.name() + " got " + keys.get(i).type().text());
             }
         }
-        Bound value = value(name, rows, column, keys);
-        return call.name().equals("joinGetOrNull") ? orNull(has(name, rows, keys), value) : value;
+        Bound value = value(table, column, keys);
+        return call.name().equals("joinGetOrNull") ? orNull(has(table, keys), value) : value;
     }
 
     /** {@code values IN name} by the index of a Set table; null for another table, and if the types need a wider set. */
@@ -104,29 +106,49 @@ final class Lookups {
                 .equals(rows.keys().stream().map(key -> TypeTraits.plain(key.type())).toList())) {
             return null;
         }
-        Bound has = has(name, rows, values);
+        Bound has = has(table, values);
         return isNegated ? binder.calls().call("not", List.of(has)) : has;
     }
 
-    static boolean isValue(KeyedRows rows, String column) {
+    private static boolean isValue(KeyedRows rows, String column) {
         return rows.schema().indexOf(column) >= 0 && rows.keys().stream().noneMatch(key -> key.name().equals(column));
     }
 
-    Bound value(QualifiedName table, KeyedRows rows, String column, List<Bound> keys) {
-        return call("column " + column + " of " + table, keys,
-                new Resolved(rows.schema().field(rows.schema().indexOf(column)).type(),
-                        (columns, rowCount) -> rows.gather(column, rows.find(columns, rowCount))));
+    LookupTable dictionary(QualifiedName name) {
+        if (find(name).orElse(null) instanceof LookupTable table
+                && table.purpose() instanceof LookupTable.Purpose.Attributes) {
+            return table;
+        }
+        throw new UserException(ErrorCode.BAD_ARGUMENTS, "Dictionary " + name + " does not exist");
     }
 
-    Bound has(QualifiedName table, KeyedRows rows, List<Bound> keys) {
-        return call("key in " + table, keys, new Resolved(NumberType.UINT8, (columns, rowCount) -> {
-            int[] found = rows.find(columns, rowCount);
-            byte[] has = new byte[rowCount];
-            for (int row = 0; row < rowCount; row++) {
-                has[row] = (byte) (found[row] < rows.rowCount() ? 1 : 0);
-            }
-            return ColumnShapes.ofBytes(has, rowCount);
-        }));
+    /** What {@code dictionary(name)} reads. */
+    FromItem behindDictionary(FromItem.Function function) {
+        Signatures.count(function.call().name(), function.call().arguments(), 1);
+        TableDefinition found = dictionary(tableName(function.call())).definition();
+        return new FromItem.Table(QualifiedName.of(found.database(), found.name()), function.alias(), false, null);
+    }
+
+    Bound value(LookupTable table, String column, List<Bound> keys) {
+        DataType type = table.definition().column(column).orElseThrow().type();
+        return call("column " + column + " of " + table.definition().fullName(), keys,
+                new Resolved(type, (columns, rowCount) -> {
+                    KeyedRows rows = analyzer.lookup(table);
+                    return rows.gather(column, rows.find(columns, rowCount));
+                }));
+    }
+
+    Bound has(LookupTable table, List<Bound> keys) {
+        return call("key in " + table.definition().fullName(), keys,
+                new Resolved(NumberType.UINT8, (columns, rowCount) -> {
+                    KeyedRows rows = analyzer.lookup(table);
+                    int[] found = rows.find(columns, rowCount);
+                    byte[] has = new byte[rowCount];
+                    for (int row = 0; row < rowCount; row++) {
+                        has[row] = (byte) (found[row] < rows.rowCount() ? 1 : 0);
+                    }
+                    return ColumnShapes.ofBytes(has, rowCount);
+                }));
     }
 
     /** The value itself, if its type cannot be NULL. */
@@ -142,10 +164,11 @@ final class Lookups {
 
     /** @param name calls with the same name and keys are computed once */
     private Bound call(String name, List<Bound> keys, Resolved resolved) {
+        analyzer.notePerQuery();
         return binder.calls().call(ArrayCalls.definition(name, resolved, false), keys);
     }
 
-    Optional<TableSource> find(QualifiedName name) {
+    private Optional<TableSource> find(QualifiedName name) {
         return analyzer.resolver().table(Objects.requireNonNull(name.database()), name.name());
     }
 
@@ -158,7 +181,7 @@ final class Lookups {
                 : List.of(text(call, binder.bind(first)).split("\\.", -1)));
     }
 
-    QualifiedName nameOf(List<String> parts) {
+    private QualifiedName nameOf(List<String> parts) {
         if (parts.size() > 2 || parts.contains("")) {
             throw new UserException(ErrorCode.SYNTAX_ERROR,
                     "'" + String.join(".", parts) + "' is not the name of a table");

@@ -13,9 +13,10 @@ import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Rows in memory with an index of their keys. Of rows with one key, the first is found. Thread-safe. */
+/** Rows in memory with an index of their keys. Thread-safe. */
 public final class KeyedRows {
     /** Of the index, roughly. */
     private static final int BYTES_PER_KEY = 48;
@@ -36,43 +37,45 @@ public final class KeyedRows {
     /**
      * Reads the stream to its end.
      *
+     * @param keepsLast which of the rows with one key stays: the last or the first
      * @throws UserException MEMORY_LIMIT_EXCEEDED (241) above an eighth of the heap, or above what the statement may use
      */
-    public static KeyedRows read(String table, BlockStream stream, List<String> keyNames, Allowance allowance) {
+    public static KeyedRows read(String table, BlockStream stream, List<String> keyNames, boolean keepsLast,
+            Allowance allowance) {
         Schema schema = stream.schema();
         List<Field> keys = keyNames.stream().map(name -> schema.field(schema.indexOf(name))).toList();
         KeyIndex index = new KeyIndex(keys.stream().map(key -> TypeTraits.withoutLowCardinality(key.type())).toList());
         long maxBytes = Runtime.getRuntime().maxMemory() / 8;
         long bytes = 0;
         List<Block> blocks = new ArrayList<>();
+        IntStream.Builder keyOfRow = IntStream.builder();
         for (Block block = stream.next(); block != null; block = stream.next()) {
-            Block added = add(block, keyNames, index);
-            long more = added.sizeBytes() + (long) BYTES_PER_KEY * added.rowCount() * keys.size();
+
+            long more = block.sizeBytes() + (long) BYTES_PER_KEY * block.rowCount() * keys.size();
             allowance.hold(more);
             bytes += more;
             if (bytes > maxBytes) {
                 throw new UserException(ErrorCode.MEMORY_LIMIT_EXCEEDED, table + " needs more than " + (maxBytes >> 20)
                         + " MiB for lookups, which is an eighth of the heap. Raise MILLRACE_HEAP, or keep fewer rows");
             }
-            blocks.add(added);
+            blocks.add(block);
+            Column[] values = keyNames.stream().map(block::column).map(ColumnShapes::flat).toArray(Column[]::new);
+            IntStream.of(index.add(values, block.rowCount())).forEach(keyOfRow);
         }
         blocks.add(new Block(schema,
                 schema.fields().stream().map(field -> Columns.defaults(field.type(), 1).single()).toList(), 1));
-        return new KeyedRows(schema, keys, index, Columns.concat(blocks));
+        int[] kept = rowOfEachKey(keyOfRow.add(index.size()).build().toArray(), index.size() + 1, keepsLast);
+        Block all = Columns.concat(blocks);
+        return new KeyedRows(schema, keys, index, kept.length == all.rowCount() ? all : all.gather(kept, kept.length));
     }
 
-    /** Returns the rows whose keys are new. */
-    private static Block add(Block block, List<String> keyNames, KeyIndex index) {
-        int known = index.size();
-        int[] numbers = index.add(keyNames.stream().map(block::column).map(ColumnShapes::flat).toArray(Column[]::new),
-                block.rowCount());
-        int count = 0;
-        for (int row = 0; row < numbers.length; row++) {
-            if (numbers[row] == known + count) {
-                numbers[count++] = row;
-            }
+    private static int[] rowOfEachKey(int[] keyOfRow, int keyCount, boolean keepsLast) {
+        int[] rows = new int[keyCount];
+        for (int i = 0; i < keyOfRow.length; i++) {
+            int row = keepsLast ? i : keyOfRow.length - 1 - i;
+            rows[keyOfRow[row]] = row;
         }
-        return block.gather(numbers, count);
+        return rows;
     }
 
     public Schema schema() {

@@ -47,6 +47,19 @@ public final class QueryContext implements FunctionContext {
         return new QueryContext(made, settings, this, time);
     }
 
+    /** These surroundings for work that another statement pays for. */
+    public QueryContext forTask(String database, Allowance allowance) {
+        return builder().now(made.now)
+                .serverZone(made.serverZone)
+                .currentDatabase(database)
+                .hostName(made.hostName)
+                .uptimeSeconds(made.uptimeSeconds)
+                .settings(settings)
+                .macros(made.macros)
+                .allowance(allowance)
+                .build();
+    }
+
     /** Memory and time of the query. */
     public Allowance allowance() {
         return made.allowance;

@@ -128,7 +128,8 @@ public sealed class BackedSource implements TableSource {
                         .toList();
                 try (BlockStream rows = scan(ScanRequest.of(columns), context)) {
                     cached = new Cached(changeCount,
-                            KeyedRows.read(definition().fullName(), rows, super.backing.keys(), context.allowance()));
+                            KeyedRows.read(definition().fullName(), rows, super.backing.keys(), false,
+                                    context.allowance()));
                 }
                 cache = new SoftReference<>(cached);
             }

@@ -42,7 +42,17 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
 
     @Override
     public boolean supportsFinal() {
-        return chain().getLast().supportsFinal();
+        return storing().supportsFinal();
+    }
+
+    @Override
+    public Optional<Expression> samplingKey() {
+        return storing().samplingKey();
+    }
+
+    /** The table that has the rows. */
+    TableSource storing() {
+        return chain().getLast();
     }
 
     /** Only over a view, which might read this table again: the analyzer finds such cycles. */
