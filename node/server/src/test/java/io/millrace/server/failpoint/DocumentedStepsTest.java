@@ -73,17 +73,21 @@ final class DocumentedStepsTest {
             "opens a port");
 
     /** Packages with numbered steps that are not interrupted step by step, with the reason. */
-    private static final Map<String, String> WHOLE = Map.of("coordination/ephemeral",
-            "a round is a look and one write, and no decision rests on it", "coordination/ledger",
-            "its writes are consume.1 and commit.3", "coordination/ddl", "told from the node's side as ddl",
-            "coordination/table",
-            "a drop: one write, then deletions that are repeated", "coordination/log",
-            "truncation: a mark that only rises, then deletions that are repeated", "replication/table",
-            "told from the replica's side as insert", "replication/transfer",
-            "a conversation: who does not hear its end begins anew, and a part counts only when it is taken in",
-            "node/table/insert", "planning is in memory; the other steps are those of insert, produce and commit",
-            "node/table/retention", "a check between two steps of merge or drop, which have the failpoints",
-            "node/initial", "each statement is a ddl, and the note of it one write; the one in hand is repeated");
+    private static final Map<String, String> WHOLE = Map.ofEntries(
+            Map.entry("coordination/ephemeral", "a round is a look and one write, and no decision rests on it"),
+            Map.entry("coordination/ledger", "its writes are consume.1 and commit.3"),
+            Map.entry("coordination/ddl", "told from the node's side as ddl"),
+            Map.entry("coordination/table", "a drop: one write, then deletions that are repeated"),
+            Map.entry("coordination/log", "truncation: a mark that only rises, then deletions that are repeated"),
+            Map.entry("replication/table", "told from the replica's side as insert"),
+            Map.entry("replication/transfer",
+                    "a conversation: who does not hear its end begins anew, and a part counts only when it is taken in"),
+            Map.entry("node/table/insert",
+                    "planning is in memory; the other steps are those of insert, produce and commit"),
+            Map.entry("node/table/retention", "a check between two steps of merge or drop, which have the failpoints"),
+            Map.entry("node/initial",
+                    "each statement is a ddl, and the note of it one write; the one in hand is repeated"),
+            Map.entry("coordination/keyvalue", "one fenced write, alone or as part of commit.3"));
 
     @Test
     void everyNumberedStepHasAFailpointBeforeAndAfter() {
