@@ -5,6 +5,7 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,8 +18,10 @@ import java.util.stream.Stream;
  *
  * @param ddlIndex the last entry of the DDL log that is in it; -1 for none
  * @param formatLevel 1 if a node of level 1 applied the log and may have skipped statements; otherwise 2, also in later releases
+ * @param dropped tables that still have their data, oldest first
  */
-public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int formatLevel) {
+public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int formatLevel,
+        List<DroppedTable> dropped) {
     /** The database that is there from the start and cannot be dropped away for good. */
     public static final String DEFAULT_DATABASE = "default";
 
@@ -29,6 +32,11 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
 
     public Catalog {
         databases = Collections.unmodifiableMap(new TreeMap<>(databases));
+        dropped = List.copyOf(dropped);
+    }
+
+    public Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int formatLevel) {
+        this(databases, ddlIndex, formatLevel, List.of());
     }
 
     public Optional<DatabaseEntry> database(String name) {
@@ -83,13 +91,13 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
     Catalog with(DatabaseEntry database) {
         Map<String, DatabaseEntry> more = new TreeMap<>(databases);
         more.put(database.name(), database);
-        return new Catalog(more, ddlIndex, formatLevel);
+        return new Catalog(more, ddlIndex, formatLevel, dropped);
     }
 
     Catalog withoutDatabase(String name) {
         Map<String, DatabaseEntry> fewer = new TreeMap<>(databases);
         fewer.remove(name);
-        return new Catalog(fewer, ddlIndex, formatLevel);
+        return new Catalog(fewer, ddlIndex, formatLevel, dropped);
     }
 
     Catalog with(TableEntry table) {
@@ -102,11 +110,24 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
 
     /** This catalog as of a later entry of the DDL log. */
     public Catalog at(long index) {
-        return new Catalog(databases, index, formatLevel);
+        return new Catalog(databases, index, formatLevel, dropped);
     }
 
     /** The same, known to lack nothing that this level can read. */
     Catalog of(int level) {
-        return new Catalog(databases, ddlIndex, level);
+        return new Catalog(databases, ddlIndex, level, dropped);
+    }
+
+    Catalog withDropped(List<DroppedTable> tables) {
+        return new Catalog(databases, ddlIndex, formatLevel, tables);
+    }
+
+    /** The entry that ATTACH or UNDROP has made this one of; empty for a new table. */
+    public Optional<TableEntry> earlier(TableEntry table) {
+        return entry(table.name()).filter(t -> t.uuid().equals(table.uuid()))
+                .or(() -> dropped.stream()
+                        .map(DroppedTable::table)
+                        .filter(t -> t.create().equals(table.create()))
+                        .findFirst());
     }
 }

@@ -23,7 +23,7 @@ import java.util.UUID;
  *   {"create": "CREATE TABLE …", "columnIds": {"a": 1}, "nextColumnId": 2, "schemaVersion": 0, "detached": false}]}]}
  * </pre>
  *
- * Format 2 adds {@code "typeChanges"} to a table. It is written only when needed.
+ * Format 2 adds {@code "typeChanges"} to a table, and the list {@code "dropped"}. It is written only when needed.
  */
 public final class CatalogCodec {
     private static final int FORMAT = 1;
@@ -38,11 +38,15 @@ public final class CatalogCodec {
                     .with("uuid", database.uuid().toString())
                     .withObjects("tables", database.tables().values().stream().map(CatalogCodec::encode).toList()));
         }
-        return new Fields().with("format", needsSecondFormat(catalog) ? SECOND_FORMAT : FORMAT)
+        Fields root = new Fields().with("format", needsSecondFormat(catalog) ? SECOND_FORMAT : FORMAT)
                 .with("ddlIndex", catalog.ddlIndex())
                 .with("formatLevel", catalog.formatLevel())
-                .withObjects("databases", databases)
-                .toJson()
+                .withObjects("databases", databases);
+        List<Fields> dropped = catalog.dropped()
+                .stream()
+                .map(d -> encode(d.table()).with("keptUntilMs", d.keptUntilMs()))
+                .toList();
+        return (dropped.isEmpty() ? root : root.withObjects("dropped", dropped)).toJson()
                 .getBytes(StandardCharsets.UTF_8);
     }
 
@@ -82,8 +86,13 @@ public final class CatalogCodec {
                 }
                 databases.put(name, new DatabaseEntry(name, UUID.fromString(database.string("uuid")), tables));
             }
+            List<DroppedTable> dropped = !root.has("dropped") ? List.of()
+                    : root.objects("dropped")
+                            .stream()
+                            .map(table -> new DroppedTable(decodeOrKeep(table), table.longValue("keptUntilMs")))
+                            .toList();
             return new Catalog(databases, root.longValue("ddlIndex"),
-                    (int) root.longValue("formatLevel", FormatLevel.FIRST));
+                    (int) root.longValue("formatLevel", FormatLevel.FIRST), dropped);
         } catch (CorruptionException e) {
             throw new CorruptionException("stored catalog cannot be read: " + e.getMessage(), e);
         } catch (UserException | IllegalArgumentException | IllegalStateException e) {
@@ -140,7 +149,7 @@ public final class CatalogCodec {
     }
 
     private static boolean needsSecondFormat(Catalog catalog) {
-        return catalog.tables()
+        return !catalog.dropped().isEmpty() || catalog.tables()
                 .flatMap(table -> table.columns().stream())
                 .anyMatch(column -> !column.typeChanges().isEmpty());
     }

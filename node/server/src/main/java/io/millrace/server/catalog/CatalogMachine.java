@@ -33,7 +33,8 @@ public final class CatalogMachine {
             case DdlStatement.Rename s -> rename(catalog, s);
             case DdlStatement.AlterTable s -> alter(catalog, s);
             case DdlStatement.Truncate s -> throw unsupported("TRUNCATE");
-            case DdlStatement.Exchange s -> throw unsupported("EXCHANGE TABLES");
+            case DdlStatement.Exchange s -> TableNames.exchange(catalog, s);
+            case DdlStatement.Undrop s -> DroppedTables.undrop(catalog, s.name(), s.uuid());
             case DdlStatement.Optimize s -> throw unsupported("OPTIMIZE");
             case DdlStatement.DeleteFrom s -> throw unsupported("DELETE FROM");
             case DdlStatement.CreateNamedCollection s -> throw unsupported("CREATE NAMED COLLECTION");
@@ -49,10 +50,8 @@ public final class CatalogMachine {
         CatalogStep step = apply(catalog, statement);
         for (Effect effect : step.effects()) {
             switch (effect) {
-                case Effect.Appeared e when catalog.entry(e.table().name())
-                        .filter(t -> t.uuid().equals(e.table().uuid()))
-                        .isPresent() -> {
-                    // ATTACH of what was there before
+                case Effect.Appeared e when catalog.earlier(e.table()).isPresent() -> {
+                    // ATTACH or UNDROP of what was there before
                 }
                 case Effect.Appeared e -> TableRules.checkColumns(e.table(), Optional.empty());
                 case Effect.Altered e -> TableRules.checkColumns(e.after(), Optional.of(e.before()));
@@ -143,7 +142,9 @@ public final class CatalogMachine {
                         .stream()
                         .sorted(TableEntries.VIEWS_FIRST)
                         .forEach(table -> effects.add(new Effect.Dropped(table)));
-                next = next.withoutDatabase(name.name());
+                CatalogStep freed = DroppedTables.free(next, table -> table.database().equals(name.name()));
+                effects.addAll(freed.effects());
+                next = freed.next().withoutDatabase(name.name());
                 continue;
             }
             next.requireDatabase(Objects.requireNonNull(name.database()));

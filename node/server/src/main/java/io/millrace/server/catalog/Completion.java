@@ -59,6 +59,7 @@ public final class Completion {
             case DdlStatement.Rename s -> new DdlStatement.Rename(
                     s.pairs().stream().map(p -> new DdlStatement.RenamePair(full(p.from()), full(p.to()))).toList(),
                     null);
+            case DdlStatement.Undrop s -> new DdlStatement.Undrop(full(s.name()), s.uuid(), null);
             case DdlStatement.Exchange s -> new DdlStatement.Exchange(full(s.left()), full(s.right()), null);
             case DdlStatement.Optimize s ->
                 new DdlStatement.Optimize(full(s.name()), null, s.partition(), s.isFinal(), s.deduplicateBy());

@@ -94,6 +94,7 @@ final class LaterFeatures {
             case DdlStatement.Rename s -> Stream.empty();
             case DdlStatement.AlterTable s -> s.actions().stream().flatMap(LaterFeatures::of);
             case DdlStatement.Truncate s -> newest("TRUNCATE");
+            case DdlStatement.Undrop s -> newest("UNDROP TABLE");
             case DdlStatement.Exchange s -> newest("EXCHANGE TABLES");
             case DdlStatement.Optimize s -> newest("OPTIMIZE");
             case DdlStatement.DeleteFrom s -> newest("DELETE FROM");

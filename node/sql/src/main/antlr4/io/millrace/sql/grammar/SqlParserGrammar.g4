@@ -37,6 +37,7 @@ statement
     | TRUNCATE TABLE? ifExists? qualifiedName onCluster? syncClause? # truncate
     | RENAME TABLE? renamePair (COMMA renamePair)* onCluster? # rename
     | EXCHANGE TABLES qualifiedName AND qualifiedName onCluster? # exchange
+    | UNDROP TABLE qualifiedName uuidClause? onCluster? # undrop
     | OPTIMIZE TABLE? qualifiedName onCluster? (PARTITION partition)? FINAL? deduplicate? # optimize
     | ALTER TABLE qualifiedName onCluster? alterItem (COMMA alterItem)* # alterTable
     | CREATE INDEX ifNotExists? identifier ON qualifiedName onCluster? indexBody # createIndex
@@ -427,7 +428,7 @@ typeWord
     | PIPELINE | PLAN | POPULATE | PRECISION | PROJECTION | QUERY | RECOMPRESS | REFRESH | RENAME | ROLLUP | SECURITY | SETTING | SHOW
     | SIGNED | SQL | SUBSTRING | SYNC | SYNTAX | SYSTEM | TABLE | TABLES | TEMPORARY | TEST | TIMESTAMP | TO
     | TOTALS | TRAILING | TRIM | TRUNCATE | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
-    | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNFREEZE
+    | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE
     ;
 
 // -------------------------------------------------------------------------------------------------------- identifiers
@@ -448,7 +449,7 @@ freeWord
     | POPULATE | PRECISION | PRIMARY | PROJECTION | QUERY | RECOMPRESS | REFRESH | REMOVE | RENAME | RESET | ROLLUP | SECURITY | SETTING
     | SHOW | SIGNED | SQL | SUBSTRING | SYNC | SYNTAX | SYSTEM | TABLE | TABLES | TEMPORARY | TEST | TIMESTAMP
     | TO | TOTALS | TRAILING | TRIM | TRUNCATE | TTL | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
-    | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNFREEZE
+    | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE
     ;
 
 clauseWord

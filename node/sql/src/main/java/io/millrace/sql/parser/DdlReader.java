@@ -27,6 +27,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.QualifiedNameContext;
 import io.millrace.sql.grammar.SqlParserGrammar.RenameContext;
 import io.millrace.sql.grammar.SqlParserGrammar.StatementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TruncateContext;
+import io.millrace.sql.grammar.SqlParserGrammar.UndropContext;
 import io.millrace.sql.grammar.SqlParserGrammar.UuidClauseContext;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
@@ -105,6 +106,8 @@ final class DdlReader {
                     .stream()
                     .map(pair -> new RenamePair(tree.name(pair.qualifiedName(0)), tree.name(pair.qualifiedName(1))))
                     .toList(), cluster(rename.onCluster()));
+            case UndropContext undrop -> new DdlStatement.Undrop(tree.name(undrop.qualifiedName()),
+                    uuid(undrop.uuidClause()), cluster(undrop.onCluster()));
             case ExchangeContext exchange -> new DdlStatement.Exchange(tree.name(exchange.qualifiedName(0)),
                     tree.name(exchange.qualifiedName(1)), cluster(exchange.onCluster()));
             case OptimizeContext optimize -> optimize(optimize);

@@ -75,6 +75,10 @@ public sealed interface DdlStatement extends Statement {
         public Drop {
             names = List.copyOf(names);
         }
+
+        public Drop withSync() {
+            return new Drop(kind, temporary, ifExists, names, cluster, true);
+        }
     }
 
     record Detach(EntityKind kind, boolean ifExists, QualifiedName name, @Nullable String cluster,
@@ -93,6 +97,9 @@ public sealed interface DdlStatement extends Statement {
     }
 
     record RenamePair(QualifiedName from, QualifiedName to) {}
+
+    /** @param uuid null: the table of this name that was dropped last */
+    record Undrop(QualifiedName name, @Nullable UUID uuid, @Nullable String cluster) implements DdlStatement {}
 
     record Exchange(QualifiedName left, QualifiedName right, @Nullable String cluster) implements DdlStatement {}
 

@@ -77,6 +77,10 @@ final class DdlText {
                         pair -> out.text(SqlText.name(pair.from())).text(" TO ").text(SqlText.name(pair.to())));
                 cluster(rename.cluster());
             }
+            case DdlStatement.Undrop undrop -> {
+                out.text("UNDROP TABLE ");
+                head(false, undrop.name(), undrop.uuid(), undrop.cluster());
+            }
             case DdlStatement.Exchange exchange -> {
                 out.text("EXCHANGE TABLES ")
                         .text(SqlText.name(exchange.left()))
