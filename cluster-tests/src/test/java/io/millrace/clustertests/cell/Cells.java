@@ -18,6 +18,8 @@ final class Cells {
         all.addAll(OperationCells.all());
         all.addAll(DamageCells.all());
         all.addAll(DataCells.all());
+        all.addAll(QuorumCells.all());
+        all.addAll(TtlCells.all());
         all.addAll(LossCells.all());
         return all;
     }

@@ -136,7 +136,7 @@ final class MergeCells {
         }
     }
 
-    private static void dieIn(Rig rig, Node node, String statement, String failpoint)
+    static void dieIn(Rig rig, Node node, String statement, String failpoint)
             throws IOException, InterruptedException {
         Rig.arm(node, failpoint + "=halt");
         try {

@@ -7,6 +7,7 @@ import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.SourceBlock;
+import io.millrace.storage.quorum.QuorumInsert;
 import io.millrace.storage.replica.PreparedParts;
 import java.util.List;
 import java.util.Optional;
@@ -41,12 +42,23 @@ final class ConsumedSink implements BlockSink {
         }
         PreparedParts insert = process.prepare(source.token(), Rows.ofConsumed(source.block()), source.ranges(), "view",
                 Optional.empty());
+        QuorumInsert copies = world.quorumWork().insert(process, insert, world.quorumWork().ofKafka());
         return new PreparedInsert() {
+            private boolean isCommitted;
+
             @Override
             public CommitOutcome commit(List<LedgerAdvance> advances) {
+                copies.begin(advances);
                 CommitOutcome outcome = insert.commit(advances);
+                copies.committed(outcome);
+                isCommitted = outcome instanceof CommitOutcome.Committed;
                 world.judge(() -> requireTruth(advances, outcome));
                 return outcome;
+            }
+
+            @Override
+            public void awaitCopies() {
+                world.quorumWork().awaitCopies(process, copies, isCommitted ? source.ranges() : List.of());
             }
 
             @Override

@@ -54,5 +54,9 @@ enum FaultKind {
     /** Rows are deleted or updated; such a mutation is killed. */
     MUTATION, MUTATION_KILLED,
     /** A disk is lost with parts that nobody has fetched. */
-    LAST_COPY_LOST
+    LAST_COPY_LOST,
+    /** Inserts have a quorum; all but one of so many disks are lost at once. */
+    QUORUM, QUORUM_WIPED,
+    /** Rows expire, and the rule for that changes. */
+    TTL
 }

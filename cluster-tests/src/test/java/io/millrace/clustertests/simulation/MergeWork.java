@@ -55,7 +55,7 @@ final class MergeWork {
         Merges merges = new Merges(context, limits, new MemoryBudget(1 << 30));
         if (plan.hasMerges()) {
             Tables.TARGETS.forEach(target -> merges.register(process.table(target),
-                    () -> new ChangingRecipe(world, target.layout(), settings())));
+                    () -> world.ttlWork().recipe(new ChangingRecipe(world, target.layout(), settings()))));
         }
         return merges;
     }

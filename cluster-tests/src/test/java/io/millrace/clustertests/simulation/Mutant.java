@@ -30,6 +30,7 @@ record Mutant(String name, String breaks, List<Edit> edits) {
     private static final String COVER = "io.millrace.storage.table.PartCover";
     private static final String MERGING = "io.millrace.storage.merging.";
     private static final String RECOVERY = "io.millrace.storage.recovery.";
+    private static final String QUORUM = "io.millrace.storage.quorum.";
     private static final String MEMORY = "io.millrace.storage.memory.";
     private static final String CONSUME = "io.millrace.ingest.consume.";
 
@@ -154,6 +155,17 @@ record Mutant(String name, String breaks, List<Edit> edits) {
                         edit(RECOVERY + "PartHistory", "isDeclaredLost", MutantAdvice.Skip.class)),
                 of("half-a-clone-answers", "a new replica answers before it has the parts",
                         edit(REPLICA + "FirstFill", "isMissing", MutantAdvice.Skip.class)),
+                of("quorum-of-log-entries", "a replica confirms a block that it has not fetched",
+                        edit("io.millrace.storage.table.PartIndex", "holds", MutantAdvice.AlwaysTrue.class)),
+                of("merge-below-quorum", "quorum inserts are merged although too few replicas have all sources",
+                        edit(MERGING + "QuorumCopies", "await", MutantAdvice.AlwaysTrue.class)),
+                of("new-owner-runs-ahead", "a consumer passes a block that its predecessor left without copies",
+                        edit(QUORUM + "TableQuorum", "requireEarlierCopies", MutantAdvice.Skip.class)),
+                of("stale-sequential-read", "a sequential read takes what its replica has",
+                        edit(QUORUM + "SequentialRead", "catchUp", MutantAdvice.Skip.class)),
+                of("old-ttl-commits",
+                        "a change of the TTL does not stop merges and drops that have checked the old one",
+                        edit(MERGING + "TableMerges", "revokeConfirmations", MutantAdvice.Skip.class)),
                 of("fetch-forgotten", "a fetch that failed is not tried again",
                         edit(REPLICA + "FetchQueue", "retryLater", MutantAdvice.Skip.class)));
     }

@@ -5,6 +5,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.IncomingFile;
 import io.millrace.storage.medium.PartFile;
+import io.millrace.storage.transfer.CopyQuestion;
 import io.millrace.storage.transfer.PartTransfers;
 import io.millrace.storage.transfer.PeerAddress;
 import io.millrace.storage.transfer.RefusedException;
@@ -88,6 +89,14 @@ final class Network {
             public PartHeader fetchPart(PeerAddress peer, PartId part, IncomingFile file, HeaderCheck check)
                     throws IOException, RefusedException {
                 return fetch(host, process, peer.host(), part, file, check);
+            }
+
+            @Override
+            public boolean holds(PeerAddress peer, CopyQuestion question) throws IOException {
+                Listener listener = connect(host, peer.host());
+                boolean isThere = listener.source().holds(question);
+                pass(host, peer.host(), listener);
+                return isThere;
             }
 
             @Override

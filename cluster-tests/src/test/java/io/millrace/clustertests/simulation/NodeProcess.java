@@ -28,6 +28,8 @@ import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.source.Departure;
 import io.millrace.storage.merging.Merges;
+import io.millrace.storage.quorum.Quorum;
+import io.millrace.storage.quorum.QuorumInsert;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.ChoreLimits;
 import io.millrace.storage.replica.Chores;
@@ -45,6 +47,7 @@ import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.ReadRequest;
 import io.millrace.storage.table.TableScan;
 import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import java.time.Duration;
@@ -210,6 +213,7 @@ final class NodeProcess {
             TableReplica replica = untilDone(() -> all
                     .open(new ReplicaSpec(target.id(), target.path(), node.name(), target.layout(), "simulated")));
             tables.put(target.path().path(), replica);
+            world.quorumWork().opened(this, replica);
             judgeStart(target, replica);
         }
         node.rejoined();
@@ -244,7 +248,7 @@ final class NodeProcess {
     }
 
     private PartId newPartId() {
-        return new PartId(dice.nextLong(), dice.nextLong());
+        return world.ttlWork().named(new PartId(dice.nextLong(), dice.nextLong()));
     }
 
     private <T> T untilDone(Supplier<T> step) {
@@ -311,12 +315,17 @@ final class NodeProcess {
         try (PreparedParts pending = prepare(token, Rows.block(insert.rows()), List.of(), "", parsed)) {
             Deadline deadline = Deadline.after(threads, Duration.ofSeconds(3));
             Duration pause = Duration.ofMillis(100);
+            Quorum quorum = world.quorumWork().ofInsert();
+            QuorumInsert copies = world.quorumWork().insert(this, pending, quorum);
             while (true) {
                 RuntimeException failure;
                 try {
-                    return switch (pending.commit(List.of())) {
-                        case CommitOutcome.Committed c -> Oracle.Outcome.OK;
-                        case CommitOutcome.Duplicate d -> Oracle.Outcome.OK;
+                    copies.begin(List.of());
+                    CommitOutcome outcome = pending.commit(List.of());
+                    copies.committed(outcome);
+                    return switch (outcome) {
+                        case CommitOutcome.Committed _,CommitOutcome.Duplicate _ ->
+                            world.quorumWork().answer(this, copies, quorum, insert);
                         case CommitOutcome.Fenced f -> throw new IllegalStateException("fenced without ledgers");
                         case CommitOutcome.Overtaken o -> throw new IllegalStateException("overtaken without ledgers");
                         case CommitOutcome.TableGone g -> Oracle.Outcome.FAILED;
@@ -331,7 +340,7 @@ final class NodeProcess {
                 }
                 pause = pause.multipliedBy(2);
             }
-        } catch (RetriableException e) {
+        } catch (RetriableException | UserException e) {
             return Oracle.Outcome.FAILED;
         }
     }

@@ -45,6 +45,7 @@ record Plan(long seed, int nodes, int partitions, int consumersPerNode, Duration
                 faults.add(kind);
             }
         }
+        Themes.choose(faults, new Dice(seed).split("theme"));
         if (dice.oneIn(30)) {
             faults.clear(); // now and then a healthy day
         }

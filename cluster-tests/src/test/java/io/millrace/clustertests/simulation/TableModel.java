@@ -46,10 +46,16 @@ final class TableModel {
     private long high;
     private long low;
     private int entryCount;
+    private @Nullable TtlWork ttl;
 
     TableModel(String path) {
         this.path = path;
         stateHashes.put(-1L, stateHash());
+    }
+
+    /** Lets the TTL judge which rows a merge may leave out. */
+    void expireBy(TtlWork work) {
+        ttl = work;
     }
 
     String path() {
@@ -118,7 +124,9 @@ final class TableModel {
                 e.blockHash().ifPresent(hash -> hashesOfEntries.put(hash.toString(), e.token()));
             }
             case LogEntry.PartsDropped e -> {
-                if (e.token().startsWith("merge-") && e.parts()
+                if (ttl != null) {
+                    ttl.dropped(this, e);
+                } else if (e.token().startsWith("merge-") && e.parts()
                         .stream()
                         .filter(parts::containsKey)
                         .anyMatch(id -> !mutations.finalRows(parts.get(id)).isEmpty())) {
@@ -211,7 +219,8 @@ final class TableModel {
             throw new Violation(Violation.Kind.NONMONOTONIC,
                     path + ": the sources of " + result.name() + " are not neighbours");
         }
-        List<Message> rows = mutations.merge(inRange, result);
+        List<Message> rows = ttl == null ? mutations.merge(inRange, result)
+                : ttl.rowsOf(this, result.partId(), inRange);
         if (rows.size() != result.rowCount()) {
             throw new Violation(rows.size() > result.rowCount() ? Violation.Kind.LOST_WRITE : Violation.Kind.DUPLICATE,
                     path + ": " + result.name() + " has " + result.rowCount() + " rows, its sources have "

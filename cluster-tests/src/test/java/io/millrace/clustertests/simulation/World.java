@@ -36,6 +36,8 @@ final class World {
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final Ambush ambush;
     private final MergeWork mergeWork;
+    private final QuorumWork quorumWork;
+    private final TtlWork ttlWork;
     private final RecoveryWork recoveryWork;
     private final @Nullable StringBuilder trace;
     private Phase phase = Phase.CHAOS;
@@ -68,6 +70,8 @@ final class World {
         this.network = new Network(this);
         this.ambush = new Ambush(this);
         this.mergeWork = new MergeWork(this);
+        this.quorumWork = new QuorumWork(this);
+        this.ttlWork = new TtlWork(this);
         this.recoveryWork = new RecoveryWork(this);
         for (int i = 0; i < plan.nodes(); i++) {
             nodes.add(new SimulatedNode(this, "n" + i));
@@ -83,9 +87,16 @@ final class World {
             nodes.forEach(node -> fibers.after(root.between(0, 500) * 1_000_000L, node::start));
             new Workload(this).start();
             mergeWork.start();
+            ttlWork.start();
             recoveryWork.start();
             fibers.afterEachEvent(
-                    () -> judge(() -> { nodes.forEach(node -> node.reader().look()); recoveryWork.look(); }));
+                    () -> judge(() -> {
+                        {
+                            nodes.forEach(node -> node.reader().look());
+                            quorumWork.look();
+                        } ;
+                        recoveryWork.look();
+                    }));
             new FaultDriver(this).start();
             runUntil(START_NS + plan.chaos().toNanos());
             if (violation == null) {
@@ -237,6 +248,14 @@ final class World {
         return mergeWork;
     }
 
+    QuorumWork quorumWork() {
+        return quorumWork;
+    }
+
+    TtlWork ttlWork() {
+        return ttlWork;
+    }
+
     Ambush ambush() {
         return ambush;
     }
@@ -269,6 +288,8 @@ final class World {
             counts.reached(name);
             mergeWork.reached(node, process, name);
             recoveryWork.reached(node, process, name);
+            quorumWork.reached(node, name);
+            ttlWork.reached(name);
             ambush.reached(node, process, name);
         };
     }
