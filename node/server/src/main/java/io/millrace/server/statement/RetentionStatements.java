@@ -214,7 +214,7 @@ public final class RetentionStatements {
         }
     }
 
-    private static long alterSync(Map<String, String> settings) {
+    static long alterSync(Map<String, String> settings) {
         return StatementRunner.number(settings,
                 settings.containsKey("alter_sync") ? "alter_sync" : "replication_alter_partitions_sync");
     }
@@ -244,7 +244,7 @@ public final class RetentionStatements {
         throw withoutParts(table);
     }
 
-    private TableMerges mergesOf(TableEntry table) {
+    TableMerges mergesOf(TableEntry table) {
         return merges.find(table.uuid()).orElseThrow(() -> withoutParts(table));
     }
 
@@ -262,7 +262,7 @@ public final class RetentionStatements {
         }
     }
 
-    private void requireOneShard(@Nullable String cluster) {
+    void requireOneShard(@Nullable String cluster) {
         if (cluster != null && members.live()
                 .stream()
                 .map(node -> node.macros().getOrDefault("shard", ""))

@@ -55,6 +55,7 @@ public final class StatementRunner implements QueryService {
     private final SystemCommands systemCommands;
     private final MergeStatements merges;
     private final RetentionStatements retention;
+    private final MutationStatements mutations;
     private final SmallTableStatements small;
     private final MemoryBudget memory;
     private final Instant startedAt = Instant.now();
@@ -69,6 +70,7 @@ public final class StatementRunner implements QueryService {
         this.ddl = ddl;
         this.merges = merges;
         this.retention = retention;
+        this.mutations = new MutationStatements(tables, retention);
         this.small = new SmallTableStatements(catalog, tables, retention);
         this.memory = memory;
         this.tables = tables;
@@ -271,7 +273,9 @@ public final class StatementRunner implements QueryService {
                 request.session().settings().putAll(set);
                 yield done(context);
             }
-            case Statement.Kill s -> throw unsupported("KILL");
+            case Statement.Kill s when s.target() == Statement.KillTarget.MUTATION ->
+                rows(mutations.kill(s, context), format, effective, context);
+            case Statement.Kill s -> throw unsupported("KILL QUERY");
             case Statement.Explain s -> throw unsupported("EXPLAIN");
             case Statement.SystemCommand s -> {
                 SystemCommands.Answer answer = systemCommands.run(s, context);
@@ -293,6 +297,14 @@ public final class StatementRunner implements QueryService {
             }
             case DdlStatement.Optimize s -> { merges.optimize(s, settings, context); yield done(context); }
             case DdlStatement.Truncate s -> { retention.truncate(s, settings, context); yield done(context); }
+            case DdlStatement.DeleteFrom s -> {
+                mutations.delete(s, settings, context);
+                yield done(context);
+            }
+            case DdlStatement.AlterTable s when MutationStatements.isMutation(s) -> {
+                mutations.alter(s, settings, context);
+                yield done(context);
+            }
             case DdlStatement.AlterTable s -> {
                 retention.alter(s, () -> runDdl(s, request, settings, context, effective), settings, context);
                 yield done(context);

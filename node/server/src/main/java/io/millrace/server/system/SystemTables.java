@@ -21,7 +21,8 @@ public final class SystemTables {
         List<RowTable> tables = new ArrayList<>(MeterTables.of(meters));
         tables.addAll(List.of(CatalogTables.databases(node), CatalogTables.tables(node),
                 CatalogTables.columns(node), PartColumnTable.of(node),
-                PartTables.parts(node), MergeTables.merges(node, merges, ticker), PartTables.detachedParts(node),
+                PartTables.parts(node), MergeTables.merges(node, merges, ticker),
+                MutationTables.mutations(node, merges), PartTables.detachedParts(node),
                 ReplicaTables.replicas(node),
                 ReplicaTables.replicationQueue(node),
                 ReplicaTables.clusters(node), KafkaTables.consumers(node), IndexTables.indexes(node),

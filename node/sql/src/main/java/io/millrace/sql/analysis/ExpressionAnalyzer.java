@@ -41,7 +41,12 @@ public final class ExpressionAnalyzer {
     private final List<Bound.Slot> slots = new ArrayList<>();
 
     public ExpressionAnalyzer(Schema schema, QueryContext context) {
-        this.analyzer = new Analyzer(context, NO_TABLES);
+        this(schema, context, NO_TABLES);
+    }
+
+    /** @param tables what subqueries may read */
+    public ExpressionAnalyzer(Schema schema, QueryContext context, TableResolver tables) {
+        this.analyzer = new Analyzer(context, tables);
         this.scope = new SelectScope(analyzer, null, null);
         List<NamedColumn> columns = new ArrayList<>();
         for (Field field : schema.fields()) {

@@ -8,6 +8,7 @@ import io.millrace.sql.expression.Layout;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableResolver;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
@@ -36,13 +37,14 @@ public final class CompiledExpressions {
     private record Program(Layout layout, List<Bound> bound, boolean perQuery) {}
 
     private CompiledExpressions(Schema schema, List<Expression> expressions, @Nullable List<DataType> wanted,
-            Supplier<QueryContext> contexts) {
+            Supplier<QueryContext> contexts, @Nullable TableResolver fixedTables) {
         this.schema = schema;
         this.expressions = List.copyOf(expressions);
         this.wanted = wanted == null ? null : List.copyOf(wanted);
         this.contexts = contexts;
-        this.program = compile();
-        this.perQuery = program.perQuery();
+        this.program = fixedTables == null ? compile()
+                : bind(new ExpressionAnalyzer(schema, contexts.get(), fixedTables));
+        this.perQuery = fixedTables == null && program.perQuery();
     }
 
     /**
@@ -51,17 +53,30 @@ public final class CompiledExpressions {
      */
     public static CompiledExpressions compile(List<Expression> expressions, Schema schema,
             Supplier<QueryContext> contexts) {
-        return new CompiledExpressions(schema, expressions, null, contexts);
+        return new CompiledExpressions(schema, expressions, null, contexts, null);
     }
 
     /** The same, each result cast to a type. */
     public static CompiledExpressions compile(List<Expression> expressions, List<DataType> types, Schema schema,
             Supplier<QueryContext> contexts) {
-        return new CompiledExpressions(schema, expressions, types, contexts);
+        return new CompiledExpressions(schema, expressions, types, contexts, null);
+    }
+
+    /**
+     * Subqueries may read these tables. They run now, and never again.
+     *
+     * @param types null to cast nothing
+     */
+    public static CompiledExpressions compileOnce(List<Expression> expressions, @Nullable List<DataType> types,
+            Schema schema, QueryContext context, TableResolver tables) {
+        return new CompiledExpressions(schema, expressions, types, () -> context, tables);
     }
 
     private Program compile() {
-        ExpressionAnalyzer analyzer = new ExpressionAnalyzer(schema, contexts.get());
+        return bind(new ExpressionAnalyzer(schema, contexts.get()));
+    }
+
+    private Program bind(ExpressionAnalyzer analyzer) {
         List<Bound> bound = new ArrayList<>();
         for (int i = 0; i < expressions.size(); i++) {
             Bound one = analyzer.bind(expressions.get(i));

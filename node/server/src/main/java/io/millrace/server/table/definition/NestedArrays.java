@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * Array columns {@code goods.name} and {@code goods.price} are one nested table {@code goods}: their arrays have one length in each
  * row. So have the keys and values of a {@code SimpleAggregateFunction(sumMap, Tuple(…))}, or they could not be merged. Immutable.
  */
-final class NestedArrays {
+public final class NestedArrays {
     /** The columns of each nested table that has several. */
     private final List<List<ColumnDefinition>> tables;
     /** The simple states that hold a map as a tuple of arrays. */
     private final List<String> mappedArrays;
 
-    NestedArrays(List<ColumnDefinition> columns) {
+    public NestedArrays(List<ColumnDefinition> columns) {
         Map<String, List<ColumnDefinition>> byTable = new LinkedHashMap<>();
         for (ColumnDefinition column : columns) {
             int dot = column.name().indexOf('.');
@@ -71,7 +71,7 @@ final class NestedArrays {
     }
 
     /** @throws UserException SIZES_OF_ARRAYS_DONT_MATCH (190), or BAD_ARGUMENTS (36) for a simple state */
-    void check(Block block) {
+    public void check(Block block) {
         for (String name : mappedArrays) {
             checkMapped(name, ((TupleColumn) Columns.full(block.column(name))).elements());
         }

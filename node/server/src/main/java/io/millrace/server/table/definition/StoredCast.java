@@ -93,7 +93,7 @@ public final class StoredCast {
         }
         List<Step> later = steps.stream().filter(step -> step.schemaVersion() > schemaVersion).toList();
         try {
-            return through(later, values, type);
+            return through(later, values, type, column.type());
         } catch (UserException e) {
             throw new UserException(ofValue(e).code(), "Column " + column.name() + " of table " + table.name()
                     + " has a stored " + type.text() + " value that does not fit "
@@ -133,9 +133,16 @@ public final class StoredCast {
                 .of(new Block(new Schema(List.of(new Field("value", type))), List.of(values), values.rowCount()));
     }
 
-    private Column through(List<Step> later, Column values, DataType type) {
+    /** As {@link #apply}, but only as far as the type that the column had at {@code targetVersion}. */
+    public Column between(Column values, DataType type, int schemaVersion, DataType target, int targetVersion) {
+        return through(steps.stream()
+                .filter(step -> step.schemaVersion() > schemaVersion && step.schemaVersion() <= targetVersion)
+                .toList(), values, type, target);
+    }
+
+    private Column through(List<Step> later, Column values, DataType type, DataType target) {
         if (later.isEmpty()) {
-            return cast(values, type, column.type());
+            return cast(values, type, target);
         }
         Step step = later.getFirst();
         List<Step> rest = later.subList(1, later.size());
@@ -147,15 +154,15 @@ public final class StoredCast {
             UserException failure = ofValue(e);
             int count = values.rowCount();
             if (count > 1) {
-                return Columns.concat(column.type(), List.of(through(later, copy(values, type, 0, count / 2), type),
-                        through(later, copy(values, type, count / 2, count), type)));
+                return Columns.concat(target, List.of(through(later, copy(values, type, 0, count / 2), type, target),
+                        through(later, copy(values, type, count / 2, count), type, target)));
             }
             if (rest.isEmpty()) {
                 throw failure;
             }
-            return through(rest, values, type);
+            return through(rest, values, type, target);
         }
-        return through(rest, next, step.type());
+        return through(rest, next, step.type(), target);
     }
 
     private Column replacingNulls(Column values, DataType from, DataType to, Column nullValue) {

@@ -12,6 +12,7 @@ import io.millrace.server.table.index.SkipIndex;
 import io.millrace.server.table.mergetree.AddedColumns;
 import io.millrace.server.table.mergetree.BackPressure;
 import io.millrace.server.table.mergetree.MergeTreeDefinition;
+import io.millrace.server.table.mergetree.MergeTreeMutator;
 import io.millrace.server.table.mergetree.MergeTreeRecipe;
 import io.millrace.server.table.mergetree.MergeTreeRows;
 import io.millrace.server.table.mergetree.MergeTreeSource;
@@ -128,8 +129,9 @@ final class MergeTreeEngine implements TableEngine {
                     .open(new ReplicaSpec(entry.uuid(), meaning.path(), meaning.replica(), meaning.layout(),
                             SqlText.format(entry.create())));
         }
-        source = new MergeTreeSource(meaning, describe(), replica,
-                new AddedColumns(entry, meaning.layout(), services.contexts()), this::compileKeys);
+        AddedColumns added = new AddedColumns(entry, meaning.layout(), services.contexts());
+        source = new MergeTreeSource(meaning, describe(), replica, added, this::compileKeys,
+                new MergeTreeMutator(entry, meaning.layout(), added, this::compileKeys, services.contexts()));
         startMerges(rows());
     }
 
@@ -138,7 +140,7 @@ final class MergeTreeEngine implements TableEngine {
         pressure = new BackPressure(entry.name().toString(), table.replica().storage().index(), settings,
                 services.merging(), services.ticker());
         MergeRecipe plain = new MergeTreeRecipe(table.meaning().layout(), table.added(), this::compileKeys,
-                this::mergeRule, settings);
+                this::mergeRule, settings, table.mutator());
         recipe.set(services.retention().open(entry, table.replica(), plain, services));
         merges().ifPresentOrElse(TableMerges::reconsider,
                 () -> services.merging()

@@ -44,6 +44,7 @@ final class FinalScan implements BlockStream {
     private final MergeTreeRows keys;
     private final KeyRule rule;
     private final PartSnapshot snapshot;
+    private final PendingDeletes deletes;
     private final QueryContext context;
     private final Schema schema;
     /** The wanted columns, and the rule's flag. */
@@ -55,13 +56,15 @@ final class FinalScan implements BlockStream {
     private long heldBytes;
 
     /** Takes ownership of the snapshot, unless it throws. */
-    FinalScan(MergeTreeSource table, PartSnapshot snapshot, ScanRequest request, QueryContext context) {
+    FinalScan(MergeTreeSource table, PartSnapshot snapshot, PendingDeletes deletes, ScanRequest request,
+            QueryContext context) {
         this.table = table;
         this.keys = table.keys().get();
         this.rule = keys.rule()
                 .orElseThrow(
                         () -> new UserException(ErrorCode.ILLEGAL_FINAL, "Storage MergeTree doesn't support FINAL"));
         this.snapshot = snapshot;
+        this.deletes = deletes;
         this.context = context;
         Schema stored = table.meaning().layout().schema();
         this.schema = new Schema(request.columns().stream().map(name -> stored.field(stored.indexOf(name))).toList());
@@ -200,9 +203,11 @@ final class FinalScan implements BlockStream {
                 // A copy, because a slice would keep the granule in memory.
                 block = block.gather(IntStream.range(fromRow, endRow).toArray(), endRow - fromRow);
             }
+            Block complete = deletes.apply(table.added().complete(block, selection.part().manifest(), columns),
+                    selection.part(), selection.granules()[at], fromRow);
             fromRow = endRow % rowCount;
             at += fromRow == 0 ? 1 : 0;
-            Block complete = table.added().complete(block, selection.part().manifest(), columns);
+
             return new KeyedBlock(complete, isForMerge ? keys.sortKey(complete) : SortKey.NONE);
         }
     }

@@ -6,6 +6,7 @@ import io.millrace.storage.merge.KeyedBlock;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.MergeSettings;
+import io.millrace.storage.merge.Mutator;
 import io.millrace.storage.merge.SortedRows;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
@@ -28,7 +29,7 @@ import java.util.stream.IntStream;
  * @param rules asked once for each merge
  */
 public record MergeTreeRecipe(TableLayout layout, AddedColumns added, Supplier<MergeTreeRows> keys,
-        Supplier<MergeRule> rules, MergeSettings settings) implements MergeRecipe {
+        Supplier<MergeRule> rules, MergeSettings settings, Mutator mutator) implements MergeRecipe {
     @Override
     public SortedRows read(VisiblePart part) {
         ReadRequest request = new ReadRequest(layout.columns(), GranulePruner.NONE, added.constants());

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param added values of columns that parts are too old to have
  */
 public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition definition, TableReplica replica,
-        AddedColumns added, Supplier<MergeTreeRows> keys) implements TableSource {
+        AddedColumns added, Supplier<MergeTreeRows> keys, MergeTreeMutator mutator) implements TableSource {
     @Override
     public Optional<Expression> samplingKey() {
         return meaning.samplingKey();
@@ -48,24 +48,27 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
 
     @Override
     public Optional<Long> exactRowCount() {
-        return Optional.of(replica.storage().rowCount());
+        return PendingDeletes.mayExist(replica) ? Optional.empty() : Optional.of(replica.storage().rowCount());
     }
 
     @Override
-    public BlockStream scan(ScanRequest request, QueryContext context) {
+    public BlockStream scan(ScanRequest asked, QueryContext context) {
         PartSnapshot snapshot = replica.storage().snapshot();
         try {
+            PendingDeletes deletes = new PendingDeletes(this, snapshot, context);
+            ScanRequest request = deletes.adjust(asked);
             IndexPruner pruner = new IndexPruner(pruner(request, meaning.layout(), _ -> true), meaning.layout(),
                     request, context, _ -> true);
-            if (!snapshot.parts().isEmpty()) {
+            if (!snapshot.parts().isEmpty() && request.equals(asked)) {
                 pruner.requireForced(request, context);
             }
+
             if (request.isFinal()) {
-                return new FinalScan(this, snapshot, request, context);
+                return new FinalScan(this, snapshot, deletes, request, context);
             }
             ReadRequest read = readRequest(request.columns(), snapshot.parts(),
                     pruner);
-            return new Stream(snapshot, snapshot.scan(read), request.columns(), added, context);
+            return new Stream(snapshot, snapshot.scan(read), request.columns(), added, deletes, context);
         } catch (RuntimeException | Error e) {
             snapshot.close();
             throw e;
@@ -129,15 +132,18 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         private final TableScan scan;
         private final List<String> wanted;
         private final AddedColumns added;
+        private final PendingDeletes deletes;
         private final Schema schema;
         private final QueryContext context;
         private boolean isClosed;
 
-        Stream(PartSnapshot snapshot, TableScan scan, List<String> wanted, AddedColumns added, QueryContext context) {
+        Stream(PartSnapshot snapshot, TableScan scan, List<String> wanted, AddedColumns added, PendingDeletes deletes,
+                QueryContext context) {
             this.snapshot = snapshot;
             this.scan = scan;
             this.wanted = wanted;
             this.added = added;
+            this.deletes = deletes;
             this.schema = new Schema(scan.schema().fields().subList(0, wanted.size()));
             this.context = context;
         }
@@ -150,10 +156,14 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         @Override
         public @Nullable Block next() {
             context.checkRunning();
-            Block block = scan.next();
-            if (block != null) {
+            for (Block block = scan.next(); block != null; block = scan.next()) {
                 context.addRead(block.rowCount(), block.sizeBytes());
-                return added.complete(block, scan.part().manifest(), wanted);
+                Block left = deletes.apply(added.complete(block, scan.part().manifest(), wanted), scan.part(),
+                        scan.granule(), 0);
+                if (left.rowCount() > 0) {
+                    return left;
+                }
+                context.allowance().nextBatch();
             }
             return null;
         }
