@@ -155,6 +155,9 @@ public final class CatalogMachine {
                 }
                 throw new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + name + " does not exist");
             }
+            if (s.kind() == DdlStatement.EntityKind.DICTIONARY && table.get().kind() != TableKind.DICTIONARY) {
+                throw new UserException(ErrorCode.INCORRECT_QUERY, "Table " + name + " is not a Dictionary");
+            }
             if (s.kind() == DdlStatement.EntityKind.VIEW && !table.get().kind().isView()) {
                 throw new UserException(ErrorCode.INCORRECT_QUERY, "Table " + name + " is not a View");
             }

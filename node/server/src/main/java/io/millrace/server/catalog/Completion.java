@@ -131,6 +131,10 @@ public final class Completion {
                     definition = new DdlStatement.TableElements(types.ofQuery(query.query()), List.of(), List.of());
                 }
             }
+            case DdlStatement.CreateSource.OfDictionary dictionary -> {
+                return new DdlStatement.CreateTable(s.mode(), false, s.ifNotExists(), full(s.name()), uuid(s.uuid()),
+                        null, definition, storage, dictionary, s.comment());
+            }
             case DdlStatement.CreateSource.OfFunction function -> {
                 return ofFunction(s, function.call());
             }

@@ -1,5 +1,6 @@
 package io.millrace.server.catalog;
 
+import io.millrace.sql.syntax.DictionaryClauses;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Optional;
@@ -30,6 +31,7 @@ public enum EngineName {
     JOIN("Join", TableKind.JOIN),
     EMBEDDED_ROCKSDB("EmbeddedRocksDB", TableKind.KEY_VALUE),
     KEEPER_MAP("KeeperMap", TableKind.KEEPER_MAP),
+    DICTIONARY(DictionaryClauses.ENGINE, TableKind.DICTIONARY),
     BUFFER("Buffer", TableKind.BUFFER),
     DISTRIBUTED("Distributed", TableKind.DISTRIBUTED);
 

@@ -26,6 +26,8 @@ public enum TableKind {
     BUFFER(Feature.ADD_COLUMN),
     /** Reads and writes another table, on a cluster of one shard. */
     DISTRIBUTED(Feature.ADD_COLUMN, Feature.SETTINGS),
+    /** A copy of other rows in this node's memory, for dictGet. */
+    DICTIONARY(Feature.PRIMARY_KEY),
     /** A stored query. */
     VIEW,
     /** A stored query that runs over every block inserted into its source, into a target. */

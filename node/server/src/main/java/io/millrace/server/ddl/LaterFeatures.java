@@ -88,6 +88,7 @@ final class LaterFeatures {
             case DdlStatement.CreateMaterializedView s ->
                 s.populate() ? newest("POPULATE")
                         : Stream.concat(source(s.query()), table(s.definition(), s.storage()));
+            case DdlStatement.Drop s when s.kind() == EntityKind.DICTIONARY -> newest("DROP DICTIONARY");
             case DdlStatement.Drop s -> Stream.empty();
             case DdlStatement.Detach s -> database(s.kind(), "DETACH DATABASE");
             case DdlStatement.Attach s -> database(s.kind(), "ATTACH DATABASE");
@@ -104,7 +105,7 @@ final class LaterFeatures {
     }
 
     private static Stream<LaterFeature> database(EntityKind kind, String statement) {
-        return kind == EntityKind.DATABASE ? newest(statement) : Stream.empty();
+        return kind == EntityKind.DATABASE ? newest(statement) : newest(kind == EntityKind.DICTIONARY, "DICTIONARY");
     }
 
     private static Stream<LaterFeature> of(AlterAction action) {

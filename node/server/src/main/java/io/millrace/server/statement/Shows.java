@@ -2,6 +2,7 @@ package io.millrace.server.statement;
 
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.catalog.TableKind;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.query.EffectiveSettings;
 import io.millrace.server.system.ShownCodecs;
@@ -79,6 +80,19 @@ final class Shows {
                 .map(t -> s.full() ? List.of(t.name().name(), t.engineName()) : List.of(t.name().name()))
                 .toList();
         return texts(s.full() ? List.of("name", "engine") : List.of("name"), rows);
+    }
+
+    Answer dictionaries(Statement.ShowOther s, QueryContext context) {
+        return texts(List.of("name"),
+                catalog.catalog()
+                        .tables()
+                        .filter(t -> t.kind() == TableKind.DICTIONARY && !t.isDetached()
+                                && t.database().equals(context.currentDatabase()))
+                        .map(t -> t.name().name())
+                        .filter(filter(s.filter()))
+                        .limit(limit(s.filter()))
+                        .map(List::of)
+                        .toList());
     }
 
     Answer databases(Statement.ShowDatabases s) {
@@ -164,6 +178,10 @@ final class Shows {
     Answer exists(Statement.Exists s, QueryContext context) {
         boolean isThere = switch (s.kind()) {
             case DATABASE -> tables.databaseExists(s.name().name());
+            case DICTIONARY -> catalog.catalog()
+                    .attached(s.name().inDatabase(context.currentDatabase()))
+                    .filter(table -> table.kind() == TableKind.DICTIONARY)
+                    .isPresent();
             case TABLE, VIEW -> {
                 QualifiedName name = s.name().inDatabase(context.currentDatabase());
                 boolean isSystem = SystemTables.DATABASE.equals(name.database());

@@ -193,6 +193,9 @@ final class LevelCheckTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', value = {
         "CREATE TABLE t (a IPv4) ENGINE = Log | ENGINE = Log",
+        "CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(TABLE t)) LIFETIME(0) LAYOUT(FLAT) | ENGINE = Dictionary",
+        "DROP DICTIONARY IF EXISTS d | DROP DICTIONARY",
+        "DETACH DICTIONARY d | DICTIONARY",
         "CREATE TABLE t (a AggregateFunction(notInventedYet, UInt8)) ENGINE = Null | the function notInventedYet",
         "CREATE TABLE t (a UInt8, INDEX i a TYPE minmax) ENGINE = MergeTree ORDER BY a | INDEX",
         "CREATE TABLE t (a UInt8, CONSTRAINT c CHECK a) ENGINE = Null | CONSTRAINT",

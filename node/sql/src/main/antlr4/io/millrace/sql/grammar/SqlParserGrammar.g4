@@ -27,6 +27,7 @@ statement
     | insert # insertStatement
     | createDatabase # createDatabaseStatement
     | createTable # createTableStatement
+    | createDictionary # createDictionaryStatement
     | createView # createViewStatement
     | createMaterializedView # createMaterializedViewStatement
     | createNamedCollection # createNamedCollectionStatement
@@ -35,7 +36,7 @@ statement
     | DETACH entityKind ifExists? qualifiedName onCluster? PERMANENTLY? syncClause? # detach
     | ATTACH entityKind ifNotExists? qualifiedName onCluster? # attach
     | TRUNCATE TABLE? ifExists? qualifiedName onCluster? syncClause? # truncate
-    | RENAME TABLE? renamePair (COMMA renamePair)* onCluster? # rename
+    | RENAME (TABLE | DICTIONARY)? renamePair (COMMA renamePair)* onCluster? # rename
     | EXCHANGE TABLES qualifiedName AND qualifiedName onCluster? # exchange
     | UNDROP TABLE qualifiedName uuidClause? onCluster? # undrop
     | OPTIMIZE TABLE? qualifiedName onCluster? (PARTITION partition)? FINAL? deduplicate? # optimize
@@ -47,12 +48,12 @@ statement
     | SET settingList # set
     | SHOW FULL? TEMPORARY? TABLES ((FROM | IN) identifier)? showFilter? # showTables
     | SHOW DATABASES showFilter? # showDatabases
-    | SHOW CREATE (TABLE | VIEW | DATABASE)? qualifiedName # showCreate
+    | SHOW CREATE (TABLE | VIEW | DICTIONARY | DATABASE)? qualifiedName # showCreate
     | SHOW FULL? (COLUMNS | FIELDS) (FROM | IN) qualifiedName ((FROM | IN) identifier)? showFilter? # showColumns
     | SHOW subject=identifier (FROM | IN) qualifiedName ((FROM | IN) database=identifier)? (WHERE aliasedExpression)? # showIndexes
     | SHOW identifier showFilter? # showOther
     | (DESCRIBE | DESC) TABLE? tableItem # describe
-    | EXISTS TEMPORARY? (TABLE | VIEW | DATABASE)? qualifiedName # exists
+    | EXISTS TEMPORARY? (TABLE | VIEW | DICTIONARY | DATABASE)? qualifiedName # exists
     | EXPLAIN explainKind? settingList? statement # explain
     | KILL (QUERY | MUTATION) onCluster? WHERE aliasedExpression (SYNC | ASYNC | TEST)? # kill
     | CHECK TABLE qualifiedName partChoice? # checkTable
@@ -71,7 +72,7 @@ syncClause: SYNC | NO DELAY;
 
 uuidClause: UUID STRING;
 
-entityKind: TABLE | VIEW | MATERIALIZED VIEW | DATABASE;
+entityKind: TABLE | VIEW | MATERIALIZED VIEW | DICTIONARY | DATABASE;
 
 qualifiedName: namePart (DOT anyName)?;
 
@@ -119,6 +120,18 @@ createMaterializedView
     : CREATE MATERIALIZED VIEW ifNotExists? qualifiedName uuidClause? onCluster? refresh? (TO qualifiedName)? tableElements?
         (storageClause | POPULATE | EMPTY | definer)* AS selectUnion (COMMENT STRING)?
     ;
+
+createDictionary
+    : CREATE (OR REPLACE)? DICTIONARY ifNotExists? qualifiedName uuidClause? onCluster?
+        LPAREN dictionaryAttribute (COMMA dictionaryAttribute)* COMMA? RPAREN
+        PRIMARY KEY (columnName (COMMA columnName)* | LPAREN columnName (COMMA columnName)* RPAREN) dictionaryClause* (COMMENT STRING)?
+    ;
+
+dictionaryAttribute: columnName typeName (DEFAULT absent=expression)? (EXPRESSION computed=expression)? identifier*;
+
+dictionaryClause: anyIdentifier LPAREN dictionaryWord* RPAREN;
+
+dictionaryWord: dictionaryClause | anyIdentifier | STRING | NUMBER | EQUALS | COMMA;
 
 refresh: REFRESH (EVERY | AFTER) NUMBER identifier;
 
@@ -422,8 +435,7 @@ typeWord
     | INTERVAL_UNIT
     | ADD | ALTER | ASSUME | AST | ASYNC | ATTACH | BOTH | CAST | CHECK | CLEAR | CLUSTER | COLLECTION | COLUMN
     | COLUMNS | CONSTRAINT | CREATE | CUBE | DATABASE | DATABASES | DATE | DEDUPLICATE | DEFINER | DELAY
-    | DELETE | DESCRIBE | DETACH | DROP | EMPTY | ENGINE | ESTIMATE | EVERY | EXCHANGE | EXISTS | EXPLAIN
-    | EXTRACT | FIELDS | FOR | FUNCTION | GRANULARITY | ID | IF | INDEX | INSERT | INTERVAL | KEY | KILL
+    | DELETE | DESCRIBE | DETACH | DICTIONARY | DROP | EMPTY | ENGINE | ESTIMATE | EVERY | EXCHANGE | EXISTS | EXPLAIN | EXPRESSION | EXTRACT | FIELDS | FOR | FUNCTION | GRANULARITY | ID | IF | INDEX | INSERT | INTERVAL | KEY | KILL
     | LAST | LEADING | MATERIALIZE | MUTATION | NAMED | NO | OPTIMIZE | OUTER | OVERRIDABLE | PART | PARTITION | PERMANENTLY
     | PIPELINE | PLAN | POPULATE | PRECISION | PROJECTION | QUERY | RECOMPRESS | REFRESH | RENAME | ROLLUP | SECURITY | SETTING | SHOW
     | SIGNED | SQL | SUBSTRING | SYNC | SYNTAX | SYSTEM | TABLE | TABLES | TEMPORARY | TEST | TIMESTAMP | TO
@@ -442,8 +454,8 @@ implicitAlias: IDENTIFIER | BACKQUOTED | DOUBLE_QUOTED | freeWord;
 freeWord
     : INTERVAL_UNIT | ADD | AFTER | ALIAS | ALTER | ASSUME | AST | ASYNC | ATTACH | BOTH | CAST | CHECK | CLEAR | CLUSTER
     | CODEC | COLLECTION | COLUMN | COLUMNS | COMMENT | CONSTRAINT | CREATE | CUBE | DATABASE | DATABASES
-    | DATE | DEDUPLICATE | DEFAULT | DEFINER | DELAY | DELETE | DESCRIBE | DETACH | DROP | EMPTY | ENGINE
-    | EPHEMERAL | ESTIMATE | EVERY | EXCHANGE | EXISTS | EXPLAIN | EXTRACT | FIELDS | FIRST | FOR | FUNCTION
+    | DATE | DEDUPLICATE | DEFAULT | DEFINER | DELAY | DELETE | DESCRIBE | DETACH | DICTIONARY | DROP | EMPTY | ENGINE
+    | EPHEMERAL | ESTIMATE | EVERY | EXCHANGE | EXISTS | EXPLAIN | EXPRESSION | EXTRACT | FIELDS | FIRST | FOR | FUNCTION
     | GRANULARITY | ID | IF | INDEX | INSERT | INTERVAL | KEY | KILL | LAST | LEADING | MATERIALIZE | MATERIALIZED | MODIFY
     | MUTATION | NAMED | NO | OPTIMIZE | OUTER | OVERRIDABLE | PART | PARTITION | PERMANENTLY | PIPELINE | PLAN
     | POPULATE | PRECISION | PRIMARY | PROJECTION | QUERY | RECOMPRESS | REFRESH | REMOVE | RENAME | RESET | ROLLUP | SECURITY | SETTING

@@ -5,6 +5,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.AttachContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CheckTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateDatabaseContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateDatabaseStatementContext;
+import io.millrace.sql.grammar.SqlParserGrammar.CreateDictionaryStatementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateIndexContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateMaterializedViewContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateMaterializedViewStatementContext;
@@ -71,6 +72,8 @@ final class DdlReader {
         return switch (context) {
             case CreateDatabaseStatementContext create -> createDatabase(create.createDatabase());
             case CreateTableStatementContext create -> createTable(create.createTable());
+            case CreateDictionaryStatementContext create -> new DictionaryReader(tree).read(create.createDictionary(),
+                    uuid(create.createDictionary().uuidClause()), cluster(create.createDictionary().onCluster()));
             case CreateViewStatementContext create -> createView(create.createView());
             case CreateMaterializedViewStatementContext create ->
                 createMaterializedView(create.createMaterializedView());
@@ -141,6 +144,9 @@ final class DdlReader {
     }
 
     private static EntityKind kind(EntityKindContext context) {
+        if (context.DICTIONARY() != null) {
+            return EntityKind.DICTIONARY;
+        }
         return context.TABLE() != null ? EntityKind.TABLE
                 : context.DATABASE() != null ? EntityKind.DATABASE : EntityKind.VIEW;
     }

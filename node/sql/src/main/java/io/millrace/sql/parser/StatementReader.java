@@ -90,7 +90,8 @@ final class StatementReader {
             case CheckTableContext check -> ddl.checkTable(check);
             case ExistsContext exists -> new Statement.Exists(
                     exists.VIEW() != null ? EntityKind.VIEW
-                            : exists.DATABASE() != null ? EntityKind.DATABASE : EntityKind.TABLE,
+                            : exists.DATABASE() != null ? EntityKind.DATABASE
+                                    : exists.DICTIONARY() != null ? EntityKind.DICTIONARY : EntityKind.TABLE,
                     tree.name(exists.qualifiedName()), exists.TEMPORARY() != null);
             case ExplainContext explain -> new Statement.Explain(
                     explain.explainKind() == null ? ExplainKind.PLAN

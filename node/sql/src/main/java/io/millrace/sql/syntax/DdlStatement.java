@@ -35,6 +35,8 @@ public sealed interface DdlStatement extends Statement {
     }
 
     sealed interface CreateSource {
+        /** Makes the statement a CREATE DICTIONARY. */
+        record OfDictionary(DictionaryClauses clauses) implements CreateSource {}
 
         /** {@code AS other_table}: its columns, and its engine if none is written. */
         record OfTable(QualifiedName name) implements CreateSource {}

@@ -137,10 +137,19 @@ final class DdlText {
             case CREATE -> "CREATE ";
             case CREATE_OR_REPLACE -> "CREATE OR REPLACE ";
             case REPLACE -> "REPLACE ";
-        }).text(create.temporary() ? "TEMPORARY " : "").text("TABLE ");
+        }).text(create.temporary() ? "TEMPORARY " : "");
+        boolean isDictionary = create.as() instanceof CreateSource.OfDictionary;
+        out.text(isDictionary ? "DICTIONARY " : "TABLE ");
         head(create.ifNotExists(), create.name(), create.uuid(), create.cluster());
-        elements(create.definition());
+        if (!isDictionary) {
+            elements(create.definition());
+        }
         switch (create.as()) {
+            case CreateSource.OfDictionary dictionary -> {
+                dictionary.clauses().write(create, out);
+                comment(create.comment());
+                return;
+            }
             case CreateSource.OfTable table -> out.text(" AS ").text(SqlText.name(table.name()));
             case CreateSource.OfFunction function -> {
                 out.text(" AS ");
@@ -280,7 +289,9 @@ final class DdlText {
     }
 
     private void engine(Engine engine) {
-        out.line().text("ENGINE = ").text(SqlText.identifier(engine.name()));
+        out.line()
+                .text("ENGINE = ")
+                .text(engine.name().equals("Join") ? engine.name() : SqlText.identifier(engine.name()));
         if (engine.arguments() != null) {
             out.text("(");
             expressions.list(engine.arguments());

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 public final class SecretText {
     /** The name, and the content of the literal behind it, up to its end or the text's. Possessive: a text may be long. */
     private static final Pattern SECRET = Pattern
-            .compile("(?is)(kafka_sasl_password[`\"]?[\\s=]*+')((?:[^'\\\\]++|\\\\.|'')++)");
+            .compile("(?is)(kafka_sasl_password[`\"]?[\\s=]*+'|\\bpassword\\s++')((?:[^'\\\\]++|\\\\.|'')++)");
 
     private SecretText() {}
 

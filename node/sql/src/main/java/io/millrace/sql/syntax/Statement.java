@@ -120,6 +120,7 @@ public sealed interface Statement
 
     /** What DDL speaks about. A materialized view is a {@code VIEW} here, unless the statement says otherwise. */
     enum EntityKind {
+        DICTIONARY,
         TABLE, VIEW, DATABASE
     }
 

@@ -8,7 +8,8 @@ import io.millrace.values.error.UserException;
 import java.util.List;
 
 /** An engine that runs OPTIMIZE, UPDATE and DELETE by itself, on the statement's thread. */
-public sealed interface SmallEngine extends TableEngine permits BackedEngine, KeeperMapEngine, ForwardingEngine {
+public sealed interface SmallEngine extends TableEngine
+        permits BackedEngine, DictionaryEngine, KeeperMapEngine, ForwardingEngine {
     default void optimize(QueryContext context) {
         throw unsupported("OPTIMIZE");
     }

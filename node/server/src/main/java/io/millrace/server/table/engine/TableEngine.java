@@ -34,6 +34,7 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
             case MERGE_TREE -> new MergeTreeEngine(entry, services);
             case MEMORY -> new MemoryEngine(entry, services);
             case LOG, SET, JOIN, KEY_VALUE -> new BackedEngine(entry, services);
+            case DICTIONARY -> new DictionaryEngine(entry, services, resolver);
             case KEEPER_MAP -> new KeeperMapEngine(entry, services);
             case BUFFER, DISTRIBUTED -> new ForwardingEngine(entry, services, resolver);
             case NULL -> new NullEngine(entry, services);

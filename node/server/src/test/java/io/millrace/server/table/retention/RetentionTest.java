@@ -191,6 +191,25 @@ final class RetentionTest {
     }
 
     @Test
+    void aDictionaryIsLoadedAgainAfterItsLifetimeAndOutlastsAFailure() {
+        catalog = Catalogs.after("CREATE TABLE t (k UInt64, d DateTime) ENGINE = Log",
+                "CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(TABLE t WHERE 'NOT throwIf(k = 3)')) LIFETIME(MIN 100 MAX 100) LAYOUT(HASHED())")
+                .at(DdlLog.START);
+        tables.start(catalog);
+        String known = "sum(dictHas('default.d', k))";
+        insertAt(1);
+        assertThat(value(known)).isEqualTo("1");
+        insertAt(2);
+        nowSeconds = 100;
+        assertThat(value(known)).isEqualTo("1");
+        nowSeconds = 101;
+        assertThat(value(known)).isEqualTo("2");
+        insertAt(3, 4);
+        nowSeconds = 300;
+        assertThat(value(known)).isEqualTo("2");
+    }
+
+    @Test
     void anExpiredPartIsDroppedOnTimeWithoutBeingReadAgain() {
         create("", "TTL d + INTERVAL 10 DAY", ", ttl_only_drop_parts = 1");
         insertAt(100, 200);
