@@ -66,8 +66,7 @@ final class FinalScan implements BlockStream {
         this.snapshot = snapshot;
         this.deletes = deletes;
         this.context = context;
-        Schema stored = table.meaning().layout().schema();
-        this.schema = new Schema(request.columns().stream().map(name -> stored.field(stored.indexOf(name))).toList());
+        this.schema = new ScannedColumns(table.meaning().layout(), request.columns()).schema();
         Set<String> names = new LinkedHashSet<>(request.columns());
         rule.flag().ifPresent(flag -> names.add(flag.column()));
         this.shown = List.copyOf(names);
@@ -164,7 +163,7 @@ final class FinalScan implements BlockStream {
         private final Selection selection;
         private final boolean isForMerge;
         private final int pieces;
-        private final List<String> columns;
+        private final ScannedColumns columns;
         private final ReadRequest request;
         private int at;
         private int fromRow;
@@ -174,8 +173,8 @@ final class FinalScan implements BlockStream {
             this.selection = selection;
             this.isForMerge = isForMerge;
             this.pieces = pieces;
-            this.columns = isForMerge ? merged : shown;
-            this.request = table.readRequest(columns, List.of(selection.part()), GranulePruner.NONE);
+            this.columns = new ScannedColumns(table.meaning().layout(), isForMerge ? merged : shown);
+            this.request = table.readRequest(columns.stored(), List.of(selection.part()), GranulePruner.NONE);
         }
 
         @Override
@@ -203,12 +202,12 @@ final class FinalScan implements BlockStream {
                 // A copy, because a slice would keep the granule in memory.
                 block = block.gather(IntStream.range(fromRow, endRow).toArray(), endRow - fromRow);
             }
-            Block complete = deletes.apply(table.added().complete(block, selection.part().manifest(), columns),
+            Block complete = deletes.apply(table.added().complete(block, selection.part().manifest(), columns.stored()),
                     selection.part(), selection.granules()[at], fromRow);
             fromRow = endRow % rowCount;
             at += fromRow == 0 ? 1 : 0;
 
-            return new KeyedBlock(complete, isForMerge ? keys.sortKey(complete) : SortKey.NONE);
+            return new KeyedBlock(columns.complete(complete, selection.part().fact()), isForMerge ? keys.sortKey(complete) : SortKey.NONE);
         }
     }
 }

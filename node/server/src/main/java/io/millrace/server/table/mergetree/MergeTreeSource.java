@@ -36,6 +36,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition definition, TableReplica replica,
         AddedColumns added, Supplier<MergeTreeRows> keys, MergeTreeMutator mutator) implements TableSource {
+public MergeTreeSource {
+definition = ScannedColumns.withVirtual(definition);
+}
+
     @Override
     public Optional<Expression> samplingKey() {
         return meaning.samplingKey();
@@ -66,9 +70,10 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
             if (request.isFinal()) {
                 return new FinalScan(this, snapshot, deletes, request, context);
             }
-            ReadRequest read = readRequest(request.columns(), snapshot.parts(),
+            ScannedColumns columns = new ScannedColumns(meaning.layout(), request.columns());
+ReadRequest read = readRequest(columns.stored(), snapshot.parts(),
                     pruner);
-            return new Stream(snapshot, snapshot.scan(read), request.columns(), added, deletes, context);
+            return new Stream(snapshot, snapshot.scan(read), columns, added, deletes, context);
         } catch (RuntimeException | Error e) {
             snapshot.close();
             throw e;
@@ -130,27 +135,25 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
     private static final class Stream implements BlockStream {
         private final PartSnapshot snapshot;
         private final TableScan scan;
-        private final List<String> wanted;
+        private final ScannedColumns wanted;
         private final AddedColumns added;
         private final PendingDeletes deletes;
-        private final Schema schema;
         private final QueryContext context;
         private boolean isClosed;
 
-        Stream(PartSnapshot snapshot, TableScan scan, List<String> wanted, AddedColumns added, PendingDeletes deletes,
+        Stream(PartSnapshot snapshot, TableScan scan, ScannedColumns wanted, AddedColumns added, PendingDeletes deletes,
                 QueryContext context) {
             this.snapshot = snapshot;
             this.scan = scan;
             this.wanted = wanted;
             this.added = added;
             this.deletes = deletes;
-            this.schema = new Schema(scan.schema().fields().subList(0, wanted.size()));
             this.context = context;
         }
 
         @Override
         public Schema schema() {
-            return schema;
+            return wanted.schema();
         }
 
         @Override
@@ -158,10 +161,10 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
             context.checkRunning();
             for (Block block = scan.next(); block != null; block = scan.next()) {
                 context.addRead(block.rowCount(), block.sizeBytes());
-                Block left = deletes.apply(added.complete(block, scan.part().manifest(), wanted), scan.part(),
+                Block left = deletes.apply(added.complete(block, scan.part().manifest(), wanted.stored()), scan.part(),
                         scan.granule(), 0);
                 if (left.rowCount() > 0) {
-                    return left;
+                    return wanted.complete(left, scan.part().fact());
                 }
                 context.allowance().nextBatch();
             }
