@@ -340,11 +340,11 @@ public final class CuratorZnodes implements Znodes {
         return client.getZookeeperClient().getZooKeeper();
     }
 
-    private interface Read<T> {
+    interface Read<T> {
         T from(ZooKeeper zooKeeper) throws KeeperException, InterruptedException, ExecutionException, TimeoutException;
     }
 
-    private <T> T reading(String path, Read<T> read) {
+    <T> T reading(String path, Read<T> read) {
         Deadline deadline = Deadline.after(ticker, config.operationTimeout());
         while (true) {
             ZooKeeper zooKeeper = connected(path, deadline);
@@ -405,7 +405,7 @@ public final class CuratorZnodes implements Znodes {
         return new RetriableException("interrupted: " + path, e);
     }
 
-    private String path(String relative) {
+    String path(String relative) {
         return relative.equals("/") ? config.basePath() : config.basePath() + relative;
     }
 

@@ -23,6 +23,8 @@ public final class ConfigInForce implements Supplier<NodeConfig> {
             "interserver_http_credentials",
             "kafka",
             "logger",
+            "max_partition_size_to_drop",
+            "max_table_size_to_drop",
             "profiles",
             "ready_missing_parts",
             "shutdown_handover",

@@ -1,6 +1,8 @@
 package io.millrace.server.config;
 
+import io.millrace.sql.settings.KnownSettings;
 import io.millrace.storage.replica.ChoreLimits;
+import io.millrace.values.error.UserException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -34,6 +36,8 @@ public final class NodeConfigParser {
             "macros",
             "max_concurrent_queries",
             "max_connections",
+            "max_partition_size_to_drop",
+            "max_table_size_to_drop",
             "openSSL",
             "path",
             "profiles",
@@ -76,7 +80,7 @@ public final class NodeConfigParser {
                 TlsSection.parse(root),
                 macros,
                 root.child("kafka").orElse(ConfigNode.empty("kafka")),
-                users.defaultProfile(),
+                withDropLimits(root, users.defaultProfile()),
                 users.users(),
                 zone(root),
                 LoggerSection.parse(root),
@@ -86,6 +90,19 @@ public final class NodeConfigParser {
                 ddlTimeout(root),
                 PrometheusSection.parse(root),
                 test(root));
+    }
+
+    /** These keys give the defaults of the settings with the same names. */
+    private static Map<String, String> withDropLimits(ConfigNode root, Map<String, String> profile) {
+        Map<String, String> settings = new LinkedHashMap<>(profile);
+        for (String key : List.of("max_partition_size_to_drop", "max_table_size_to_drop")) {
+            try {
+                root.value(key).ifPresent(value -> settings.putIfAbsent(key, KnownSettings.get().check(key, value)));
+            } catch (UserException e) {
+                throw new ConfigException(key + " must be a number of bytes: " + e.getMessage(), e);
+            }
+        }
+        return settings;
     }
 
     private static String nodeName(ConfigNode root, Map<String, String> macros) {

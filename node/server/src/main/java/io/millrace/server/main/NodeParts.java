@@ -20,6 +20,7 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.MeasuredZnodes;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
+import io.millrace.coordination.zookeeper.ZooKeeperInspector;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.server.access.Authentication;
 import io.millrace.server.catalog.Catalog;
@@ -39,9 +40,11 @@ import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.meter.MeterList;
 import io.millrace.server.rpc.AdminServer;
 import io.millrace.server.statement.MergeStatements;
+import io.millrace.server.statement.PartitionStatements;
 import io.millrace.server.statement.ReplicaDrops;
 import io.millrace.server.statement.RetentionStatements;
 import io.millrace.server.statement.StatementRunner;
+import io.millrace.server.system.StorageFacts;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.definition.Macros;
@@ -57,6 +60,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.SizeLimit;
 import io.millrace.storage.merging.MergeLimits;
 import io.millrace.storage.merging.Merges;
+import io.millrace.storage.partition.Partitions;
 import io.millrace.storage.recovery.Recovery;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.Chores;
@@ -158,9 +162,11 @@ final class NodeParts {
         String unreachable = "ZooKeeper at " + zooKeeperServers + " cannot be used yet";
         // step 3
         queries.waitingFor("there is no connection to ZooKeeper at " + zooKeeperServers + " yet");
-        Znodes znodes = new MeasuredZnodes(CuratorZnodes.connect(
+        CuratorZnodes session = CuratorZnodes.connect(
                 ZooKeeperConnection.of(config, zooKeeperServers, OPERATION_TIMEOUT), ticker,
-                () -> isStopping.getAsBoolean() || Allowance.isCurrentOver()), ticker, InstantSource.system(), meters);
+                () -> isStopping.getAsBoolean() || Allowance.isCurrentOver());
+        ZooKeeperInspector inspector = new ZooKeeperInspector(session, zooKeeperServers, InstantSource.system());
+        Znodes znodes = new MeasuredZnodes(session, ticker, InstantSource.system(), meters);
         keep.accept(znodes);
         failpoints.reach(StartFailpoints.BEFORE_FENCE);
         WriterFence fence = patient.untilDone(unreachable,
@@ -199,7 +205,8 @@ final class NodeParts {
         LiveTables tables = tables(context, replicas, ledgers, MergeServices.of(merges, mergeLimits, level, meters),
                 retention);
         RunningNode running = new RunningNode(inForce, catalog, tables, replicas, members);
-        tables.systemTables(new SystemTables(running, meters, merges.history(), ticker));
+        tables.systemTables(new SystemTables(running, meters,
+                new StorageFacts(store, merges.history(), inspector, serverContexts()), ticker));
         KafkaGauges.showIn(meters, running, InstantSource.system());
         TableGauges.showIn(meters, running, ticker);
         AdminServer admin = AdminServer.start(config.listenHost(), config.rpcPort(),
@@ -244,7 +251,8 @@ final class NodeParts {
                 failpoints);
         failpoints.reach(StartFailpoints.AFTER_TABLES);
         MergeStatements mergeStatements = new MergeStatements(catalog, tables, merges, members);
-        RetentionStatements retentionStatements = new RetentionStatements(tables, merges, retention, members, ticker);
+        RetentionStatements retentionStatements = new RetentionStatements(tables, merges, retention,
+                new PartitionStatements(tables, merges, new Partitions(context), serverContexts()), members, ticker);
         StatementRunner statements = new StatementRunner(inForce, catalog, ddlService, tables,
                 new NodeCommands(inForce, catalog, replicas, mergeStatements, retentionStatements,
                         new ReplicaDrops(catalog::catalog, replicas, new Macros(config.macros()), znodes), ticker),

@@ -47,13 +47,16 @@ public final class RetentionStatements {
     private final LiveTables tables;
     private final Merges merges;
     private final Retention retention;
+    private final PartitionStatements partitions;
     private final Members members;
     private final Ticker ticker;
 
-    public RetentionStatements(LiveTables tables, Merges merges, Retention retention, Members members, Ticker ticker) {
+    public RetentionStatements(LiveTables tables, Merges merges, Retention retention, PartitionStatements partitions,
+            Members members, Ticker ticker) {
         this.tables = tables;
         this.merges = merges;
         this.retention = retention;
+        this.partitions = partitions;
         this.members = members;
         this.ticker = ticker;
     }
@@ -78,6 +81,7 @@ public final class RetentionStatements {
         TableEntry table = storing(catalog.require(name), catalog);
         if (table.kind().has(TableKind.Feature.REPLICA)) {
             requireOneShard(statement.cluster());
+            new DropLimits(tables, settings).checkTable(table);
             mergesOf(table).drops().dropPartition(Optional.empty(), "TRUNCATE", PATIENCE);
             awaitReplicas(table, false, alterSync(settings));
         } else if (table.kind() != TableKind.MATERIALIZED_VIEW) { // the rows of a view with TO are not its own
@@ -110,7 +114,8 @@ public final class RetentionStatements {
     }
 
     private static boolean changesParts(AlterAction action) {
-        return action instanceof AlterAction.DropPartition || action instanceof AlterAction.DropPart
+        return action instanceof AlterAction.OnPartition || action instanceof AlterAction.DropPartition
+                || action instanceof AlterAction.DropPart
                 || action instanceof AlterAction.MaterializeTtl;
     }
 
@@ -134,10 +139,15 @@ public final class RetentionStatements {
                     "Materialized view " + name + " writes to table " + target + ". Run the statement on that table");
         });
         requireOneShard(statement.cluster());
+        if (statement.actions().stream().anyMatch(PartitionStatements::isLocal)) {
+            requireOneNode(statement.cluster(), "A command on detached parts or backups");
+        }
         // All commands are checked before the first one deletes.
         List<Runnable> commands = statement.actions()
                 .stream()
-                .map(action -> prepare(action, table, settings, context))
+                .map(action -> action instanceof AlterAction.OnPartition on
+                        ? partitions.prepare(on.command(), table, catalog, settings, context)
+                        : prepare(action, table, settings, context))
                 .toList();
         commands.forEach(Runnable::run);
         awaitReplicas(table, false, alterSync(settings));
@@ -147,6 +157,7 @@ public final class RetentionStatements {
         return switch (action) {
             case AlterAction.DropPartition drop -> {
                 Optional<String> partition = partitionOf(table, drop.partition(), context);
+                new DropLimits(tables, settings).checkPartition(table, partition);
                 yield () -> mergesOf(table).drops().dropPartition(partition, "DROP PARTITION", PATIENCE);
             }
             case AlterAction.DropPart(String part) -> {
@@ -171,7 +182,7 @@ public final class RetentionStatements {
                 yield () -> materialize(table, partition, settings, context);
             }
             default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "DROP PARTITION, DROP PART and MATERIALIZE TTL are not supported together with other commands: send two statements");
+                    "Partition commands and MATERIALIZE TTL are not supported together with other commands: send two statements");
         };
     }
 

@@ -351,6 +351,7 @@ public final class StatementRunner implements QueryService {
         // IF NOT EXISTS leaves a table that is there alone, with its rows.
         boolean isThere = statement instanceof DdlStatement.CreateTable create && create.ifNotExists()
                 && catalog.catalog().entry(create.name().inDatabase(database)).isPresent();
+        new DropLimits(tables, settings).check(statement, catalog.catalog(), database);
         NestedColumns nested = new NestedColumns(catalog.catalog(), database, text(settings, NestedColumns.SETTING));
         ddl.execute(nested.flatten(TableArguments.qualify(statement, database)), database, timeout,
                 query -> columns(query, context));

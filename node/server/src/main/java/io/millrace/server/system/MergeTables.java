@@ -4,17 +4,18 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.storage.merge.MergeProgress;
-import io.millrace.storage.merging.MergeHistory;
 import io.millrace.storage.merging.RunningMerge;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.table.VisiblePart;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** {@code system.merges}: the merges that run on this node. */
 final class MergeTables {
     private MergeTables() {}
 
-    static RowTable merges(NodeFacts node, MergeHistory history, Ticker ticker) {
+    static RowTable merges(NodeFacts node, StorageFacts storage, Ticker ticker) {
         return new RowTable("merges", """
                 database String
                 table String
@@ -37,12 +38,16 @@ final class MergeTables {
                 memory_usage UInt64
                 merge_type String
                 merge_algorithm String
-                """, (sink, _) -> {
-            for (RunningMerge merge : history.running()) {
+                result_part_path String
+                columns_written UInt64
+                thread_id UInt64
+                """, (sink, scan) -> {
+            for (RunningMerge merge : storage.merges().running()) {
                 node.catalog()
                         .tables()
                         .filter(table -> table.uuid().equals(merge.tableId()))
-                        .forEach(table -> row(table, merge, sourcesOf(merge, node), ticker.nanoTime(), sink));
+                        .forEach(table -> row(table, merge, sourcesOf(merge, node),
+                                new PartitionValues(node, storage, table, scan), ticker.nanoTime(), sink));
             }
         });
     }
@@ -56,16 +61,25 @@ final class MergeTables {
                 .orElse(List.of());
     }
 
-    private static void row(TableEntry table, RunningMerge merge, List<VisiblePart> sources, long nowNs, RowSink sink) {
+    private static void row(TableEntry table, RunningMerge merge, List<VisiblePart> sources, PartitionValues partitions,
+            long nowNs, RowSink sink) {
         MergeProgress done = merge.progress();
+        boolean isMutation = merge.reason() == RunningMerge.Reason.MUTATION;
+        Optional<MergeProgress.Output> output = done.output();
+        List<Path> files = sources.stream().flatMap(part -> part.stored().file().stream()).toList();
+        String resultPath = output.filter(_ -> !files.isEmpty())
+                .map(result -> files.getFirst().resolveSibling(result.part() + ".sst").toString())
+                .orElse("");
         sink.row(table.database(), table.name().name(), (nowNs - merge.startedAtNs()) / 1e9,
                 Math.min(1, done.rowsRead() / (double) Math.max(1, merge.sourceRows())),
                 merge.sources().size(), merge.sources().stream().map(PartFact::name).toList(), merge.resultName(),
-                sources.stream().flatMap(part -> part.stored().file().stream()).toList(), merge.partition(),
-                PartTables.partitionText(merge.partition()), false,
-                merge.sourceBytes(), sources.stream().mapToLong(part -> part.stored().valueBytes()).sum(),
+                files, merge.partition(),
+                partitions.text(merge.partition()), isMutation, merge.sourceBytes(),
+                sources.stream().mapToLong(part -> part.stored().valueBytes()).sum(),
                 merge.sources().stream().mapToLong(part -> PartLayout.granuleCount(part.rowCount())).sum(),
                 done.bytesRead(), done.rowsRead(), done.bytesWritten(), done.rowsWritten(), done.memoryBytes(),
-                "Regular", "Horizontal");
+                isMutation ? "" : "Regular", isMutation ? "" : "Horizontal", resultPath,
+                output.map(MergeProgress.Output::columnCount).orElse(0),
+                output.map(MergeProgress.Output::threadId).orElse(0L));
     }
 }

@@ -45,7 +45,7 @@ final class PartColumnTable {
 
     private PartColumnTable() {}
 
-    static RowTable of(NodeFacts node) {
+    static RowTable of(NodeFacts node, StorageFacts storage) {
         return new RowTable("parts_columns", """
                 partition String
                 name String
@@ -83,7 +83,10 @@ final class PartColumnTable {
                 """,
                 (sink, scan) -> node.catalog()
                         .tables()
-                        .forEach(table -> forEach(node, table, each -> row(table, each, sink))));
+                        .forEach(table -> {
+                            PartitionValues partitions = new PartitionValues(node, storage, table, scan);
+                            forEach(node, table, each -> row(table, each, partitions, sink));
+                        }));
     }
 
     /** By column id. */
@@ -129,11 +132,11 @@ final class PartColumnTable {
         return found;
     }
 
-    private static void row(TableEntry table, PartColumn each, RowSink sink) {
+    private static void row(TableEntry table, PartColumn each, PartitionValues partitions, RowSink sink) {
         VisiblePart part = each.part();
         PartFact fact = part.fact();
         DdlStatement.ColumnDefinition written = each.column().written();
-        sink.row(PartTables.partitionText(fact.tablePartition()), part.name(),
+        sink.row(partitions.text(part), part.name(),
                 new UUID(fact.partId().high(), fact.partId().low()), "SST", 1, PartLayout.granuleCount(fact.rowCount()),
                 fact.rowCount(), fact.sizeBytes(), fact.sizeBytes(), part.stored().valueBytes(),
                 Instant.ofEpochMilli(part.changedAtMs()), fact.tablePartition(), fact.minBlock(), fact.maxBlock(),

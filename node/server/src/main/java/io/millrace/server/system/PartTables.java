@@ -2,27 +2,35 @@ package io.millrace.server.system;
 
 import io.millrace.coordination.log.PartFact;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.storage.folder.Backups;
+import io.millrace.storage.folder.DetachedParts;
+import io.millrace.storage.folder.PartFolder;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.store.PartEvents;
 import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.PartSnapshot;
-import io.millrace.storage.table.PartitionIds;
+import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.table.VisiblePart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code system.parts}: the parts that queries read on this node. {@code system.detached_parts}: damaged files that are kept. */
+/** {@code system.parts}: the parts on this node. {@code system.detached_parts}: detached parts, and damaged files that are kept. */
 final class PartTables {
     private static final Logger LOG = LoggerFactory.getLogger(PartTables.class);
 
     private PartTables() {}
 
-    static RowTable parts(NodeFacts node) {
+    static RowTable parts(NodeFacts node, StorageFacts storage) {
         return new RowTable("parts", """
                 partition String
                 name String
@@ -49,17 +57,34 @@ final class PartTables {
                 primary_key_bytes_in_memory UInt64
                 data_version UInt64
                 disk_name String
+                min_date Date
+                max_date Date
+                min_time DateTime
+                max_time DateTime
+                remove_time DateTime
+                refcount UInt32
+                is_frozen UInt8
+                visible UInt8
+                files UInt64
+                marks_bytes UInt64
+                primary_key_size UInt64
+                primary_key_bytes_in_memory_allocated UInt64
                 bytes UInt64 ALIAS bytes_on_disk
+                marks_size UInt64 ALIAS marks_bytes
                 part_name String ALIAS name
                 """, (sink, scan) -> node.catalog().tables().forEach(t -> {
             Optional<TableReplica> replica = node.replica(t.uuid());
             if (replica.isPresent() && !t.isDetached()) {
-                partsOf(t, replica.get(), sink);
+                Set<String> frozen = scan.request().columns().contains("is_frozen")
+                        ? new Backups(storage.files(), t.uuid()).partNames()
+                        : Set.of();
+                new PartRows(t, new PartitionValues(node, storage, t, scan), frozen, sink)
+                        .addAll(replica.get().storage(), storage.store().events());
             }
         }));
     }
 
-    static RowTable detachedParts(NodeFacts node) {
+    static RowTable detachedParts(NodeFacts node, StorageFacts storage) {
         return new RowTable("detached_parts", """
                 database String
                 table String
@@ -75,10 +100,24 @@ final class PartTables {
                 level Nullable(UInt32)
                 """, (sink, scan) -> node.catalog()
                 .tables()
-                .forEach(t -> node.replica(t.uuid()).ifPresent(replica -> detachedPartsOf(t, replica, sink))));
+                .forEach(t -> node.replica(t.uuid()).ifPresent(replica -> {
+                    foldersOf(t, new DetachedParts(storage.files(), t.uuid()), sink);
+                    damagedPartsOf(t, replica, sink);
+                })));
     }
 
-    private static void detachedPartsOf(TableEntry t, TableReplica replica, RowSink sink) {
+    private static void foldersOf(TableEntry table, DetachedParts detached, RowSink sink) {
+        BiConsumer<PartFolder, String> add = (part, reason) -> sink.row(table.database(), table.name().name(),
+                part.partition(), part.name(), part.sizeBytes(),
+                Instant.ofEpochMilli(part.path().toFile().lastModified()), "default", part.path(), reason,
+                part.minBlock(), part.maxBlock(), part.level());
+        detached.list().forEach(part -> add.accept(part, ""));
+        for (DetachedParts.Stage stage : DetachedParts.Stage.values()) {
+            detached.list(stage).forEach(part -> add.accept(part, stage.word()));
+        }
+    }
+
+    private static void damagedPartsOf(TableEntry t, TableReplica replica, RowSink sink) {
         for (PartRecord part : replica.storage().partSet()) {
             replica.storage().damaged().file(part.partId()).ifPresent(file -> {
                 PartFact f = part.fact();
@@ -93,25 +132,40 @@ final class PartTables {
         }
     }
 
-    static String partitionText(String id) {
-        return id.equals(PartitionIds.ALL) ? "tuple()" : id;
-    }
-
-    private static void partsOf(TableEntry t, TableReplica replica, RowSink sink) {
-        try (PartSnapshot snapshot = replica.storage().snapshot()) {
-            for (VisiblePart part : snapshot.parts()) {
-                PartFact f = part.fact();
-                sink.row(partitionText(f.tablePartition()), part.name(),
-                        new java.util.UUID(f.partId().high(), f.partId().low()), "SST", 1,
-                        PartLayout.granuleCount(f.rowCount()),
-                        f.rowCount(), f.sizeBytes(), Instant.ofEpochMilli(part.changedAtMs()), f.tablePartition(),
-                        f.minBlock(),
-                        f.maxBlock(), f.level(), t.database(), t.name().name(), t.engineName(),
-                        part.stored().file().map(Path::toString).orElse(""),
-                        f.fileChecksum(), f.contentChecksum().toString(), part.origin(), f.sizeBytes(),
-                        part.stored().valueBytes(),
-                        part.stored().markBytes(), f.minBlock(), "default");
+    private record PartRows(TableEntry table, PartitionValues partitions, Set<String> frozen, RowSink sink) {
+        /** Inactive parts come first: one that leaves the table in between is then left out, not listed twice. */
+        void addAll(TableStorage storage, PartEvents events) {
+            for (PartEvents.Outdated part : events.outdated(table.uuid())) {
+                if (!part.stored().isDamaged() && part.stored().tryRetain()) {
+                    try {
+                        PartRecord was = part.record();
+                        add(new VisiblePart(part.stored(), was.fact(), was.origin(), was.changedAtMs()), false,
+                                part.sinceMs());
+                    } finally {
+                        part.stored().release();
+                    }
+                }
             }
+            try (PartSnapshot snapshot = storage.snapshot()) {
+                snapshot.parts().forEach(part -> add(part, true, 0));
+            }
+        }
+
+        private void add(VisiblePart part, boolean isActive, long removedAtMs) {
+            PartFact f = part.fact();
+            StoredPart stored = part.stored();
+            PartitionValues.Range range = partitions.range(part);
+            int otherReferences = stored.referenceCount() - 1;
+            sink.row(partitions.text(part), part.name(), new UUID(f.partId().high(), f.partId().low()), "SST", isActive,
+                    PartLayout.granuleCount(f.rowCount()), f.rowCount(), f.sizeBytes(),
+                    Instant.ofEpochMilli(part.changedAtMs()), f.tablePartition(), f.minBlock(), f.maxBlock(), f.level(),
+                    table.database(), table.name().name(), table.engineName(),
+                    stored.file().map(Path::toString).orElse(""), f.fileChecksum(), f.contentChecksum().toString(),
+                    part.origin(), f.sizeBytes(), stored.valueBytes(), stored.markBytes(),
+                    Math.max(f.minBlock(), f.dataVersion()), "default", range.minDate(), range.maxDate(),
+                    range.minTime(), range.maxTime(), Instant.ofEpochMilli(removedAtMs), otherReferences,
+                    frozen.contains(part.name()), isActive, 1, stored.markBytes(), stored.markBytes(),
+                    stored.markBytes());
         }
     }
 }

@@ -3,7 +3,6 @@ package io.millrace.server.system;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.server.meter.MeterList;
 import io.millrace.sql.table.TableSource;
-import io.millrace.storage.merging.MergeHistory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -17,12 +16,14 @@ public final class SystemTables {
 
     private final Map<String, TableSource> byName = new TreeMap<>();
 
-    public SystemTables(NodeFacts node, MeterList meters, MergeHistory merges, Ticker ticker) {
+    public SystemTables(NodeFacts node, MeterList meters, StorageFacts storage, Ticker ticker) {
         List<RowTable> tables = new ArrayList<>(MeterTables.of(meters));
         tables.addAll(List.of(CatalogTables.databases(node), CatalogTables.tables(node),
-                CatalogTables.columns(node), PartColumnTable.of(node),
-                PartTables.parts(node), MergeTables.merges(node, merges, ticker),
-                MutationTables.mutations(node, merges), PartTables.detachedParts(node),
+                CatalogTables.columns(node), PartColumnTable.of(node, storage),
+                PartTables.parts(node, storage), PartLogTable.of(node, storage),
+                MergeTables.merges(node, storage, ticker),
+                MutationTables.mutations(node, storage.merges()), PartTables.detachedParts(node, storage),
+                ZooKeeperTables.znodes(storage.zooKeeper()), ZooKeeperTables.connection(storage.zooKeeper()),
                 ReplicaTables.replicas(node),
                 ReplicaTables.replicationQueue(node),
                 ReplicaTables.clusters(node), KafkaTables.consumers(node), IndexTables.indexes(node),

@@ -123,7 +123,7 @@ final class MergesIT {
                 assertThat(reader.get()).hasSize(INSERTS);
             }
         }
-        String parts = "SELECT name, hash_of_all_files FROM system.parts WHERE table = 't' ORDER BY name";
+        String parts = "SELECT name, hash_of_all_files FROM system.parts WHERE active AND table = 't' ORDER BY name";
         assertThat(ask(first, parts)).isEqualTo(ask(second, parts)).hasLineCount(2);
         run(first, "DETACH TABLE t", "ATTACH TABLE t", "OPTIMIZE TABLE t FINAL");
         assertThat(ask(first, "SELECT countIf(twice = id * 2) FROM t")).isEqualTo(String.valueOf(INSERTS));
@@ -138,7 +138,7 @@ final class MergesIT {
                 run(node, "ALTER TABLE t ADD COLUMN twice UInt32 DEFAULT id * 2");
             }
         }
-        await(first, "SELECT count() < 25, sum(rows) FROM system.parts WHERE table = 't'", "1\t" + INSERTS);
+        await(first, "SELECT count() < 25, sum(rows) FROM system.parts WHERE active AND table = 't'", "1\t" + INSERTS);
         run(second, "OPTIMIZE TABLE t FINAL");
         run(first, "SYSTEM SYNC REPLICA t");
     }
@@ -183,7 +183,8 @@ final class MergesIT {
             run(first, "SYSTEM STOP MERGES slow");
             assertThat(optimize.get()).contains("Code: 236");
         }
-        assertThat(ask(first, "SELECT level, rows FROM system.parts WHERE table = 'slow'")).isEqualTo("0\t1000000");
+        assertThat(ask(first, "SELECT level, rows FROM system.parts WHERE active AND table = 'slow'"))
+                .isEqualTo("0\t1000000");
         assertThat(ask(first, "SELECT count() FROM system.merges WHERE table = 'slow'")).isEqualTo("0");
     }
 }

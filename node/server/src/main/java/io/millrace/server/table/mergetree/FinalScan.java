@@ -207,7 +207,8 @@ final class FinalScan implements BlockStream {
             fromRow = endRow % rowCount;
             at += fromRow == 0 ? 1 : 0;
 
-            return new KeyedBlock(columns.complete(complete, selection.part().fact()), isForMerge ? keys.sortKey(complete) : SortKey.NONE);
+            return new KeyedBlock(columns.complete(complete, selection.part().fact()),
+                    isForMerge ? keys.sortKey(complete) : SortKey.NONE);
         }
     }
 }

@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition definition, TableReplica replica,
         AddedColumns added, Supplier<MergeTreeRows> keys, MergeTreeMutator mutator) implements TableSource {
-public MergeTreeSource {
-definition = ScannedColumns.withVirtual(definition);
-}
+    public MergeTreeSource {
+        definition = ScannedColumns.withVirtual(definition);
+    }
 
     @Override
     public Optional<Expression> samplingKey() {
@@ -71,7 +71,7 @@ definition = ScannedColumns.withVirtual(definition);
                 return new FinalScan(this, snapshot, deletes, request, context);
             }
             ScannedColumns columns = new ScannedColumns(meaning.layout(), request.columns());
-ReadRequest read = readRequest(columns.stored(), snapshot.parts(),
+            ReadRequest read = readRequest(columns.stored(), snapshot.parts(),
                     pruner);
             return new Stream(snapshot, snapshot.scan(read), columns, added, deletes, context);
         } catch (RuntimeException | Error e) {

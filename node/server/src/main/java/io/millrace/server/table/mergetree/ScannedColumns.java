@@ -27,13 +27,19 @@ final class ScannedColumns {
     ScannedColumns(TableLayout layout, List<String> wanted) {
         Schema all = layout.schema();
         this.stored = wanted.stream().filter(name -> all.indexOf(name) >= 0).toList();
-        this.schema = new Schema(wanted.stream().map(name -> all.indexOf(name) >= 0 ? all.field(all.indexOf(name)) : new Field(name, TEXT)).toList());
+        this.schema = new Schema(wanted.stream()
+                .map(name -> all.indexOf(name) >= 0 ? all.field(all.indexOf(name)) : new Field(name, TEXT))
+                .toList());
     }
 
     /** Only for scans: a materialized view gets its rows before they are in a part. */
     static TableDefinition withVirtual(TableDefinition table) {
-        List<Field> virtual = Stream.of(PART, "_partition_id").filter(name -> table.column(name).isEmpty()).map(name -> new Field(name, TEXT)).toList();
-        return new TableDefinition(table.database(), table.name(), table.uuid(), table.engine(), table.columns(), virtual, table.sortingKey(), table.primaryKey(), table.partitionKey());
+        List<Field> virtual = Stream.of(PART, "_partition_id")
+                .filter(name -> table.column(name).isEmpty())
+                .map(name -> new Field(name, TEXT))
+                .toList();
+        return new TableDefinition(table.database(), table.name(), table.uuid(), table.engine(), table.columns(),
+                virtual, table.sortingKey(), table.primaryKey(), table.partitionKey());
     }
 
     List<String> stored() {
@@ -52,7 +58,8 @@ final class ScannedColumns {
         List<Column> columns = new ArrayList<>();
         for (Field field : schema.fields()) {
             String name = field.name();
-            columns.add(stored.contains(name) ? rows.column(name) : repeated(name.equals(PART) ? part.name() : part.tablePartition(), rows.rowCount()));
+            columns.add(stored.contains(name) ? rows.column(name)
+                    : repeated(name.equals(PART) ? part.name() : part.tablePartition(), rows.rowCount()));
         }
         return new Block(schema, columns, rows.rowCount());
     }
