@@ -38,6 +38,10 @@ class CellsIT {
               store_quota_bytes: %d
             kafka:
               max_poll_interval_ms: 8000
+            # Cells check that a dropped table leaves no files.
+            profiles:
+              default:
+                database_atomic_wait_for_drop_and_detach_synchronously: 1
             """.formatted(OperationCells.KEPT_ENTRIES, OperationCells.MAX_HASHES, OperationCells.QUOTA_BYTES);
 
     private final List<String> failures = new ArrayList<>();

@@ -19,6 +19,9 @@ import io.millrace.server.catalog.CatalogMachine;
 import io.millrace.server.catalog.CatalogStep;
 import io.millrace.server.catalog.ColumnTypes;
 import io.millrace.server.catalog.Completion;
+import io.millrace.server.catalog.DroppedTable;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.catalog.TableNames;
 import io.millrace.sql.analysis.CompositeSyntax;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
@@ -28,6 +31,7 @@ import io.millrace.sql.syntax.TypeName;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,6 +41,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -50,6 +55,8 @@ public final class DdlService {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
     /** Of an ALTER that others keep overtaking. */
     private static final int MAX_TRIES = 10;
+    private static final Duration KEEP_DROPPED = Duration.ofMinutes(8);
+    private static final Duration FREE_TIMEOUT = Duration.ofSeconds(10);
 
     private final String node;
     private final DdlLog log;
@@ -111,15 +118,64 @@ public final class DdlService {
         Set<CompositeSyntax> syntax = CompositeSyntax.usedDuring(() -> host.check(catalog, step));
         int formatLevel = Math.max(level.require(complete, types(columnsOf), syntax), level.require(step));
         StatementTerms terms = formatLevel >= FormatLevel.FOURTH ? StatementTerms.of(catalog, complete)
-                : StatementTerms.NONE;
+                : optionalTerms(catalog, complete, step);
         // step 2
         Deadline deadline = Deadline.after(ticker, timeout);
-        long index = append(SqlText.format(complete), terms, formatLevel, deadline);
+        if (!(complete instanceof DdlStatement.Undrop)) {
+            free(dropped -> step.effects()
+                    .stream()
+                    .anyMatch(effect -> effect instanceof CatalogStep.Effect.Appeared(TableEntry table)
+                            && host.sharePlace(table, dropped.table())),
+                    deadline);
+        }
+        long index = append(SqlText.format(complete), terms,
+                terms.attributes().isEmpty() ? formatLevel : Math.max(formatLevel, FormatLevel.FOURTH), deadline);
         failpoints.reach(DdlFailpoints.AFTER_APPEND);
         applier.wake();
         // step 5
         awaitResults(index, deadline, timeout);
         return complete;
+    }
+
+    /** DROP and RENAME go without these while a node of an older release is left. */
+    private StatementTerms optionalTerms(Catalog catalog, DdlStatement statement, CatalogStep step) {
+        StatementTerms wanted = switch (statement) {
+            case DdlStatement.Drop drop when !drop.sync() && drop.kind() != DdlStatement.EntityKind.DATABASE
+                    && !step.effects().isEmpty() ->
+                StatementTerms.keepingUntil(Instant.now().plus(KEEP_DROPPED).toEpochMilli());
+            case DdlStatement.Rename rename when !TableNames.withFixedPaths(catalog, rename).equals(catalog) ->
+                StatementTerms.FIXING_PATHS;
+            default -> StatementTerms.NONE;
+        };
+        return !wanted.attributes().isEmpty() && hasLevel(FormatLevel.FOURTH) ? wanted : StatementTerms.NONE;
+    }
+
+    /** Whether all nodes have a format level. */
+    public boolean hasLevel(int formatLevel) {
+        return level.behind(formatLevel).isEmpty();
+    }
+
+    /** Has every node delete the dropped tables whose time is over. Does not wait for them; harmless to repeat. */
+    public void freeExpired(Instant now) {
+        try {
+            free(dropped -> dropped.keptUntilMs() <= now.toEpochMilli(), Deadline.after(ticker, FREE_TIMEOUT));
+        } catch (UserException e) {
+            LOG.info("Deleting dropped tables is postponed: {}", e.getMessage());
+        }
+    }
+
+    private void free(Predicate<DroppedTable> isChosen, Deadline deadline) {
+        List<TableEntry> tables = holder.catalog()
+                .dropped()
+                .stream()
+                .filter(isChosen)
+                .map(DroppedTable::table)
+                .toList();
+        if (!tables.isEmpty()) {
+            DdlStatement drop = new DdlStatement.Drop(DdlStatement.EntityKind.TABLE, false, true,
+                    tables.stream().map(TableEntry::name).toList(), null, true);
+            append(SqlText.format(drop), StatementTerms.freeing(tables), FormatLevel.FOURTH, deadline);
+        }
     }
 
     private ColumnTypes types(Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf) {

@@ -55,20 +55,24 @@ final class LevelCheck {
         if (feature.isEmpty()) {
             return FormatLevel.FIRST;
         }
-        List<NodeBehind> behind;
-        try {
-            behind = cluster.behind(feature.get().formatLevel());
-        } catch (RetriableException e) {
-            throw new UserException(ErrorCode.KEEPER_EXCEPTION,
-                    "ZooKeeper cannot be reached, so the statement was not run on any node. It may be sent again. Cause: "
-                            + e.getMessage(),
-                    e);
-        }
+        List<NodeBehind> behind = behind(feature.get().formatLevel());
         if (!behind.isEmpty()) {
             throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, feature.get().name()
                     + " can be used as soon as all nodes of the cluster understand it. These have to be upgraded first: "
                     + behind.stream().map(NodeBehind::toString).collect(Collectors.joining(", ")));
         }
         return feature.get().formatLevel();
+    }
+
+    /** @throws UserException KEEPER_EXCEPTION (999) */
+    List<NodeBehind> behind(int formatLevel) {
+        try {
+            return cluster.behind(formatLevel);
+        } catch (RetriableException e) {
+            throw new UserException(ErrorCode.KEEPER_EXCEPTION,
+                    "ZooKeeper cannot be reached, so the statement was not run on any node. It may be sent again. Cause: "
+                            + e.getMessage(),
+                    e);
+        }
     }
 }

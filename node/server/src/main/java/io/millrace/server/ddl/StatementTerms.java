@@ -3,22 +3,33 @@ package io.millrace.server.ddl;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.CatalogMachine;
 import io.millrace.server.catalog.CatalogStep;
+import io.millrace.server.catalog.DroppedTables;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.catalog.TableNames;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * What a logged statement means beyond its text: its attributes. Only statements of format level 4 have some. Pure.
  *
  * <pre>
  * expects      ALTER: the table and schema version that it was checked against
+ * keepUntilMs  DROP: the tables are kept for UNDROP
+ * frees        DROP: deletes the kept tables with these UUIDs, and never a table that has one of the names now
+ * fixesPaths   RENAME: {database} and {table} in ZooKeeper paths are replaced with the old names
  * </pre>
  */
 record StatementTerms(Map<String, String> attributes) {
     static final StatementTerms NONE = new StatementTerms(Map.of());
     private static final String EXPECTS = "expects";
+    private static final String KEEP_UNTIL = "keepUntilMs";
+    private static final String FREES = "frees";
+    private static final String FIXES_PATHS = "fixesPaths";
+    static final StatementTerms FIXING_PATHS = new StatementTerms(Map.of(FIXES_PATHS, "1"));
 
     StatementTerms {
         attributes = Map.copyOf(attributes);
@@ -39,11 +50,29 @@ record StatementTerms(Map<String, String> attributes) {
             throw new UserException(ErrorCode.CANNOT_ASSIGN_ALTER, "Table " + alter.name()
                     + " was changed by another statement at the same time. Nothing was done; send this one again");
         }
-        return CatalogMachine.apply(catalog, statement);
+        String freed = attributes.get(FREES);
+        if (freed != null) {
+            return DroppedTables.free(catalog, table -> freed.contains(table.uuid().toString()));
+        }
+        CatalogStep step = CatalogMachine
+                .apply(attributes.containsKey(FIXES_PATHS) && statement instanceof DdlStatement.Rename rename
+                        ? TableNames.withFixedPaths(catalog, rename)
+                        : catalog, statement);
+        String until = attributes.get(KEEP_UNTIL);
+        return until == null ? step : DroppedTables.keep(step, Long.parseLong(until));
     }
 
     private static String version(Catalog catalog, DdlStatement.AlterTable alter) {
         TableEntry table = catalog.require(alter.name());
         return table.uuid() + "/" + table.schemaVersion();
+    }
+
+    static StatementTerms keepingUntil(long timeMs) {
+        return new StatementTerms(Map.of(KEEP_UNTIL, Long.toString(timeMs)));
+    }
+
+    static StatementTerms freeing(List<TableEntry> dropped) {
+        return new StatementTerms(
+                Map.of(FREES, dropped.stream().map(table -> table.uuid().toString()).collect(Collectors.joining(","))));
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.server.ddl;
 
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.CatalogStep;
+import io.millrace.server.catalog.TableEntry;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.TypeName;
@@ -28,4 +29,9 @@ public interface TableHost {
 
     /** Makes tables follow a configuration that was read again. One that cannot stays as it is, and says so in the log. */
     void followConfiguration();
+
+    /** Whether one table would use the place of the other in ZooKeeper. Any thread. */
+    default boolean sharePlace(TableEntry one, TableEntry other) {
+        return one.uuid().equals(other.uuid());
+    }
 }

@@ -113,7 +113,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         for (Effect effect : step.effects()) {
             switch (effect) {
                 case Effect.Appeared e -> checkTable(e.table(), step.next(),
-                        before.entry(e.table().name()).filter(t -> t.uuid().equals(e.table().uuid())));
+                        before.earlier(e.table()));
                 case Effect.Altered e -> {
                     checkTable(e.after(), step.next(), Optional.of(e.before()));
                     new AlterCheck(e.before(), e.after(), services, this).run(before, step.next(),
@@ -130,6 +130,16 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
                 }
             }
         }
+    }
+
+    @Override
+    public boolean sharePlace(TableEntry one, TableEntry other) {
+        List<String> paths = Stream.of(one, other)
+                .flatMap(table -> MergeTreeDefinition.path(table, services.macros()).stream())
+                .map(path -> path.path() + "/")
+                .sorted()
+                .toList();
+        return one.uuid().equals(other.uuid()) || (paths.size() == 2 && paths.getLast().startsWith(paths.getFirst()));
     }
 
     private void checkTable(TableEntry entry, Catalog after, Optional<TableEntry> before) {

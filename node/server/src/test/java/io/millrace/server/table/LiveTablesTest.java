@@ -26,6 +26,7 @@ import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.CatalogMachine;
 import io.millrace.server.catalog.CatalogStep;
 import io.millrace.server.catalog.Catalogs;
+import io.millrace.server.catalog.DroppedTables;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.ddl.CurrentCatalog;
 import io.millrace.server.meter.MeterList;
@@ -212,6 +213,23 @@ final class LiveTablesTest {
             run.tables.start(catalog);
             assertThat(run.replicas.all()).extracting(TableReplica::tableId)
                     .containsExactlyInAnyOrder(b.uuid(), Catalogs.table(catalog, "a").uuid());
+        }
+    }
+
+    @Test
+    void aClosedTableLosesItsPartsWhenItIsDropped() {
+        Catalog catalog = Catalogs.after("CREATE TABLE default.a (x UInt64) ENGINE = MergeTree ORDER BY x");
+        TableEntry table = Catalogs.table(catalog, "a");
+        try (Run run = new Run()) {
+            run.tables.start(catalog);
+            run.tables.writer(table, new TableWriter.Options(false, "", 0, false, TIMEOUT))
+                    .write(TableFixture.row(Map.of("x", 1L)), null);
+            CatalogStep kept = DroppedTables.keep(CatalogMachine.apply(catalog, Catalogs.parse("DROP TABLE default.a")),
+                    0);
+            run.tables.follow(kept);
+            assertThat(run.store.records(table.uuid())).hasSize(1);
+            run.tables.follow(DroppedTables.free(kept.next(), _ -> true));
+            assertThat(run.store.records(table.uuid())).isEmpty();
         }
     }
 

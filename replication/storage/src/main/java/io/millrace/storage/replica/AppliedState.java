@@ -5,11 +5,14 @@ import io.millrace.coordination.thread.Bell;
 import io.millrace.storage.store.MetaSpace;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartStore;
+import io.millrace.storage.store.StoreBatch;
+import io.millrace.storage.table.ClosedTables;
 import io.millrace.storage.table.PartSetChange;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.transfer.TableState;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * What a replica has applied: part set and progress, durable and changed together. The replica's owner thread
@@ -80,6 +83,11 @@ final class AppliedState {
     /** The table is dropped: its progress goes. */
     void delete() {
         space.delete(key());
+    }
+
+    /** The same for a table that is not open, with its parts. */
+    static void deleteClosed(PartStore store, UUID tableId) {
+        ClosedTables.delete(store, tableId, new StoreBatch().delete(store.space(SPACE), tableId.toString()));
     }
 
     private String key() {

@@ -148,6 +148,8 @@ public final class Replicas implements AutoCloseable {
         Running running = tables.remove(tableId);
         if (running != null) {
             running.stop(true);
+        } else {
+            AppliedState.deleteClosed(context.store(), tableId);
         }
         windows.remove(tableId);
         finishDrops();

@@ -42,7 +42,7 @@ public final class TableStorage implements AutoCloseable {
     private static final SecureRandom RANDOM = new SecureRandom();
     /** Stands for the mutations where a table partition is expected. It is not the id of any. */
     public static final String MUTATIONS = "_mutations";
-    private static final String MUTATION_SPACE = "mutations";
+    static final String MUTATION_SPACE = "mutations";
 
     private final PartStore store;
     private final UUID tableId;
