@@ -49,8 +49,9 @@ public final class CompiledMutation {
     }
 
     private Step compile(MutationProgram.Step step, QueryContext context) {
-        Expression holds = Expression.FunctionCall.of("if", step.where(), Literal.IntegerLiteral.of(1),
-                Literal.IntegerLiteral.of(0));
+        Expression zero = Literal.IntegerLiteral.of(0);
+        Expression holds = Expression.FunctionCall.of("ifNull",
+                Expression.FunctionCall.of("notEquals", step.where(), zero), zero);
         CompiledExpressions condition = CompiledExpressions.compileOnce(List.of(holds), List.of(NumberType.UINT8),
                 program.schema(), context, program.constants());
         List<Stage> stages = new ArrayList<>();
