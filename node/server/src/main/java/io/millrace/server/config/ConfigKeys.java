@@ -38,6 +38,7 @@ public final class ConfigKeys {
                         .forEach(found::add);
             }
         }
+        found.addAll(MergeSection.parse(root).withoutEffect());
         return new ArrayList<>(found);
     }
 

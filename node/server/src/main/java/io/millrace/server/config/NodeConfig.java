@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param availability when they are to use this node
  * @param ddlTimeout how long DDL waits for the other nodes by default
  * @param prometheus the port for Prometheus alone, if there is one
+ * @param merges threads and default settings of merges
  * @param test what only tests of the built distribution ask for
  */
 public record NodeConfig(
@@ -59,6 +60,7 @@ public record NodeConfig(
         long blockCacheBytes,
         Duration ddlTimeout,
         Optional<PrometheusSection> prometheus,
+        MergeSection merges,
         Test test) {
     public NodeConfig {
         macros = Map.copyOf(macros);
@@ -91,6 +93,7 @@ public record NodeConfig(
                 blockCacheBytes,
                 ddlTimeout,
                 prometheus,
+                merges,
                 test);
     }
 

@@ -18,6 +18,7 @@ import java.util.Set;
 /** Turns a configuration tree into a {@link NodeConfig}; every key is either understood or refused by name. */
 public final class NodeConfigParser {
     private static final Set<String> KEYS = Set.of(
+            "background_pool_size",
             "block_cache_size",
             "display_name",
             "distributed_ddl",
@@ -36,6 +37,7 @@ public final class NodeConfigParser {
             "macros",
             "max_concurrent_queries",
             "max_connections",
+            "merge_tree",
             "max_partition_size_to_drop",
             "max_table_size_to_drop",
             "openSSL",
@@ -89,6 +91,7 @@ public final class NodeConfigParser {
                 bytes(root, "block_cache_size", 64L << 20),
                 ddlTimeout(root),
                 PrometheusSection.parse(root),
+                MergeSection.parse(root),
                 test(root));
     }
 

@@ -192,7 +192,7 @@ final class NodeParts {
         Ledgers ledgers = new Ledgers(znodes, ticker, OPERATION_TIMEOUT, () -> UUID.randomUUID().toString());
         ClusterLevel level = new ClusterLevel(znodes, members);
         MemoryBudget memory = MemoryBudget.ofHeap();
-        MergeLimits mergeLimits = MergeLimits.ofMachine();
+        MergeLimits mergeLimits = config.merges().limits();
         Merges merges = new Merges(context, mergeLimits, memory);
         keep.accept(merges);
         MergeMeters.showIn(meters, merges);
@@ -202,7 +202,8 @@ final class NodeParts {
         CatalogHolder catalog = new CatalogHolder(patient.untilDone(unreachable,
                 () -> FirstCatalog.load(stored, log, new DdlSnapshots(znodes, fence), progress)));
         Retention retention = new Retention(context, merges, new CurrentCatalog(log, fence, catalog::catalog));
-        LiveTables tables = tables(context, replicas, ledgers, MergeServices.of(merges, mergeLimits, level, meters),
+        LiveTables tables = tables(context, replicas, ledgers,
+                MergeServices.of(merges, mergeLimits, level, meters).withDefaults(config.merges().tableDefaults()),
                 retention);
         RunningNode running = new RunningNode(inForce, catalog, tables, replicas, members);
         tables.systemTables(new SystemTables(running, meters,

@@ -89,6 +89,11 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
     }
 
     @Override
+    public Map<String, String> tableDefaults() {
+        return inForce.get().merges().tableDefaults();
+    }
+
+    @Override
     public Map<String, String> profile() {
         return inForce.get().profile();
     }

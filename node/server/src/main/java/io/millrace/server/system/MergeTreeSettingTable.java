@@ -7,7 +7,7 @@ import java.util.List;
 final class MergeTreeSettingTable {
     private MergeTreeSettingTable() {}
 
-    static RowTable of(String name) {
+    static RowTable of(String name, NodeFacts node) {
         return new RowTable(name, """
                 name String
                 value String
@@ -25,7 +25,8 @@ final class MergeTreeSettingTable {
                 """, (sink, scan) -> {
             for (MergeTreeSettings.Known s : MergeTreeSettings.all()) {
                 boolean isFixed = s.effect().equals("default");
-                sink.row(s.name(), s.defaultText(), s.defaultText(), 0, s.description(),
+                sink.row(s.name(), node.tableDefaults().getOrDefault(s.name(), s.defaultText()), s.defaultText(),
+                        node.tableDefaults().containsKey(s.name()), s.description(),
                         isFixed ? s.defaultText() : null, isFixed ? s.defaultText() : null, List.of(), isFixed,
                         s.type(),
                         0, "Production", s.effect());

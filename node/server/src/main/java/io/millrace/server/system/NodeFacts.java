@@ -47,6 +47,9 @@ public interface NodeFacts {
     /** Settings of the default profile. */
     Map<String, String> profile();
 
+    /** Settings of the section {@code merge_tree} that take effect. */
+    Map<String, String> tableDefaults();
+
     /** Rows and bytes of a table on this node, when they can be told without reading. */
     Optional<RowsAndBytes> size(TableEntry table);
 

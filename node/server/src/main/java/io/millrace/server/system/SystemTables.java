@@ -30,8 +30,8 @@ public final class SystemTables {
                 ServerTables.settings(node),
                 ServerTables.macros(node),
                 ServerTables.buildOptions(node), ServerTables.tableEngines(), ServerTables.one(),
-                MergeTreeSettingTable.of("merge_tree_settings"),
-                MergeTreeSettingTable.of("replicated_merge_tree_settings")));
+                MergeTreeSettingTable.of("merge_tree_settings", node),
+                MergeTreeSettingTable.of("replicated_merge_tree_settings", node)));
         tables.forEach(table -> byName.put(table.definition().name(), table));
     }
 

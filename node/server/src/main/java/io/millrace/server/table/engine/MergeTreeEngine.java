@@ -136,7 +136,7 @@ final class MergeTreeEngine implements TableEngine {
     }
 
     private void startMerges(MergeTreeSource table) {
-        MergeSettings settings = MergeTreeRecipe.settingsOf(entry);
+        MergeSettings settings = MergeTreeRecipe.settingsOf(entry, services.merging().tableDefaults());
         pressure = new BackPressure(entry.name().toString(), table.replica().storage().index(), settings,
                 services.merging(), services.ticker());
         MergeRecipe plain = new MergeTreeRecipe(table.meaning().layout(), table.added(), this::compileKeys,

@@ -16,6 +16,7 @@ import io.millrace.storage.table.TableScan;
 import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.type.Block;
 import java.math.BigInteger;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -51,9 +52,10 @@ public record MergeTreeRecipe(TableLayout layout, AddedColumns added, Supplier<M
         return rules.get();
     }
 
-    /** What the table's SETTINGS say about merges. */
-    public static MergeSettings settingsOf(TableEntry table) {
-        Map<String, String> texts = Settings.texts(table.storage().settings());
+    /** What the table's SETTINGS say about merges, or else the configuration. */
+    public static MergeSettings settingsOf(TableEntry table, Map<String, String> configured) {
+        Map<String, String> texts = new HashMap<>(configured);
+        texts.putAll(Settings.texts(table.storage().settings()));
         MergeSettings defaults = MergeSettings.DEFAULT;
         int sourceCount = count(texts, "max_parts_to_merge_at_once", defaults.maxSourceCount());
         return new MergeSettings(sourceCount == 0 ? Integer.MAX_VALUE : sourceCount,
