@@ -296,6 +296,11 @@ public final class StatementRunner implements QueryService {
                 yield done(context);
             }
             case DdlStatement.Optimize s -> { merges.optimize(s, settings, context); yield done(context); }
+            case DdlStatement.AlterTable s when IndexStatements.rewritesIndex(s) -> {
+                new IndexStatements(tables, retention).alter(s,
+                        rest -> runDdl(rest, request, settings, context, effective), settings, context);
+                yield done(context);
+            }
             case DdlStatement.Truncate s -> { retention.truncate(s, settings, context); yield done(context); }
             case DdlStatement.DeleteFrom s -> {
                 mutations.delete(s, settings, context);

@@ -77,8 +77,12 @@ public final class ShownStatements {
     }
 
     private TableElements viewElements(TableEntry view) {
-        return new TableElements(view.columns().isEmpty() ? viewColumns.apply(view) : columns(view), List.of(),
-                List.of());
+        TableElements inner = view.innerTable()
+                .flatMap(catalog::entry)
+                .map(TableEntry::elements)
+                .orElse(TableElements.NONE);
+        return new TableElements(view.columns().isEmpty() ? viewColumns.apply(view) : columns(view), inner.indexes(),
+                inner.constraints());
     }
 
     private static List<ColumnDefinition> columns(TableEntry table) {

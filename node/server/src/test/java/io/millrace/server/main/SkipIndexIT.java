@@ -110,6 +110,27 @@ final class SkipIndexIT {
     }
 
     @Test
+    void usesOnlySummariesOfTheCurrentDefinition() throws Exception {
+        run("CREATE TABLE t (k UInt8, s String, u String, INDEX i u TYPE bloom_filter) ENGINE = MergeTree PARTITION BY k ORDER BY k");
+        run("INSERT INTO t VALUES (1, '01', 'x'), (2, '02', 'x'), (3, '03', 'x')");
+        run("ALTER TABLE t DROP INDEX i, ADD INDEX i s TYPE bloom_filter");
+        assertThat(skippedRows("t", "s = '01'")).isZero();
+        run("ALTER TABLE t MATERIALIZE INDEX i IN PARTITION 2");
+        assertThat(skippedRows("t", "s = '01'")).isEqualTo(1);
+        run("ALTER TABLE t MATERIALIZE INDEX i");
+        assertThat(skippedRows("t", "s = '01'")).isEqualTo(2);
+        run("ALTER TABLE t CLEAR INDEX i IN PARTITION 3");
+        assertThat(skippedRows("t", "s = '01'")).isEqualTo(1);
+        run("SYSTEM STOP MERGES t");
+        run("ALTER TABLE t RENAME COLUMN s TO v SETTINGS alter_sync = 0, mutations_sync = 0");
+        assertThat(skippedRows("t", "v = '01'")).isEqualTo(1);
+        run("ALTER TABLE t MODIFY COLUMN v UInt8 SETTINGS alter_sync = 0, mutations_sync = 0");
+        assertThat(skippedRows("t", "v = 1")).isZero();
+        run("ALTER TABLE t MODIFY COLUMN v String SETTINGS alter_sync = 0, mutations_sync = 0");
+        assertThat(skippedRows("t", "v = '1'")).isZero();
+    }
+
+    @Test
     void aValueThatFailsTheExpressionIsStoredAndRead() throws Exception {
         run("CREATE TABLE odd (k UInt8, s String, INDEX i toUInt8(s) TYPE set(0)) ENGINE = MergeTree PARTITION BY k ORDER BY k");
         run("INSERT INTO odd VALUES (1, 'x'), (1, '5'), (2, '6')");
