@@ -21,6 +21,7 @@
  *   'V'                              version of this layout: "1"
  *   'P' | tableId(16) | partId(16)   part record: "MPRR"(4) version(2) … CRC32C(4)
  *                                    version 2, only for merged parts and stand-ins, has lineage(8) before the CRC
+ *                                    version 3, only for parts with a data version, has lineage(8) and data version(8) there
  *   'S' | length(1) name | key       entry of a {@link MetaSpace}, its bytes are its owner's
  * </pre>
  *

@@ -13,7 +13,8 @@
  * 2 GET_STATE   cluster id (u16 + UTF-8) | table id, 16 bytes
  * 3 PART        total length u64 | offset u64 | file checksum (u16 + UTF-8); then, outside any frame, the file's bytes from
  *               the offset to its end, as they are on disk
- * 4 STATE       applied index i64 | part count u32 | state hash (u16 + UTF-8); then part count frames of type 5
+ * 4 STATE       applied index i64 | part count u32 | state hash (u16 + UTF-8) | list of mutations, if any (level 4);
+ *               then part count frames of type 5
  * 5 STATE_PART  one encoded part record
  * 6 REFUSED     reason u8 (1 not here, 2 wrong cluster, 3 not understood, 4 failed, 5 not proven, 6 not here but covered by
  *               stand-ins; an unknown reason means failed) | text (u16 + UTF-8)
