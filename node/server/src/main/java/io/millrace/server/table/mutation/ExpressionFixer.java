@@ -111,9 +111,10 @@ final class ExpressionFixer {
     }
 
     private Expression call(Expression.FunctionCall call, Set<String> hidden) {
-if (Stream.of("dictGet", "dictHas", "joinGet").anyMatch(call.name()::startsWith)) {
-throw new UserException(ErrorCode.NOT_IMPLEMENTED, call.name() + " is not supported in a mutation, because its table can change before the mutation ends. Use a subquery");
-}
+        if (Stream.of("dictGet", "dictHas", "joinGet").anyMatch(call.name()::startsWith)) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, call.name()
+                    + " is not supported in a mutation, because its table can change before the mutation ends. Use a subquery");
+        }
         FunctionDefinition function = context.functions().find(call.name());
         if (call.name().equals("exists") || (function != null && function.has(Trait.PER_QUERY))) {
             return value(call);
