@@ -61,6 +61,10 @@ public final class PartitionStatements {
     /** Checks a command. Nothing changes until the result is run. */
     Runnable prepare(PartitionCommand command, TableEntry table, Catalog catalog, Map<String, String> settings,
             QueryContext context) {
+        if (StatementRunner.number(settings, "alter_partition_verbose_result") != 0) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "Partition commands with alter_partition_verbose_result = 1 are not supported");
+        }
         PartitionTable own = open(table);
         Consumer<PartitionChanges> work = new Planner(table, own, catalog, settings, context).plan(command);
         return () -> partitions.run(own, context.allowance(), PATIENCE, work);
