@@ -12,6 +12,7 @@ final class Cells {
     static List<Cell> all() {
         List<Cell> all = new ArrayList<>(KillCells.all());
         all.addAll(MergeCells.all());
+        all.addAll(MutationCells.all());
         all.addAll(PartitionCells.all());
         all.addAll(NetworkCells.all());
         all.addAll(ZooKeeperCells.all());
