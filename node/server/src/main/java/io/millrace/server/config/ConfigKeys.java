@@ -27,7 +27,7 @@ public final class ConfigKeys {
         Set<String> found = new LinkedHashSet<>();
         for (ConfigNode child : root.children()) {
             if (CLICKHOUSE.contains(child.name())) {
-                found.add(child.name());
+                StorageSection.withoutEffect(child.name(), child).forEach(found::add);
             } else {
                 List<ConfigNode> nested = NAMED_BETWEEN.contains(child.name())
                         ? child.children().stream().flatMap(user -> user.children().stream()).toList()
@@ -44,6 +44,9 @@ public final class ConfigKeys {
 
     /** Whether a key such as {@code listen_try} or {@code users.bob.quota} is one of ClickHouse's that has no effect here. */
     static boolean isWithoutEffect(String key) {
+        if ((StorageSection.KEEP_FREE + ".").startsWith(key + ".")) {
+            return false;
+        }
         String[] steps = key.split("\\.", -1);
         int last = NAMED_BETWEEN.contains(steps[0]) ? 2 : 1;
         return CLICKHOUSE.contains(steps[0])

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param users by name; passwords are never printed
  * @param http what HTTP's clients may ask for
  * @param availability when they are to use this node
+ * @param keepFreeBytes disk space that inserts and fetches leave free
  * @param ddlTimeout how long DDL waits for the other nodes by default
  * @param prometheus the port for Prometheus alone, if there is one
  * @param merges threads and default settings of merges
@@ -58,6 +59,7 @@ public record NodeConfig(
         HttpLimits http,
         Availability availability,
         long blockCacheBytes,
+        long keepFreeBytes,
         Duration ddlTimeout,
         Optional<PrometheusSection> prometheus,
         MergeSection merges,
@@ -91,6 +93,7 @@ public record NodeConfig(
                 http,
                 next.availability,
                 blockCacheBytes,
+                keepFreeBytes,
                 ddlTimeout,
                 prometheus,
                 merges,

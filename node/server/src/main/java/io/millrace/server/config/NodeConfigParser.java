@@ -89,6 +89,7 @@ public final class NodeConfigParser {
                 HttpLimits.parse(root, users.defaultProfile()),
                 Availability.parse(root),
                 bytes(root, "block_cache_size", 64L << 20),
+                StorageSection.keepFreeBytes(root),
                 ddlTimeout(root),
                 PrometheusSection.parse(root),
                 MergeSection.parse(root),

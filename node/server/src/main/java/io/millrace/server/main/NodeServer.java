@@ -82,6 +82,7 @@ final class NodeServer implements AutoCloseable {
                     new StoreOptions(config.blockCacheBytes(), 4L << 20, 512, config.test().storeQuotaBytes()),
                     armed.<Failpoints> map(f -> f).orElse(Failpoints.NONE), InstantSource.system());
             started.push(store);
+            store.room().keepFree(config.keepFreeBytes());
             MeterList meters = new MeterList();
             Authentication authentication = new Authentication(inForce::users, Ticker.SYSTEM, meters);
             ProcessGauges.showIn(meters, path);

@@ -17,7 +17,9 @@ import io.millrace.sql.table.TableSource;
 import io.millrace.storage.replica.Fetch;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.store.DiskRoom;
 import io.millrace.storage.table.PartSnapshot;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +32,16 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
     @Override
     public String nodeName() {
         return inForce.get().nodeName();
+    }
+
+    @Override
+    public Path dataDirectory() {
+        return inForce.get().path();
+    }
+
+    @Override
+    public DiskRoom diskRoom() {
+        return replicas.diskRoom();
     }
 
     @Override

@@ -8,6 +8,8 @@ import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.storage.replica.Fetch;
 import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.store.DiskRoom;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,6 +20,10 @@ public interface NodeFacts {
     String nodeName();
 
     Catalog catalog();
+
+    Path dataDirectory();
+
+    DiskRoom diskRoom();
 
     /** What queries know of a table; empty while it cannot be used. */
     Optional<TableDefinition> definition(TableEntry table);

@@ -1,0 +1,29 @@
+package io.millrace.server.config;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** ClickHouse's section {@code storage_configuration}. Only one of its keys has an effect. */
+final class StorageSection {
+    static final String KEEP_FREE = "storage_configuration.disks.default.keep_free_space_bytes";
+
+    private StorageSection() {}
+
+    static long keepFreeBytes(ConfigNode root) {
+        return Optional.ofNullable(root.at(KEEP_FREE)).flatMap(StorageSection::bytes).orElse(0L);
+    }
+
+    private static Optional<Long> bytes(String text) {
+        return Optional.of(text.strip()).filter(digits -> digits.matches("\\d{1,18}")).map(Long::valueOf);
+    }
+
+    /** The keys without an effect at or below {@code key}. */
+    static Stream<String> withoutEffect(String key, ConfigNode node) {
+        if (key.equals(KEEP_FREE)) {
+            // Reported and not refused: earlier releases started with any value.
+            return bytes(node.text()).isPresent() ? Stream.empty() : Stream.of(key + " ('" + node.text() + "' is not a number of bytes)");
+        }
+        boolean holdsKeepFree = KEEP_FREE.startsWith(key + ".") && node.at(KEEP_FREE.substring(key.length() + 1)) != null;
+        return holdsKeepFree ? node.children().stream().flatMap(child -> withoutEffect(key + "." + child.name(), child)) : Stream.of(key);
+    }
+}

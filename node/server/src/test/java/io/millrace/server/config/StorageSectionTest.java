@@ -1,0 +1,32 @@
+package io.millrace.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class StorageSectionTest {
+    private static ConfigNode section(String name, ConfigNode... children) {
+        return new ConfigNode(name, "", List.of(children));
+    }
+
+    private static ConfigNode root(String disk, String keepFree) {
+        return section("clickhouse", section("storage_configuration", section("policies"), section("disks", section(disk, new ConfigNode("keep_free_space_bytes", keepFree, List.of())))));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1024, 1024", "' 7 ', 7", "much, 0", "'', 0"})
+    void readsTheReserve(String text, long bytes) {
+        assertThat(StorageSection.keepFreeBytes(root("default", text))).isEqualTo(bytes);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"much", "-1", "99999999999999999999999"})
+    void namesAWrongValue(String text) {
+        assertThat(ConfigKeys.withoutEffect(root("default", text)).getLast()).contains("keep_free_space_bytes", text);
+    }
+
+    @Test
+    void theOtherKeysStillHaveNoEffect() {
+        assertThat(ConfigKeys.withoutEffect(root("default", "1"))).containsExactly("storage_configuration.policies");
+        assertThat(ConfigKeys.withoutEffect(root("cold", "1"))).containsExactly("storage_configuration");
+        assertThat(StorageSection.keepFreeBytes(root("cold", "1"))).isZero();
+    }
+}
