@@ -20,7 +20,6 @@ import java.util.TreeMap;
  * tune; these are kept and change nothing. Where another value than the default could change an answer, it is refused.
  */
 public final class MergeTreeSettings {
-    private static final Set<String> DEDUPLICATION_WINDOWS = Set.of("0", "10000");
     private static final Map<String, Known> ALL = load();
 
     /**
@@ -54,7 +53,7 @@ public final class MergeTreeSettings {
                     "Setting " + name + " of a MergeTree table is of type " + known.type() + ", not '" + value + "'");
         }
         Set<String> possible = known.effect().equals("default") ? Set.of(known.defaultText())
-                : name.endsWith("_deduplication_window") ? DEDUPLICATION_WINDOWS : Set.of();
+                : Set.of();
         if (!possible.isEmpty() && !possible.contains(value)) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Setting " + name + " = '" + value
                     + "' of a MergeTree table is not supported: " + known.description());

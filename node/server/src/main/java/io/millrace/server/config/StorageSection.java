@@ -21,9 +21,12 @@ final class StorageSection {
     static Stream<String> withoutEffect(String key, ConfigNode node) {
         if (key.equals(KEEP_FREE)) {
             // Reported and not refused: earlier releases started with any value.
-            return bytes(node.text()).isPresent() ? Stream.empty() : Stream.of(key + " ('" + node.text() + "' is not a number of bytes)");
+            return bytes(node.text()).isPresent() ? Stream.empty()
+                    : Stream.of(key + " ('" + node.text() + "' is not a number of bytes)");
         }
-        boolean holdsKeepFree = KEEP_FREE.startsWith(key + ".") && node.at(KEEP_FREE.substring(key.length() + 1)) != null;
-        return holdsKeepFree ? node.children().stream().flatMap(child -> withoutEffect(key + "." + child.name(), child)) : Stream.of(key);
+        boolean holdsKeepFree = KEEP_FREE.startsWith(key + ".")
+                && node.at(KEEP_FREE.substring(key.length() + 1)) != null;
+        return holdsKeepFree ? node.children().stream().flatMap(child -> withoutEffect(key + "." + child.name(), child))
+                : Stream.of(key);
     }
 }

@@ -178,8 +178,19 @@ final class LaterFeatures {
                         .stream()
                         .filter(s -> !TABLE_SETTINGS.getOrDefault(s.getKey(), Set.of()).contains(s.getValue()))
                         .map(s -> new LaterFeature("the setting " + s.getKey() + " = " + s.getValue() + " of a table",
-                                FormatLevel.SECOND))
+                                levelOfSetting(s.getKey(), s.getValue())))
                 : Stream.empty();
+    }
+
+    /** For a value that level 1 lacks. */
+    private static int levelOfSetting(String name, String value) {
+        boolean isFourth = switch (name) {
+            case "replicated_deduplication_window", "non_replicated_deduplication_window" -> true;
+            case "replicated_deduplication_window_seconds" -> !value.equals("3600");
+            case "min_free_disk_bytes_to_perform_insert", "min_free_disk_ratio_to_perform_insert" -> !value.equals("0");
+            default -> false;
+        };
+        return isFourth ? FormatLevel.FOURTH : FormatLevel.SECOND;
     }
 
     private static Stream<LaterFeature> columns(Stream<ColumnDefinition> columns) {

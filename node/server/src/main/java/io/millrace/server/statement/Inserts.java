@@ -12,6 +12,7 @@ import io.millrace.server.query.QueryProgress;
 import io.millrace.server.query.QueryResult;
 import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.insert.TableWriter;
+import io.millrace.server.table.mergetree.InsertLimits;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.function.CastSettings;
@@ -123,9 +124,14 @@ final class Inserts {
         boolean isRepeatable = !(source instanceof Statement.InsertSource.FromQuery selected)
                 || !token.isEmpty()
                 || selected.query() instanceof Query.Select select && ordersByAll(select);
-        return new TableWriter.Options(isRepeatable && text(settings, "insert_deduplicate").equals("1"), token,
+        return new TableWriter.Options(
+                isRepeatable && text(settings, "insert_deduplicate").equals("1")
+                        && !text(settings, "deduplicate_insert").equals("disable"),
+                token,
                 number(settings, "max_partitions_per_insert_block"), text(settings, "optimize_on_insert").equals("1"),
-                commitTimeout(settings));
+                commitTimeout(settings),
+                text(settings, "deduplicate_blocks_in_dependent_materialized_views").equals("1"),
+                InsertLimits.of(settings::text));
     }
 
     private static Duration commitTimeout(EffectiveSettings settings) {

@@ -32,7 +32,9 @@ final class DiskTables {
             DiskRoom room = node.diskRoom();
             long freeBytes = room.freeBytes();
             long reservedBytes = merges.running().stream().mapToLong(RunningMerge::sourceBytes).sum();
-            sink.row(DEFAULT, node.dataDirectory() + "/", freeBytes, room.totalBytes(), Math.max(0, freeBytes - reservedBytes), room.keepFreeBytes(), "Local", "None", "None", false, false, false, false, false, "");
+            sink.row(DEFAULT, node.dataDirectory() + "/", freeBytes, room.totalBytes(),
+                    Math.max(0, freeBytes - reservedBytes), room.keepFreeBytes(), "Local", "None", "None", false, false,
+                    false, false, false, "");
         });
     }
 
@@ -48,6 +50,7 @@ final class DiskTables {
                 prefer_not_to_merge UInt8
                 perform_ttl_move_on_insert UInt8
                 load_balancing Enum8('ROUND_ROBIN' = 0, 'LEAST_USED' = 1)
-                """, (sink, _) -> sink.row(DEFAULT, DEFAULT, 1, List.of(DEFAULT), "JBOD", 0, 0, false, true, "ROUND_ROBIN"));
+                """,
+                (sink, _) -> sink.row(DEFAULT, DEFAULT, 1, List.of(DEFAULT), "JBOD", 0, 0, false, true, "ROUND_ROBIN"));
     }
 }

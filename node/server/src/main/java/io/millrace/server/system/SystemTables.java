@@ -29,7 +29,8 @@ public final class SystemTables {
                 ReplicaTables.clusters(node), KafkaTables.consumers(node), IndexTables.indexes(node),
                 ServerTables.settings(node),
                 ServerTables.macros(node),
-                ServerTables.buildOptions(node), ServerTables.tableEngines(), ServerTables.one(), DiskTables.disks(node, storage.merges()), DiskTables.storagePolicies(),
+                ServerTables.buildOptions(node), ServerTables.tableEngines(), ServerTables.one(),
+                DiskTables.disks(node, storage.merges()), DiskTables.storagePolicies(),
                 MergeTreeSettingTable.of("merge_tree_settings", node),
                 MergeTreeSettingTable.of("replicated_merge_tree_settings", node)));
         tables.forEach(table -> byName.put(table.definition().name(), table));

@@ -82,7 +82,7 @@ public final class Consumption implements AutoCloseable {
         KafkaTableConsumer consumer = table.newConsumer(
                 new ViewSink(table.entry().name().toString(), () -> planOf(table.entry()), services.inserter(),
                         services.maxPartitions(),
-                        () -> services.contexts().get().settingLong("optimize_on_insert", 1) != 0, services.ticker(),
+                        services.contexts(), services.ticker(),
                         BlockStage.VIEWS.in(services.meters())));
         if (!table.access().config().withoutEffect().isEmpty()) {
             LOG.warn(

@@ -2,13 +2,19 @@ package io.millrace.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 class StorageSectionTest {
     private static ConfigNode section(String name, ConfigNode... children) {
         return new ConfigNode(name, "", List.of(children));
     }
 
     private static ConfigNode root(String disk, String keepFree) {
-        return section("clickhouse", section("storage_configuration", section("policies"), section("disks", section(disk, new ConfigNode("keep_free_space_bytes", keepFree, List.of())))));
+        return section("clickhouse", section("storage_configuration", section("policies"),
+                section("disks", section(disk, new ConfigNode("keep_free_space_bytes", keepFree, List.of())))));
     }
 
     @ParameterizedTest

@@ -145,6 +145,7 @@ final class LevelCheckTest {
         "CREATE TABLE t (a UInt8) ENGINE = MergeTree ORDER BY a DESC | 2",
         "CREATE VIEW v AS SELECT CAST(1 AS DOUBLE PRECISION), CAST(1 AS NVARCHAR) | 2",
         "CREATE TABLE t (a UInt8) ENGINE = MergeTree ORDER BY a SETTINGS allow_nullable_key = 1 | 2",
+        "CREATE TABLE t (a UInt8) ENGINE = ReplicatedMergeTree ORDER BY a SETTINGS replicated_deduplication_window_seconds = 3600 | 2",
         "CREATE MATERIALIZED VIEW v TO t AS WITH w AS (SELECT a FROM u) SELECT a FROM w | 2",
         "CREATE TABLE t (a UInt8, d Date DEFAULT today()) ENGINE = MergeTree PARTITION BY (a, toYYYYMM(d)) ORDER BY (a, -a) | 1",
         "CREATE TABLE t (a UInt8, d Date) ENGINE = MergeTree(d, (a, d), 8192) | 1",
@@ -202,6 +203,9 @@ final class LevelCheckTest {
         "CREATE TABLE t (a UInt8) ENGINE = MergeTree ORDER BY a SAMPLE BY a | SAMPLE BY",
         "CREATE TABLE t (d Date) ENGINE = MergeTree ORDER BY d TTL d TO DISK 'default' | TTL with TO or RECOMPRESS",
         "ALTER TABLE t MODIFY TTL d RECOMPRESS CODEC(ZSTD) | ALTER TABLE … MODIFY TTL",
+        "CREATE TABLE t (a UInt8) ENGINE = ReplicatedMergeTree ORDER BY a SETTINGS replicated_deduplication_window = 5 | the setting replicated_deduplication_window = 5 of a table",
+        "CREATE TABLE t (a UInt8) ENGINE = ReplicatedMergeTree ORDER BY a SETTINGS replicated_deduplication_window_seconds = 5 | the setting replicated_deduplication_window_seconds = 5 of a table",
+        "CREATE TABLE t (a UInt8) ENGINE = ReplicatedMergeTree ORDER BY a SETTINGS min_free_disk_ratio_to_perform_insert = 0.1 | the setting min_free_disk_ratio_to_perform_insert = 0.1 of a table",
         "ALTER TABLE t ADD INDEX i a TYPE minmax | ALTER TABLE … ADD INDEX",
         "ALTER TABLE t MODIFY COLUMN a String TTL d + 1 | ALTER TABLE … MODIFY COLUMN",
         "CREATE VIEW v AS SELECT notInventedYetState(a) FROM u | the function notInventedYetState"})

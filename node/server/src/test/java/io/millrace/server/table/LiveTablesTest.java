@@ -38,6 +38,7 @@ import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.insert.TableFixture;
 import io.millrace.server.table.insert.TableWriter;
 import io.millrace.server.table.mergetree.BackPressure;
+import io.millrace.server.table.mergetree.InsertLimits;
 import io.millrace.server.table.retention.Retention;
 import io.millrace.server.watch.TableGauges;
 import io.millrace.sql.table.QueryContext;
@@ -64,6 +65,7 @@ import io.millrace.storage.transfer.PeerAddress;
 import io.millrace.storage.transfer.RefusedException;
 import io.millrace.storage.transfer.TableState;
 import io.millrace.values.allowance.MemoryBudget;
+import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
@@ -78,6 +80,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -178,9 +181,32 @@ final class LiveTablesTest {
                     new MergeSettings(100, 1 << 20, 0, 0, 2),
                     new MergeServices(run.merges, MergeLimits.ofMachine(), () -> true, new Counter(), new Counter()),
                     Ticker.SYSTEM);
-            assertThatThrownBy(() -> pressure.admit(List.of(PartitionIds.ALL), true))
+            assertThatThrownBy(() -> pressure.admit(List.of(PartitionIds.ALL), InsertLimits.NONE, true))
                     .isInstanceOf(RetriableException.class)
                     .hasMessageContaining("Too many parts (2)");
+        }
+    }
+
+    @Test
+    void anInsertWithoutEnoughReplicasOrRoomLeavesNothing() {
+        Catalog catalog = Catalogs.after("CREATE TABLE default.a (x UInt64) ENGINE = ReplicatedMergeTree ORDER BY x");
+        TableEntry entry = Catalogs.table(catalog, "a");
+        try (Run run = new Run()) {
+            run.tables.start(catalog);
+            Consumer<String> insert = quorum -> run.tables
+                    .writer(entry, new TableWriter.Options(false, "", 0, false, TIMEOUT, true,
+                            InsertLimits
+                                    .of(name -> name.equals("insert_quorum") ? Optional.of(quorum) : Optional.empty())))
+                    .write(TableFixture.row(Map.of("x", 1L)), null);
+            insert.accept("auto");
+            assertThatThrownBy(() -> insert.accept("2")).isInstanceOfSatisfying(UserException.class,
+                    e -> assertThat(e.code()).isEqualTo(ErrorCode.TOO_FEW_LIVE_REPLICAS));
+            run.replicas.diskRoom().keepFree(Long.MAX_VALUE);
+            assertThatThrownBy(() -> insert.accept("0")).isInstanceOfSatisfying(UserException.class,
+                    e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_ENOUGH_SPACE));
+            TableStorage storage = run.replicas.find(entry.uuid()).orElseThrow().storage();
+            assertThat(storage.rowCount()).isEqualTo(1);
+            assertThat(storage.prepared()).isEmpty();
         }
     }
 

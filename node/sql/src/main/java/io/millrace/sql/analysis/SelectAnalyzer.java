@@ -194,7 +194,11 @@ final class SelectAnalyzer {
         boolean streams = filter == null && !aggregated && order.isEmpty() && !select.distinct() && limitKeys.isEmpty()
                 && unfoldings.isEmpty();
 
-        PlanNode known = aggregated && filter == null && having == null ? new CountShortcut(scope, keys).plan() : null;
+        // Only a scan checks that the replica is up to date.
+        boolean mustScan = analyzer.context().settingLong("select_sequential_consistency", 0) != 0;
+        PlanNode known = aggregated && !mustScan && filter == null && having == null
+                ? new CountShortcut(scope, keys).plan()
+                : null;
         PlanNode node;
         if (known != null) {
             node = known;

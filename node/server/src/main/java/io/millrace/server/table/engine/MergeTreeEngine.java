@@ -11,6 +11,7 @@ import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.index.SkipIndex;
 import io.millrace.server.table.mergetree.AddedColumns;
 import io.millrace.server.table.mergetree.BackPressure;
+import io.millrace.server.table.mergetree.InsertGate;
 import io.millrace.server.table.mergetree.MergeTreeDefinition;
 import io.millrace.server.table.mergetree.MergeTreeMutator;
 import io.millrace.server.table.mergetree.MergeTreeRecipe;
@@ -24,6 +25,7 @@ import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.MergeSettings;
 import io.millrace.storage.merging.TableMerges;
+import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.replica.ReplicaSpec;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.InsertRows;
@@ -53,7 +55,7 @@ final class MergeTreeEngine implements TableEngine {
 
     /** Shared with the engines of the table's later entries, so that merges go on through an ALTER. */
     private AtomicReference<Supplier<MergeRecipe>> recipe = new AtomicReference<>();
-    private volatile @Nullable BackPressure pressure;
+    private volatile @Nullable InsertGate gate;
 
     MergeTreeEngine(TableEntry entry, TableServices services) {
         this.entry = entry;
@@ -119,6 +121,7 @@ final class MergeTreeEngine implements TableEngine {
     @Override
     public void open(@Nullable TableEngine previous) {
         MergeTreeDefinition meaning = meaning();
+        services.replicas().limitWindow(entry.uuid(), InsertGate.windowOf(entry));
         TableReplica replica;
         if (previous instanceof MergeTreeEngine before) {
             replica = before.rows().replica();
@@ -137,8 +140,9 @@ final class MergeTreeEngine implements TableEngine {
 
     private void startMerges(MergeTreeSource table) {
         MergeSettings settings = MergeTreeRecipe.settingsOf(entry, services.merging().tableDefaults());
-        pressure = new BackPressure(entry.name().toString(), table.replica().storage().index(), settings,
-                services.merging(), services.ticker());
+        gate = new InsertGate(entry, table.replica(),
+                new BackPressure(entry.name().toString(), table.replica().storage().index(), settings,
+                        services.merging(), services.ticker()));
         MergeRecipe plain = new MergeTreeRecipe(table.meaning().layout(), table.added(), this::compileKeys,
                 this::mergeRule, settings, table.mutator());
         recipe.set(services.retention().open(entry, table.replica(), plain, services));
@@ -179,9 +183,8 @@ final class MergeTreeEngine implements TableEngine {
     public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
         MergeTreeSource table = rows();
         InsertRows keyed = compileKeys().of(rows, ranges, maxPartitions);
-        Objects.requireNonNull(pressure).admit(keyed.partitions().ids(), !ranges.isEmpty());
         return new TableWrite.Parts(table.replica(), keyed,
-                table.meaning().isDeduplicating(), compileKeys()::merged);
+                table.meaning().isDeduplicating(), compileKeys()::merged, Objects.requireNonNull(gate));
     }
 
     @Override
@@ -189,6 +192,11 @@ final class MergeTreeEngine implements TableEngine {
         try (PartSnapshot snapshot = rows().replica().storage().snapshot()) {
             snapshot.parts().forEach(part -> cast.check(part.stored().newReader(), columnId));
         }
+    }
+
+    @Override
+    public Optional<TableQuorum> quorum() {
+        return Optional.ofNullable(gate).map(InsertGate::quorum);
     }
 
     @Override

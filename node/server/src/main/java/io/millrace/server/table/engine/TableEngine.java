@@ -9,6 +9,7 @@ import io.millrace.server.table.definition.TableServices;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
+import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
@@ -108,5 +109,10 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
     /** Stops the table and deletes its data, whether it was open or not. */
     default void drop() {
         close();
+    }
+
+    /** Empty for a table without parts of its own. */
+    default Optional<TableQuorum> quorum() {
+        return Optional.empty();
     }
 }

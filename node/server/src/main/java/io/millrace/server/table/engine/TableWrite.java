@@ -1,5 +1,6 @@
 package io.millrace.server.table.engine;
 
+import io.millrace.server.table.mergetree.InsertGate;
 import io.millrace.server.table.small.KeeperPut;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.InsertRows;
@@ -14,7 +15,7 @@ public sealed interface TableWrite {
      * @param merge applies the rule of the engine, for {@code optimize_on_insert}
      */
     record Parts(TableReplica replica, InsertRows rows, boolean isDeduplicating,
-            UnaryOperator<InsertRows> merge) implements TableWrite {}
+            UnaryOperator<InsertRows> merge, InsertGate gate) implements TableWrite {}
 
     /** The rows become znodes, in the same commit. */
     record Keys(KeeperPut put) implements TableWrite {}

@@ -5,12 +5,14 @@ import io.millrace.server.table.definition.Constraints;
 import io.millrace.server.table.definition.TargetColumns;
 import io.millrace.server.table.engine.TableEngine;
 import io.millrace.sql.execution.CompiledView;
+import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +38,11 @@ public record InsertPlan(TableEngine table, @Nullable TargetColumns columns, @Nu
         Set<String> names = new LinkedHashSet<>();
         views.forEach(view -> names.addAll(view.program().requiredSourceColumns()));
         return names;
+    }
+
+    /** Of all tables that rows can reach. */
+    Stream<TableQuorum> quorums() {
+        return Stream.concat(table.quorum().stream(), views.stream().flatMap(view -> view.target().quorums()));
     }
 
     /** Rows inserted into the table. */

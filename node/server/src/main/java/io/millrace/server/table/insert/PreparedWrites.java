@@ -6,31 +6,53 @@ import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.server.table.engine.TableWrite;
+import io.millrace.server.table.mergetree.InsertLimits;
+import io.millrace.storage.quorum.QuorumInsert;
+import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.InsertTarget;
 import io.millrace.storage.replica.PreparedParts;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The rows of one block for all targets of a plan, prepared: parts written, nothing visible. Owned by the inserting thread.
  */
 final class PreparedWrites implements PreparedInsert {
+    private static final Duration COPIES_PATIENCE = Duration.ofSeconds(5);
+
+    /**
+     * How a block is written.
+     *
+     * @param limits as they are now
+     * @param passed tables that the block may leave without rows, but whose earlier blocks its offsets would pass
+     */
+    record Rules(long maxPartitions, boolean optimize, Supplier<InsertLimits> limits,
+            Supplier<Stream<TableQuorum>> passed) {}
+
     private final PreparedParts parts;
+    private final Function<PreparedParts, QuorumInsert> quorumOf;
+    private final QuorumInsert quorum;
     private final List<Runnable> afterCommit;
     private final List<Runnable> beforeCommit;
     private final KeeperWrites keeper;
     private boolean isSent;
 
     private PreparedWrites(KeeperWrites keeper, PreparedParts parts, List<Runnable> afterCommit,
-            List<Runnable> beforeCommit) {
+            List<Runnable> beforeCommit, Function<PreparedParts, QuorumInsert> quorumOf) {
         this.keeper = keeper;
         this.parts = parts;
+        this.quorumOf = quorumOf;
+        this.quorum = quorumOf.apply(parts);
         this.afterCommit = afterCommit;
         this.beforeCommit = beforeCommit;
     }
@@ -41,17 +63,22 @@ final class PreparedWrites implements PreparedInsert {
      * @param hashes what deduplicates rows that came by a view path; empty for none
      */
     static PreparedWrites prepare(String token, List<InsertPlan.Routed> routed, List<SourceRange> ranges,
-            BiFunction<String, TableWrite.Parts, Optional<BlockHash>> hashes, long maxPartitions, boolean optimize,
-            BlockInserter inserter) {
+            BiFunction<String, TableWrite.Parts, Optional<BlockHash>> hashes, Rules rules, BlockInserter inserter) {
+        InsertLimits limits = rules.limits().get();
+        List<TableQuorum> tables = new ArrayList<>();
         List<InsertTarget> targets = new ArrayList<>();
         KeeperWrites keeper = new KeeperWrites();
         List<Runnable> afterCommit = new ArrayList<>();
         List<Runnable> beforeCommit = new ArrayList<>();
         for (InsertPlan.Routed r : routed) {
-            switch (r.table().write(r.block(), ranges, maxPartitions)) {
-                case TableWrite.Parts write -> targets.add(new InsertTarget(write.replica(),
-                        optimize ? write.merge().apply(write.rows()) : write.rows(), r.viewPath(),
-                        r.viewVersion(), hashes.apply(r.viewPath(), write)));
+            switch (r.table().write(r.block(), ranges, rules.maxPartitions())) {
+                case TableWrite.Parts write -> {
+                    write.gate().admit(write.rows(), limits);
+                    tables.add(write.gate().quorum());
+                    targets.add(new InsertTarget(write.replica(),
+                            rules.optimize() ? write.merge().apply(write.rows()) : write.rows(), r.viewPath(),
+                            r.viewVersion(), hashes.apply(r.viewPath(), write)));
+                }
                 case TableWrite.Keys write -> keeper.add(write.put());
                 case TableWrite.BeforeCommit write -> beforeCommit.add(write.send());
                 case TableWrite.AfterCommit write -> afterCommit.add(write.keep());
@@ -60,17 +87,22 @@ final class PreparedWrites implements PreparedInsert {
                 }
             }
         }
-        return new PreparedWrites(keeper, inserter.prepare(token, targets), afterCommit, beforeCommit);
+        return new PreparedWrites(keeper, inserter.prepare(token, targets), afterCommit, beforeCommit,
+                parts -> new QuorumInsert(parts,
+                        () -> Stream.concat(tables.stream(), rules.passed().get()).distinct().toList(),
+                        () -> rules.limits().get().quorum()));
     }
 
     /** Commits; may be called again after a RetriableException or UnknownOutcomeException. */
     @Override
     public CommitOutcome commit(List<LedgerAdvance> ledgers) {
+        quorum.begin(ledgers);
         if (!isSent) {
             beforeCommit.forEach(Runnable::run);
             isSent = true;
         }
         CommitOutcome outcome = keeper.commitWith(parts, ledgers);
+        quorum.committed(outcome);
         switch (outcome) {
             case CommitOutcome.Committed c ->
                 afterCommit.forEach(Runnable::run);
@@ -90,13 +122,21 @@ final class PreparedWrites implements PreparedInsert {
         return outcome;
     }
 
+    @Override
+    public void awaitCopies() {
+        awaitCopies(COPIES_PATIENCE);
+    }
+
+    void awaitCopies(Duration patience) {
+        quorum.awaitCopies(patience);
+    }
+
     /** Writes the rows that the commit left out as duplicates although they were dropped since; empty if there are none. */
     Optional<PreparedWrites> prepareDropped(CommitOutcome outcome, BlockInserter inserter) {
         List<InsertTarget> missing = parts.droppedDuplicates(outcome);
         return missing.isEmpty() ? Optional.empty()
                 : Optional.of(new PreparedWrites(new KeeperWrites(),
-                        inserter.prepare(UUID.randomUUID().toString(), missing), List.of(),
-                        List.of()));
+                        inserter.prepare(UUID.randomUUID().toString(), missing), List.of(), List.of(), quorumOf));
     }
 
     KeeperWrites keeper() {

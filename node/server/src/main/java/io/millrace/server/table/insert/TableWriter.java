@@ -10,9 +10,11 @@ import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.formats.input.OmittedMask;
 import io.millrace.server.catalog.TableKind;
+import io.millrace.server.table.mergetree.InsertLimits;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.storage.part.ContentHash;
 import io.millrace.storage.replica.BlockInserter;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,8 +51,15 @@ public final class TableWriter {
      * @param maxPartitions {@code max_partitions_per_insert_block}
      * @param optimize {@code optimize_on_insert}
      * @param timeout how long one block tries to be committed while ZooKeeper or the disk does not let it
+     * @param deduplicateInViews {@code deduplicate_blocks_in_dependent_materialized_views}
      */
-    public record Options(boolean deduplicate, String token, long maxPartitions, boolean optimize, Duration timeout) {}
+    public record Options(boolean deduplicate, String token, long maxPartitions, boolean optimize, Duration timeout,
+            boolean deduplicateInViews, InsertLimits limits) {
+        /** With the default of the other settings. */
+        public Options(boolean deduplicate, String token, long maxPartitions, boolean optimize, Duration timeout) {
+            this(deduplicate, token, maxPartitions, optimize, timeout, true, InsertLimits.NONE);
+        }
+    }
 
     public TableWriter(InsertPlan plan, BlockInserter inserter, Options options,
             Ticker ticker) {
@@ -79,8 +89,8 @@ public final class TableWriter {
             plan.insert(block, omitted, routed::add);
         }
         try (PreparedWrites insert = PreparedWrites.prepare(UUID.randomUUID().toString(), routed, List.of(),
-                (viewPath, write) -> hash(viewPath, write.isDeduplicating(), source, number), options.maxPartitions(),
-                options.optimize(),
+                (viewPath, write) -> hash(viewPath, write.isDeduplicating(), source, number),
+                new PreparedWrites.Rules(options.maxPartitions(), options.optimize(), options::limits, Stream::empty),
                 inserter)) {
             insert.prepareDropped(commit(insert), inserter).ifPresent(dropped -> {
                 try (dropped) {
@@ -94,7 +104,8 @@ public final class TableWriter {
     }
 
     private Optional<BlockHash> hash(String viewPath, boolean isDeduplicating, String source, long number) {
-        boolean isWanted = options.deduplicate() && (isDeduplicating || !options.token().isEmpty());
+        boolean isWanted = options.deduplicate() && (viewPath.isEmpty() || options.deduplicateInViews())
+                && (isDeduplicating || !options.token().isEmpty());
         return isWanted ? Optional.of(BlockHashes.ofInsert(source, number, viewPath)) : Optional.empty();
     }
 
@@ -109,6 +120,7 @@ public final class TableWriter {
                 if (outcome instanceof CommitOutcome.Fenced || outcome instanceof CommitOutcome.Overtaken) {
                     throw new IllegalStateException("an insert without ledgers was fenced");
                 }
+                awaitCopies(insert);
                 return outcome;
             } catch (RetriableException | UnknownOutcomeException e) {
                 failure = e;
@@ -121,6 +133,27 @@ public final class TableWriter {
             }
             if (!retry.pause(deadline)) {
                 throw gaveUp(failure);
+            }
+        }
+    }
+
+    private void awaitCopies(PreparedWrites insert) {
+        Duration timeout = options.limits().quorumTimeout();
+        Deadline deadline = Deadline.after(ticker, timeout);
+        Retry retry = Retry.every(FIRST_PAUSE);
+        while (true) {
+            try {
+                insert.awaitCopies(Duration.ofNanos(Math.clamp(deadline.remainingNs(), 0, LAST_PAUSE.toNanos())));
+                return;
+            } catch (RetriableException e) {
+                if (Allowance.isCurrentOver() || !retry.pause(deadline)) {
+                    throw new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
+                            "The rows are committed, but have not reached their quorum (insert_quorum_timeout is "
+                                    + timeout.toMillis()
+                                    + " ms). To wait again, repeat the insert with the same insert_deduplication_token. Cause: "
+                                    + e.getMessage(),
+                            e);
+                }
             }
         }
     }

@@ -6,13 +6,14 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.SourceBlock;
+import io.millrace.server.table.mergetree.InsertLimits;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.replica.BlockInserter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Where the blocks of one Kafka table go: the views that are attached when a block is complete. Any thread. */
@@ -21,23 +22,23 @@ public final class ViewSink implements BlockSink {
     private final Supplier<InsertPlan> plans;
     private final BlockInserter inserter;
     private final long maxPartitions;
-    private final BooleanSupplier optimize;
+    private final Supplier<QueryContext> profile;
     private final Ticker ticker;
     private final Histogram views;
 
     /**
      * @param plans the plan of the newest catalog; throws what is wrong with it
-     * @param optimize {@code optimize_on_insert} of the default profile
+     * @param profile has the settings of the default profile, as they are now
      * @param views how long the queries of all views take for a block
      */
     public ViewSink(String table, Supplier<InsertPlan> plans, BlockInserter inserter, long maxPartitions,
-            BooleanSupplier optimize, Ticker ticker,
+            Supplier<QueryContext> profile, Ticker ticker,
             Histogram views) {
         this.table = table;
         this.plans = plans;
         this.inserter = inserter;
         this.maxPartitions = maxPartitions;
-        this.optimize = optimize;
+        this.profile = profile;
         this.ticker = ticker;
         this.views = views;
     }
@@ -68,6 +69,9 @@ public final class ViewSink implements BlockSink {
         }
         // No block hash: the ledger's version lets each range in once, and a range read again after a seek is wanted again.
         return PreparedWrites.prepare(source.token(), routed, source.ranges(),
-                (viewPath, write) -> Optional.empty(), maxPartitions, optimize.getAsBoolean(), inserter);
+                (viewPath, write) -> Optional.empty(),
+                new PreparedWrites.Rules(maxPartitions, profile.get().settingLong("optimize_on_insert", 1) != 0,
+                        () -> InsertLimits.of(profile.get()::setting), plan::quorums),
+                inserter);
     }
 }

@@ -43,23 +43,24 @@ public final class BackPressure {
      * @throws UserException      TOO_MANY_PARTS (252)
      * @throws RetriableException the same for a block from Kafka, which its consumer offers again
      */
-    public void admit(List<String> partitions, boolean isFromKafka) {
-        int most = backlog.observe(parts.mostPartsInPartition(), settings.insertLimit());
-        if (most < settings.insertLimit()) {
+    public void admit(List<String> partitions, InsertLimits limits, boolean isFromKafka) {
+        MergeSettings inForce = limits.over(settings);
+        int most = backlog.observe(parts.mostPartsInPartition(), settings.insertLimit(), inForce.insertLimit());
+        if (most < inForce.insertLimit()) {
             return;
         }
         long delayMs = 0;
         for (String partition : partitions) {
             int count = Math.min(most, mergeableCount(partition));
-            if (settings.partsToThrowInsert() > 0 && count >= settings.partsToThrowInsert()) {
+            if (inForce.partsToThrowInsert() > 0 && count >= inForce.partsToThrowInsert()) {
                 merging.rejectedInserts().increment();
                 String message = "Too many parts (" + count + ") in partition " + partition + " of table " + table
-                        + ": parts_to_throw_insert is " + settings.partsToThrowInsert()
+                        + ": parts_to_throw_insert is " + inForce.partsToThrowInsert()
                         + ". Merges are stopped or slower than inserts; see system.merges";
                 throw isFromKafka ? new RetriableException(message)
                         : new UserException(ErrorCode.TOO_MANY_PARTS, message);
             }
-            delayMs = Math.max(delayMs, delayMs(count));
+            delayMs = Math.max(delayMs, delayMs(count, inForce));
         }
         if (delayMs > 0) {
             merging.delayedInserts().increment();
@@ -90,9 +91,9 @@ public final class BackPressure {
         return count + policy.mergeableCount(run);
     }
 
-    private long delayMs(int count) {
-        int excess = count - settings.insertLimit() + 1;
-        int range = Math.max(1, settings.partsToThrowInsert() - settings.insertLimit());
+    private static long delayMs(int count, MergeSettings inForce) {
+        int excess = count - inForce.insertLimit() + 1;
+        int range = Math.max(1, inForce.partsToThrowInsert() - inForce.insertLimit());
         return excess <= 0 ? 0 : Math.clamp(LONGEST_DELAY_MS * excess / range, LEAST_DELAY_MS, LONGEST_DELAY_MS);
     }
 }

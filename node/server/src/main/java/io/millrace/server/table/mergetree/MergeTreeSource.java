@@ -11,6 +11,7 @@ import io.millrace.sql.table.TableSource;
 import io.millrace.storage.part.ManifestColumn;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.quorum.SequentialRead;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.GranulePruner;
 import io.millrace.storage.table.PartSnapshot;
@@ -57,7 +58,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
 
     @Override
     public BlockStream scan(ScanRequest asked, QueryContext context) {
-        PartSnapshot snapshot = replica.storage().snapshot();
+        PartSnapshot snapshot = snapshot(context);
         try {
             PendingDeletes deletes = new PendingDeletes(this, snapshot, context);
             ScanRequest request = deletes.adjust(asked);
@@ -78,6 +79,11 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
             snapshot.close();
             throw e;
         }
+    }
+
+    private PartSnapshot snapshot(QueryContext context) {
+        return context.settingLong("select_sequential_consistency", 0) == 0 ? replica.storage().snapshot()
+                : SequentialRead.snapshot(definition.fullName(), replica);
     }
 
     /** For the wanted columns, and those that older parts compute them from. */

@@ -32,7 +32,12 @@ final class PartBacklog {
 
     /** Takes note of the size of the fullest partition, and returns how many of its parts count. */
     int observe(int partCount, int limit) {
-        if (!isEnforced && (partCount < limit || !askCluster())) {
+        return observe(partCount, limit, limit);
+    }
+
+    /** @param insertLimit of this insert; what is inherited goes by the table's limit */
+    int observe(int partCount, int limit, int insertLimit) {
+        if (!isEnforced && (partCount < insertLimit || !askCluster())) {
             return 0;
         }
         synchronized (this) {
