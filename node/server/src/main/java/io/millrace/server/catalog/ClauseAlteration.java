@@ -32,7 +32,9 @@ final class ClauseAlteration {
 
     /** A setting without a value is reset. */
     static TableEntry modifySettings(TableEntry table, List<Setting> changes) {
-        require(table, TableKind.Feature.SETTINGS, "MODIFY_SETTING");
+        if (table.kind() != TableKind.KAFKA) {
+require(table, TableKind.Feature.PARTS, "MODIFY_SETTING");
+}
         DdlStatement.Storage old = table.storage();
         Map<String, Setting> settings = new LinkedHashMap<>();
         old.settings().forEach(setting -> settings.put(setting.name(), setting));
