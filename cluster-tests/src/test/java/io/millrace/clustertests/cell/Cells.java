@@ -20,6 +20,7 @@ final class Cells {
         all.addAll(OperationCells.all());
         all.addAll(DamageCells.all());
         all.addAll(DataCells.all());
+        all.addAll(AlterCells.all());
         all.addAll(QuorumCells.all());
         all.addAll(TtlCells.all());
         all.addAll(LossCells.all());

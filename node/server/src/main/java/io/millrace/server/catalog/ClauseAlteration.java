@@ -33,8 +33,8 @@ final class ClauseAlteration {
     /** A setting without a value is reset. */
     static TableEntry modifySettings(TableEntry table, List<Setting> changes) {
         if (table.kind() != TableKind.KAFKA) {
-require(table, TableKind.Feature.PARTS, "MODIFY_SETTING");
-}
+            require(table, TableKind.Feature.PARTS, "MODIFY_SETTING");
+        }
         DdlStatement.Storage old = table.storage();
         Map<String, Setting> settings = new LinkedHashMap<>();
         old.settings().forEach(setting -> settings.put(setting.name(), setting));

@@ -241,19 +241,19 @@ final class NodeParts {
         DdlService ddlService = new DdlService(config.nodeName(), log, members, level, catalog, tables, applier, ticker,
                 end,
                 failpoints);
-DdlTruncation truncation = new DdlTruncation(znodes, fence, level, config.test().chores().keptEntries());
+        DdlTruncation truncation = new DdlTruncation(znodes, fence, level, config.test().chores().keptEntries());
         keep.accept(patient.untilDone(unreachable,
                 () -> new Chores(replicas, context, new Leases(znodes, ephemerals),
                         config.macros().getOrDefault("shard", ""), config.test().chores(),
                         () -> {
-ddlService.freeExpired(Instant.now());
-truncation.run(() -> CatalogSnapshot.of(catalog.catalog()));
-})));
+                            ddlService.freeExpired(Instant.now());
+                            truncation.run(() -> CatalogSnapshot.of(catalog.catalog()));
+                        })));
         keep.accept(new Scrub(replicas, context, ScrubLimits.DEFAULT));
         keep.accept(new Recovery(context, replicas, merges, tables.replay(), mergeLimits.repairAfter(), meters));
         keep.accept(retention);
         retention.start();
-        
+
         failpoints.reach(StartFailpoints.AFTER_TABLES);
         MergeStatements mergeStatements = new MergeStatements(catalog, tables, merges, members);
         RetentionStatements retentionStatements = new RetentionStatements(tables, merges, retention,
