@@ -11,6 +11,7 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.BuiltInTables;
+import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -92,12 +93,20 @@ final class FromAnalyzer {
             throw new UserException(ErrorCode.ILLEGAL_FINAL, "Storage " + stored.definition().engine()
                     + " doesn't support FINAL: table " + stored.definition().fullName());
         }
-        Optional<Query> view = source.get().viewQuery();
+        if (t.sample() != null || readsLikeItsViews(stored)) {
+return scan(stored, "table", t.alias(), qualifiers, false, t.sample());
+}
+Optional<Query> view = source.get().viewQuery();
         return view.isPresent() ? subquery(analyzer.plan(view.get(), null), t.alias(), qualifiers)
-                : scan(t.sample() == null ? source.get() : stored, "table", t.alias(), qualifiers, false, t.sample());
+                : scan(source.get(), "table", t.alias(), qualifiers, false, null);
     }
 
-    private static void refuseSample(FromItem.Table t) {
+    /** A materialized view is {@code SELECT *} of its target. Without that subquery, the filter reaches the target's indexes. */
+private static boolean readsLikeItsViews(TableSource target) {
+return target.definition().engine().endsWith("MergeTree") && target.definition().columns().stream().allMatch(ColumnDefinition::isOrdinary);
+}
+
+private static void refuseSample(FromItem.Table t) {
         if (t.sample() != null) {
             throw new UserException(ErrorCode.SAMPLING_NOT_SUPPORTED,
                     "Storage " + t.name().name() + " doesn't support sampling");
