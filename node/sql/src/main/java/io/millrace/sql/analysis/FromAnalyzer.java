@@ -94,19 +94,20 @@ final class FromAnalyzer {
                     + " doesn't support FINAL: table " + stored.definition().fullName());
         }
         if (t.sample() != null || readsLikeItsViews(stored)) {
-return scan(stored, "table", t.alias(), qualifiers, false, t.sample());
-}
-Optional<Query> view = source.get().viewQuery();
+            return scan(stored, "table", t.alias(), qualifiers, false, t.sample());
+        }
+        Optional<Query> view = source.get().viewQuery();
         return view.isPresent() ? subquery(analyzer.plan(view.get(), null), t.alias(), qualifiers)
                 : scan(source.get(), "table", t.alias(), qualifiers, false, null);
     }
 
     /** A materialized view is {@code SELECT *} of its target. Without that subquery, the filter reaches the target's indexes. */
-private static boolean readsLikeItsViews(TableSource target) {
-return target.definition().engine().endsWith("MergeTree") && target.definition().columns().stream().allMatch(ColumnDefinition::isOrdinary);
-}
+    private static boolean readsLikeItsViews(TableSource target) {
+        return target.definition().engine().endsWith("MergeTree")
+                && target.definition().columns().stream().allMatch(ColumnDefinition::isOrdinary);
+    }
 
-private static void refuseSample(FromItem.Table t) {
+    private static void refuseSample(FromItem.Table t) {
         if (t.sample() != null) {
             throw new UserException(ErrorCode.SAMPLING_NOT_SUPPORTED,
                     "Storage " + t.name().name() + " doesn't support sampling");

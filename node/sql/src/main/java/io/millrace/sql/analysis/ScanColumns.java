@@ -8,6 +8,7 @@ import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.Sampling;
 import io.millrace.sql.table.ScanFilter;
 import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.table.ScanRequest;

@@ -1,4 +1,4 @@
-package io.millrace.sql.analysis;
+package io.millrace.sql.table;
 
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
@@ -19,7 +19,7 @@ import java.util.Optional;
  *
  * @param factor how many rows each sampled row stands for
  */
-record Sampling(Expression condition, double factor) {
+public record Sampling(Expression condition, double factor) {
 
     /** Exact, so that samples with adjacent offsets share no row and miss none. */
     private record Ratio(BigDecimal dividend, BigDecimal divisor) {
@@ -56,7 +56,7 @@ record Sampling(Expression condition, double factor) {
     }
 
     /** Empty if the sample is the whole table. */
-    static Optional<Sampling> of(FromItem.Sample sample, Expression key, DataType keyType, long rowCount) {
+    public static Optional<Sampling> of(FromItem.Sample sample, Expression key, DataType keyType, long rowCount) {
         Ratio size = Ratio.of(sample.ratio()).asShareOf(rowCount);
         Ratio offset = Ratio.of(Objects.requireNonNullElse(sample.offset(), "0")).asShareOf(rowCount);
         if (size.dividend().signum() == 0 || size.dividend().compareTo(size.divisor()) >= 0) {
