@@ -172,6 +172,9 @@ final class LaterFeatures {
     }
 
     private static Stream<LaterFeature> settings(Engine engine, Storage storage) {
+        if (engine.name().equals("Kafka")) {
+            return LaterKafkaFeatures.in(engine.argumentList(), storage.settings());
+        }
         return engine.name().endsWith("MergeTree")
                 ? Settings.texts(storage.settings())
                         .entrySet()

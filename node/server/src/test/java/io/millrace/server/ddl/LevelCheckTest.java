@@ -78,6 +78,16 @@ final class LevelCheckTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"('b', 't', 'g', Avro)", "SETTINGS kafka_format = 'Protobuf'", "(collection)",
+        "SETTINGS kafka_handle_error_mode = 'dead_letter_queue'", "SETTINGS kafka_commit_on_select = true",
+        "SETTINGS format_avro_schema_registry_url = 'http://r'"})
+    void aKafkaTableWaitsForWhatLevelThreeLacks(String rest) {
+        register("n1", FormatLevel.THIRD);
+        assertThatThrownBy(() -> require("CREATE TABLE t (a UInt8) ENGINE = Kafka " + rest))
+                .hasMessageContaining("format level 3");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"CREATE DATABASE d", "DROP TABLE t", "RENAME TABLE t TO u", "DETACH TABLE t",
         "CREATE TABLE t (a UInt8, b LowCardinality(Nullable(String))) ENGINE = MergeTree ORDER BY a SETTINGS index_granularity = 8192",
         "CREATE TABLE t (a int, b datetime64(3, 'UTC'), c Enum('x' = 1)) ENGINE = Kafka('b', 't', 'g', 'CSV') SETTINGS kafka_num_consumers = 2",

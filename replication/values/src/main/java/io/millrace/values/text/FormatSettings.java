@@ -15,14 +15,16 @@ public final class FormatSettings {
     private final ZoneId serverZone;
     private final InstantSource clock;
     private final boolean isPretty;
+    private final ExternalSchemas schemas;
 
     private FormatSettings(EnumMap<FormatSetting, String> texts, EnumMap<FormatSetting, Double> numbers,
-            ZoneId serverZone, InstantSource clock, boolean isPretty) {
+            ZoneId serverZone, InstantSource clock, boolean isPretty, ExternalSchemas schemas) {
         this.texts = texts;
         this.numbers = numbers;
         this.serverZone = serverZone;
         this.clock = clock;
         this.isPretty = isPretty;
+        this.schemas = schemas;
     }
 
     /** ClickHouse's defaults. {@code clock} tells the year for texts that leave it out. */
@@ -32,7 +34,7 @@ public final class FormatSettings {
         for (FormatSetting setting : FormatSetting.values()) {
             store(setting, setting.defaultText(), texts, numbers);
         }
-        return new FormatSettings(texts, numbers, serverZone, clock, false);
+        return new FormatSettings(texts, numbers, serverZone, clock, false, ExternalSchemas.NONE);
     }
 
     public static FormatSettings defaults(ZoneId serverZone) {
@@ -71,7 +73,7 @@ public final class FormatSettings {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, "Invalid time zone: " + value, e);
             }
         }
-        return new FormatSettings(newTexts, newNumbers, zone, clock, isPretty);
+        return new FormatSettings(newTexts, newNumbers, zone, clock, isPretty, schemas);
     }
 
     private static void store(FormatSetting setting, String value, EnumMap<FormatSetting, String> texts,
@@ -108,7 +110,15 @@ public final class FormatSettings {
 
     /** A copy for the writers of the Pretty formats. */
     public FormatSettings forPretty() {
-        return new FormatSettings(texts, numbers, serverZone, clock, true);
+        return new FormatSettings(texts, numbers, serverZone, clock, true, schemas);
+    }
+
+    public FormatSettings withSchemas(ExternalSchemas external) {
+        return new FormatSettings(texts, numbers, serverZone, clock, isPretty, external);
+    }
+
+    public ExternalSchemas schemas() {
+        return schemas;
     }
 
     public boolean isPretty() {

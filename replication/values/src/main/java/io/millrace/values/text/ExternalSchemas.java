@@ -1,0 +1,52 @@
+package io.millrace.values.text;
+
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+
+/** Schemas that are not in the data. Formats open no file or socket: they ask {@link FormatSettings#schemas()}. Any thread. */
+public interface ExternalSchemas {
+    /** Has no schemas. */
+    ExternalSchemas NONE = new ExternalSchemas() {
+        @Override
+        public Registry registry(FormatSettings settings) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "A schema registry cannot be used here");
+        }
+
+        @Override
+        public String readFile(String path) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "The schema file " + path + " cannot be used here");
+        }
+    };
+
+    /** One schema registry. Answers are cached, but a call is too slow for each message. */
+    interface Registry {
+        /**
+         * Throws {@code DecoderUnavailableException} if the registry is away, slow or refuses the node. A format lets that pass.
+         *
+         * @throws UserException INCORRECT_DATA (117) if the registry says that it has no such schema
+         */
+        RegisteredSchema fetch(int id);
+
+        /**
+         * Adds a schema to a subject, unless it is there already, and returns its id.
+         *
+         * @throws UserException on any failure
+         */
+        int register(String subject, String type, String text);
+    }
+
+    /**
+     * The registry in {@code format_avro_schema_registry_url}. Contacts nobody.
+     *
+     * @throws UserException the URL is missing, malformed, or not allowed for this user
+     */
+    Registry registry(FormatSettings settings);
+
+    /**
+     * The present text of a file.
+     *
+     * @param path relative to the node's {@code format_schema_path}
+     * @throws UserException FILE_DOESNT_EXIST (107), CANNOT_OPEN_FILE (76), or BAD_ARGUMENTS (36) for a path outside that directory
+     */
+    String readFile(String path);
+}
