@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Writes the current database into every table name of a query that has none, so that a stored query means the same in every
  * session. Names of common tables (WITH x AS (…)) stay. Immutable; one per query.
  */
-final class NameQualifier {
+public final class NameQualifier {
     private static final Set<String> MEMBERSHIPS = Set.of("in", "notIn", "globalIn", "globalNotIn");
 
     private final String database;
@@ -30,7 +30,7 @@ final class NameQualifier {
     }
 
     /** @param tables names of the database's tables: only such a name after IN is taken for a table */
-    static Query qualify(Query query, String database, Set<String> tables) {
+    public static Query qualify(Query query, String database, Set<String> tables) {
         return new NameQualifier(database, Set.copyOf(tables), Set.of(), Set.of()).query(query);
     }
 

@@ -44,7 +44,7 @@ final class TableEntries {
     private static List<TableEntry> materializedView(DdlStatement.CreateMaterializedView s) {
         if (s.populate()) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "POPULATE is not supported; create the view, then INSERT INTO its target … SELECT for older rows");
+                    "POPULATE cannot be run from the DDL log");
         }
         if (ViewSources.of(s.query()).isEmpty()) {
             throw new UserException(ErrorCode.QUERY_NOT_ALLOWED,

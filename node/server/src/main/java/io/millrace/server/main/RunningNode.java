@@ -9,8 +9,10 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.ddl.CatalogHolder;
+import io.millrace.server.system.DictionaryStatus;
 import io.millrace.server.system.NodeFacts;
 import io.millrace.server.table.LiveTables;
+import io.millrace.server.table.small.DictionaryRows;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
@@ -74,6 +76,12 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
     @Override
     public Optional<TableReplica> replica(UUID tableId) {
         return replicas.find(tableId);
+    }
+
+    @Override
+    public Optional<DictionaryStatus> dictionary(TableEntry table) {
+        return tables.find(table.uuid()).orElse(null) instanceof DictionaryRows rows ? Optional.of(rows.status())
+                : Optional.empty();
     }
 
     @Override

@@ -119,7 +119,7 @@ final class Inserts {
      * Rows of a SELECT are deduplicated only by a token, or when ORDER BY ALL makes the same rows the same block, as
      * deduplicate_insert_select = 'enable_when_possible' says: two equal answers are no sign of a repeated INSERT.
      */
-    private static TableWriter.Options options(Statement.InsertSource source, EffectiveSettings settings) {
+    static TableWriter.Options options(Statement.InsertSource source, EffectiveSettings settings) {
         String token = text(settings, "insert_deduplication_token");
         boolean isRepeatable = !(source instanceof Statement.InsertSource.FromQuery selected)
                 || !token.isEmpty()
@@ -178,13 +178,13 @@ final class Inserts {
         }
     }
 
-    private static void write(BlockGatherer gathered, @Nullable OmittedMask omitted, TableWriter writer) {
+    static void write(BlockGatherer gathered, @Nullable OmittedMask omitted, TableWriter writer) {
         write(gathered.take(), omitted, writer);
         gathered.clear();
     }
 
     /** With the sorted copy and the parts, a block on its way to disk takes several times its size. */
-    private static long mostBlockBytes(QueryContext context) {
+    static long mostBlockBytes(QueryContext context) {
         return Math.max(1 << 20, context.allowance().budgetBytes() / 8);
     }
 

@@ -266,7 +266,7 @@ public final class RetentionStatements {
                         "Table " + table.name() + " has no parts: its engine is " + table.engineName()));
     }
 
-    private void requireOneNode(@Nullable String cluster, String what) {
+    void requireOneNode(@Nullable String cluster, String what) {
         if (cluster != null && members.live().size() > 1) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                     what + " ON CLUSTER is not supported: send the statement to each node");

@@ -2,18 +2,22 @@ package io.millrace.server.statement;
 
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.EngineClause;
+import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.engine.SmallEngine;
+import io.millrace.server.table.small.DictionaryRows;
 import io.millrace.server.table.small.RowEdit;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +54,36 @@ record SmallTableStatements(CatalogHolder catalog, LiveTables tables, RetentionS
             }
             default -> throw new IllegalArgumentException("not taken: " + statement);
         }
+    }
+
+    /** SYSTEM RELOAD DICTIONARY, and DICTIONARIES, which leaves out those that nobody has used yet. */
+    void reload(Statement.SystemCommand command, QueryContext context) {
+        retention.requireOneNode(command.cluster(), "SYSTEM " + command.command());
+        if (command.command().endsWith("DICTIONARIES")) {
+            catalog.catalog()
+                    .tables()
+                    .flatMap(table -> dictionary(table).stream())
+                    .filter(rows -> rows.status().loadedAt().isPresent())
+                    .forEach(rows -> rows.load(context));
+            return;
+        }
+        String[] quoted = Objects.requireNonNullElse(command.argument(), "").split("\\.", 2);
+        if (command.target() == null && List.of(quoted).contains("")) {
+            throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: SYSTEM RELOAD DICTIONARY needs a name");
+        }
+        QualifiedName name = Objects
+                .requireNonNullElseGet(command.target(),
+                        () -> quoted.length == 2 ? QualifiedName.of(quoted[0], quoted[1]) : QualifiedName.of(quoted[0]))
+                .inDatabase(context.currentDatabase());
+        catalog.catalog()
+                .attached(name)
+                .flatMap(this::dictionary)
+                .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS, "Dictionary " + name + " does not exist"))
+                .load(context);
+    }
+
+    private Optional<DictionaryRows> dictionary(TableEntry table) {
+        return tables.find(table.uuid()).filter(DictionaryRows.class::isInstance).map(DictionaryRows.class::cast);
     }
 
     private void requireWhole(SmallEngine engine, @Nullable String cluster) {

@@ -277,6 +277,10 @@ public final class StatementRunner implements QueryService {
                 rows(mutations.kill(s, context), format, effective, context);
             case Statement.Kill s -> throw unsupported("KILL QUERY");
             case Statement.Explain s -> throw unsupported("EXPLAIN");
+            case Statement.SystemCommand s when s.command().startsWith("RELOAD DICTIONAR") -> {
+                small.reload(s, context);
+                yield done(context);
+            }
             case Statement.SystemCommand s -> {
                 SystemCommands.Answer answer = systemCommands.run(s, context);
                 yield answer.columns().isEmpty() ? done(context)
@@ -286,6 +290,8 @@ public final class StatementRunner implements QueryService {
             case Statement.ShowDatabases s -> rows(shows.databases(s), format, effective, context);
             case Statement.ShowCreate s -> rows(shows.create(s, context), format, effective, context);
             case Statement.ShowColumns s -> throw unsupported("SHOW COLUMNS; use DESCRIBE TABLE");
+            case Statement.ShowOther s when s.subject() == Statement.ShowSubject.DICTIONARIES ->
+                rows(shows.dictionaries(s, context), format, effective, context);
             case Statement.ShowOther s -> throw unsupported("SHOW " + s.subject());
             case Statement.Describe s -> rows(shows.describe(s, effective, context), format, effective, context);
             case Statement.CheckTable s ->
@@ -293,6 +299,11 @@ public final class StatementRunner implements QueryService {
             case Statement.Exists s -> rows(shows.exists(s, context), format, effective, context);
             case DdlStatement s when small.takes(s, context) -> {
                 small.run(s, context);
+                yield done(context);
+            }
+            case DdlStatement.CreateMaterializedView s when s.populate() -> {
+                new Population(catalog, tables, effective, context).run(s,
+                        view -> runDdl(view, request, settings, context, effective));
                 yield done(context);
             }
             case DdlStatement.Optimize s -> { merges.optimize(s, settings, context); yield done(context); }

@@ -45,6 +45,9 @@ public interface NodeFacts {
 
     List<ConsumerStatus> consumers();
 
+    /** Empty unless the table is an open dictionary. */
+    Optional<DictionaryStatus> dictionary(TableEntry table);
+
     /** Live nodes as ZooKeeper lists them; this one alone when it cannot be asked. */
     List<NodeInfo> members();
 

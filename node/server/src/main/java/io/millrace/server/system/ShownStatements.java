@@ -61,7 +61,7 @@ public final class ShownStatements {
             case DdlStatement.CreateTable s ->
                 new DdlStatement.CreateTable(DdlStatement.CreateMode.CREATE, s.temporary(), false, s.name(), null, null,
                         new TableElements(columns(table), s.definition().indexes(), s.definition().constraints()),
-                        storage(s.storage(), table.kind()), null, s.comment());
+                        storage(s.storage(), table.kind()), s.as(), s.comment());
             case DdlStatement.CreateView s ->
                 new DdlStatement.CreateView(false, false, s.name(), null, null, viewElements(table), s.query(),
                         s.comment());
@@ -97,7 +97,8 @@ public final class ShownStatements {
 
     /** The text from the engine's name on, as {@code system.tables.engine_full} has it. */
     String engineFull(TableEntry table) {
-        if (table.unread() != null || !(shown(table) instanceof DdlStatement.CreateTable s)) {
+        if (table.unread() != null || table.kind() == TableKind.DICTIONARY
+                || !(shown(table) instanceof DdlStatement.CreateTable s)) {
             return "";
         }
         DdlStatement.CreateTable bare = new DdlStatement.CreateTable(s.mode(), false, false, s.name(), null, null,

@@ -19,6 +19,7 @@ import io.millrace.server.table.insert.InsertPlan;
 import io.millrace.server.table.insert.InsertPlanner;
 import io.millrace.server.table.insert.TableWriter;
 import io.millrace.server.table.mergetree.MergeTreeDefinition;
+import io.millrace.server.table.small.ReplicaCatchUp;
 import io.millrace.server.table.small.ShardCheck;
 import io.millrace.server.table.ttl.TableTtl;
 import io.millrace.sql.execution.CompiledExpressions;
@@ -331,6 +332,11 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     /** Empties a table that has no parts, on this node. */
     public void clear(TableEntry entry) {
         liveOf(entry).clear();
+    }
+
+    /** See {@link ReplicaCatchUp#await}. */
+    public void catchUp(TableEntry table) {
+        ReplicaCatchUp.await(liveOf(table).rows(), services);
     }
 
     public Optional<TableEngine> engine(UUID table) {

@@ -73,10 +73,10 @@ final class DictionaryCalls {
         for (Bound each : given) {
             DataType type = TypeTraits.plain(
                     definition.column(Settings.text(definition.primaryKey().get(keys.size()))).orElseThrow().type());
-            String text = (each.type().isNullable() ? TypeTraits.asNullable(type) : type).text();
+            Bound wanted = typeName(each.type().isNullable() ? TypeTraits.asNullable(type) : type);
             keys.add(TypeTraits.plain(each.type()).equals(type) ? each
                     : calls.call("accurateCast",
-                            List.of(each, new Bound.Constant(StringType.STRING, ColumnShapes.string(text)))));
+                            List.of(each, wanted)));
         }
         return keys;
     }
@@ -120,8 +120,13 @@ final class DictionaryCalls {
         return absent == null ? value
                 : analyzer.cast(
                         calls.call("if",
-                                List.of(lookups.has(table, keys), value, analyzer.cast(absent, column.type()))),
+                                List.of(lookups.has(table, keys), value,
+                                        calls.call("CAST", List.of(absent, typeName(column.type()))))),
                         column.type());
+    }
+
+    private static Bound typeName(DataType type) {
+        return new Bound.Constant(StringType.STRING, ColumnShapes.string(type.text()));
     }
 
     private Bound argument(int position) {

@@ -62,11 +62,11 @@ public sealed interface Statement
 
     record ShowColumns(QualifiedName table, boolean full, @Nullable ShowFilter filter) implements Statement {}
 
-    /** SHOW PROCESSLIST, FUNCTIONS, SETTINGS, ENGINES. */
+    /** SHOW PROCESSLIST, FUNCTIONS, SETTINGS, ENGINES, DICTIONARIES. */
     record ShowOther(ShowSubject subject, @Nullable ShowFilter filter) implements Statement {}
 
     enum ShowSubject {
-        PROCESSLIST, FUNCTIONS, SETTINGS, ENGINES
+        PROCESSLIST, FUNCTIONS, SETTINGS, ENGINES, DICTIONARIES
     }
 
     /**
