@@ -1,6 +1,7 @@
 package io.millrace.sql.analysis;
 
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Literals;
 import io.millrace.sql.plan.LimitNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;

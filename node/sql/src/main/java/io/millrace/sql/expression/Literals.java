@@ -1,6 +1,5 @@
-package io.millrace.sql.analysis;
+package io.millrace.sql.expression;
 
-import io.millrace.sql.expression.Bound;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.type.ColumnShapes;
@@ -12,10 +11,10 @@ import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 
 /** Constants of the text as typed values: integers get the smallest type that holds them. */
-final class Literals {
+public final class Literals {
     private Literals() {}
 
-    static Bound.Constant of(Literal literal) {
+    public static Bound.Constant of(Literal literal) {
         return switch (literal) {
             case Literal.NullLiteral n ->
                 new Bound.Constant(NothingType.NULL, Columns.defaults(NothingType.NULL, 1).single());
