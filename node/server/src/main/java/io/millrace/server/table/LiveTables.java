@@ -7,11 +7,8 @@ import io.millrace.server.catalog.CatalogStep;
 import io.millrace.server.catalog.CatalogStep.Effect;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
-import io.millrace.server.catalog.TtlClauses;
-import io.millrace.server.catalog.ViewSources;
 import io.millrace.server.ddl.TableHost;
 import io.millrace.server.system.SystemTables;
-import io.millrace.server.table.definition.Constraints;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.engine.KafkaEngine;
 import io.millrace.server.table.engine.TableEngine;
@@ -21,7 +18,6 @@ import io.millrace.server.table.insert.TableWriter;
 import io.millrace.server.table.mergetree.MergeTreeDefinition;
 import io.millrace.server.table.small.ReplicaCatchUp;
 import io.millrace.server.table.small.ShardCheck;
-import io.millrace.server.table.ttl.TableTtl;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
@@ -111,26 +107,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     @Override
     public void check(Catalog before, CatalogStep step) {
-        for (Effect effect : step.effects()) {
-            switch (effect) {
-                case Effect.Appeared e -> checkTable(e.table(), step.next(),
-                        before.earlier(e.table()));
-                case Effect.Altered e -> {
-                    checkTable(e.after(), step.next(), Optional.of(e.before()));
-                    new AlterCheck(e.before(), e.after(), services, this).run(before, step.next(),
-                            tables.get(e.after().uuid()));
-                }
-                case Effect.Detached e -> {
-                    // always possible
-                }
-                case Effect.Dropped e -> {
-                    // always possible
-                }
-                case Effect.Renamed e -> {
-                    // the step saw to the names
-                }
-            }
-        }
+        new StepCheck(services, this).run(before, step);
     }
 
     @Override
@@ -141,21 +118,6 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
                 .sorted()
                 .toList();
         return one.uuid().equals(other.uuid()) || (paths.size() == 2 && paths.getLast().startsWith(paths.getFirst()));
-    }
-
-    private void checkTable(TableEntry entry, Catalog after, Optional<TableEntry> before) {
-        engineOf(entry).check(after, before.isEmpty());
-        new Constraints(entry, services.contexts());
-        // Only a new TTL: a wrong one that an early release stored must not block ATTACH or ALTER.
-        if (entry.kind().has(TableKind.Feature.PARTS)
-                && before.map(TtlClauses::of).filter(TtlClauses.of(entry)::equals).isEmpty()) {
-            new TableTtl(entry, MergeTreeDefinition.of(entry, services.macros()), services.contexts());
-        }
-        // A materialized view must fit its source and its target, which may be made by the same statement.
-        ViewSources.of(entry)
-                .ifPresent(
-                        source -> new InsertPlanner(after, this::engineOf, this, services.zone(), services.contexts())
-                                .plan(after.require(source)));
     }
 
     /** A new engine, not open. */
