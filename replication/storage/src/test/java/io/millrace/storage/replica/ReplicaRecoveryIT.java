@@ -1,0 +1,162 @@
+package io.millrace.storage.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.coordination.commit.CommitOutcome;
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.failure.ConflictException;
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.replica.ReplicaStatus;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
+import io.millrace.storage.memory.LayoutRecipe;
+import io.millrace.storage.merge.MergeSettings;
+import io.millrace.storage.merging.MergeLimits;
+import io.millrace.storage.merging.Merges;
+import io.millrace.storage.part.TableColumn;
+import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.recovery.Recovery;
+import io.millrace.storage.store.StoredPart;
+import io.millrace.storage.table.InsertRows;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.values.allowance.MemoryBudget;
+import io.millrace.values.column.Column;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the simulation does not have: damaged last copies, empty disks everywhere, changed schemas, dropped replicas. */
+@Timeout(120)
+final class ReplicaRecoveryIT {
+    private static final List<SourceRange> RANGES = List.of(new SourceRange("id", "t", 0, 0, 10));
+    private static final TableColumn A = TestNode.LAYOUT.columns().getFirst();
+
+    private final MemoryZooKeeper zooKeeper = new MemoryZooKeeper(InstantSource.system());
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+    @TempDir
+    Path dir;
+
+    @AfterEach
+    void close() throws Exception { while (!opened.isEmpty()) { opened.pop().close(); } }
+
+    private TestNode node(String name, String disk) throws IOException {
+        TestNode node = new TestNode(zooKeeper, name, dir.resolve(disk), Failpoints.NONE);
+        opened.push(node);
+        return node;
+    }
+
+    /** The block in Kafka, as views with a further column make it. */
+    private static InsertRows block() {
+        InsertRows rows = TestNode.rows(0, 10);
+        Column values = rows.block().column(0);
+        Schema schema = new Schema(List.of(new Field("a", A.type()), new Field("b", A.type())));
+        return new InsertRows(new Block(schema, List.of(values, values), 10), rows.partitions(), rows.sortKey(), RANGES);
+    }
+
+    private static void insert(TestNode node, TableReplica table) {
+        try (PreparedParts insert = node.inserter.prepare(UUID.randomUUID().toString(), List.of(new InsertTarget(table, block(), "view", 0, Optional.empty())))) {
+            assertThat(insert.commit(List.of())).isInstanceOf(CommitOutcome.Committed.class);
+        }
+    }
+
+    private static void damageOnlyPart(TableReplica table) throws IOException {
+        try (PartSnapshot snapshot = table.storage().snapshot()) {
+            StoredPart part = snapshot.parts().getFirst().stored();
+            Files.write(part.file().orElseThrow(), new byte[] {-1, -1}, StandardOpenOption.WRITE);
+            assertThatThrownBy(part::verifyFile).isInstanceOf(CorruptionException.class);
+        }
+    }
+
+    private void recover(TestNode node, TableReplica table, boolean isInKafka) {
+        Merges merges = new Merges(node.context, MergeLimits.of(1, 64 << 20), new MemoryBudget(1 << 30));
+        opened.push(merges);
+        merges.register(table, () -> new LayoutRecipe(table.storage().layout(), MergeSettings.DEFAULT));
+        opened.push(new Recovery(node.context, node.replicas, merges, (_, _, _, taker) -> isInKafka && taker.test(block()), Duration.ZERO, Meters.NONE));
+    }
+
+    private static void await(BooleanSupplier condition) throws InterruptedException { while (!condition.getAsBoolean()) { Thread.sleep(5); } }
+
+    private static void awaitPostponed(TestNode node, String reason) throws InterruptedException {
+        await(() -> node.replicas.fetches().stream().anyMatch(fetch -> fetch.postponement().reason().contains(reason)));
+    }
+
+    private static TableLayout withB(int schemaVersion, int id) { return new TableLayout(schemaVersion, List.of(A, new TableColumn(id, "b", A.type())), List.of("a")); }
+
+    @Test
+    void aDamagedLastCopyIsRebuiltWithTheColumnsThatItHad() throws Exception {
+        TestNode node = node("a", "a");
+        TableReplica table = node.open();
+        insert(node, table);
+        PartFact before = table.storage().partSet().getFirst().fact();
+        table.updateLayout(withB(1, 2));
+        damageOnlyPart(table);
+        recover(node, table, true);
+        await(() -> table.storage().index().find(before.partId()).isEmpty());
+        assertThat(table.storage().rowCount()).isEqualTo(10);
+        assertThat(table.storage().partSet().getFirst().fact()).extracting(PartFact::name, PartFact::contentChecksum, PartFact::schemaVersion)
+                .containsExactly(before.name(), before.contentChecksum(), 0);
+    }
+
+    @Test
+    void aDroppedColumnDoesNotComeBackAndTheDamagedFileIsKept() throws Exception {
+        TestNode node = node("a", "a");
+        TableReplica table = node.open();
+        table.updateLayout(withB(1, 2));
+        insert(node, table);
+        table.updateLayout(new TableLayout(2, List.of(A), List.of("a")));
+        table.updateLayout(withB(3, 3));
+        damageOnlyPart(table);
+        recover(node, table, true);
+        awaitPostponed(node, "may have a good or damaged copy: a");
+        assertThat(node.store.isQuarantined(table.storage().partSet().getFirst().partId())).isTrue();
+    }
+
+    @Test
+    void aStartOnAnEmptyDiskByMistakeLosesNothing() throws Exception {
+        TestNode first = node("a", "right");
+        insert(first, first.open());
+        close();
+        node("a", "empty").open();
+        close();
+        TestNode mistaken = node("a", "empty");
+        TableReplica empty = mistaken.open();
+        assertThat(empty.firstFill().isReadable()).isFalse();
+        recover(mistaken, empty, false);
+        awaitPostponed(mistaken, "this replica is new");
+        assertThat(empty.log().lastIndex()).hasValue(0);
+    }
+
+    @Test
+    void aRunningReplicaThatWasDroppedRegistersAgain() throws Exception {
+        TestNode node = node("a", "a");
+        TableReplica table = node.open();
+        await(() -> table.registry().find("a").filter(ReplicaStatus::isAlive).isPresent());
+        assertThatThrownBy(() -> table.registry().removeStopped("a")).isInstanceOf(ConflictException.class);
+        String path = table.path().replicas() + "/a";
+        node.znodes.multi(List.of(new ZnodeOp.Delete(path + "/alive", Znodes.ANY_VERSION), new ZnodeOp.Delete(path, Znodes.ANY_VERSION)));
+        insert(node, table);
+        await(() -> table.registry().find("a").filter(again -> again.isAlive() && again.state().appliedIndex() == 0).isPresent());
+    }
+}
