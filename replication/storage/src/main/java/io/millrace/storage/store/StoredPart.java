@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredPart {
     private final PartStore store;
-    private final PartFact fact;
+    private volatile PartFact fact;
     private final UUID tableId;
     private final long valueBytes;
     private final long markBytes;
@@ -58,7 +58,10 @@ public final class StoredPart {
         return fact;
     }
 
-    public UUID tableId() {
+    /** The log has given the part its block numbers, and so its name. */
+ public void logged(PartFact numbered) { fact = numbered; }
+
+ public UUID tableId() {
         return tableId;
     }
 
