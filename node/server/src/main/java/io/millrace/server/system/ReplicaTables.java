@@ -2,24 +2,23 @@ package io.millrace.server.system;
 
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.server.catalog.TableEntry;
+import java.util.concurrent.TimeUnit;
 import io.millrace.storage.replica.Fetch;
+import io.millrace.storage.replica.FetchState;
+import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.ReplicaSummary;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
-import io.millrace.storage.store.PartState;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** {@code system.replicas}, {@code replication_queue} and {@code clusters}. */
+/** {@code system.replicas} and {@code clusters}. */
 final class ReplicaTables {
     private ReplicaTables() {}
 
@@ -27,29 +26,50 @@ final class ReplicaTables {
         return new RowTable("replicas", """
                 database String
                 table String
+                uuid UUID
                 engine String
                 is_leader UInt8
                 can_become_leader UInt8
                 is_readonly UInt8
-                readonly_reason String
+                readonly_start_time Nullable(DateTime)
                 is_session_expired UInt8
-                phase String
+                future_parts UInt32
+                parts_to_check UInt32
+                zookeeper_name String
                 zookeeper_path String
                 replica_name String
                 replica_path String
+                columns_version Int32
                 queue_size UInt32
+                inserts_in_queue UInt32
+                merges_in_queue UInt32
+                part_mutations_in_queue UInt32
+                queue_oldest_time DateTime
+                inserts_oldest_time DateTime
+                merges_oldest_time DateTime
+                part_mutations_oldest_time DateTime
+                oldest_part_to_get String
+                oldest_part_to_merge_to String
+                oldest_part_to_mutate_to String
                 log_max_index UInt64
                 log_pointer UInt64
-                applied_index Int64
-                state_hash String
+                last_queue_update DateTime
+                absolute_delay UInt64
                 total_replicas UInt32
                 active_replicas UInt32
-                replicas_agree UInt8
-                parts_to_check UInt32
                 lost_part_count UInt64
+                last_queue_update_exception String
+                zookeeper_exception String
+                replica_is_active Map(String, UInt8)
+                readonly_duration Nullable(UInt64)
+                readonly_reason String
+                phase String
+                applied_index Int64
+                state_hash String
+                replicas_agree UInt8
                 damaged_parts_total UInt64
                 last_exception String
-                zookeeper_exception String
+                is_filling UInt8
                 """, (sink, scan) -> node.catalog().tables().forEach(t -> {
             Optional<TableReplica> replica = node.replica(t.uuid());
             if (replica.isPresent() && !t.isDetached()) {
@@ -76,66 +96,34 @@ final class ReplicaTables {
                         && !r.state().stateHash().isEmpty()
                         && !r.replica().equals(replica.replica())
                         && !r.state().stateHash().equals(view.stateHash()));
-        long lost = node.fetches()
-                .stream()
-                .filter(fetch -> fetch.table() == replica && fetch.isLost())
-                .count();
-        sink.row(t.database(), t.name().name(), t.engineName(), 1, 1, !view.reason().isEmpty(), view.reason(),
-                !view.reason().isEmpty(), view.phase().name(), replica.path().path(), replica.replica(),
-                replica.path().replicas() + "/" + replica.replica(), view.queueSize(), Math.max(0, logEnd.orElse(-1)),
-                view.appliedIndex() + 1, view.appliedIndex(), view.stateHash(), all.size(), active, agree,
-                replica.storage().damaged().count(), lost, replica.storage().damaged().foundCount(),
-                view.lastError(),
-                zooKeeperError);
-    }
+        List<Fetch> fetches = node.fetches().stream().filter(fetch -> fetch.table() == replica).toList();
+ long lost = replica.losses().declaredCount() + fetches.stream().filter(Fetch::isLost).count();
+ long running = fetches.stream().filter(fetch -> fetch.state() != FetchState.QUEUED).count();
+ long delaySeconds = fetches.stream().filter(fetch -> !fetch.isLost() && !fetch.isCovered()).findFirst()
+     .map(oldest -> TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - oldest.queuedAtNs())).orElse(0L);
+ List<PartRecord> queue = ReplicationQueueTable.missingParts(replica);
+ List<PartRecord> inserts = queue.stream().filter(part -> part.fact().level() == 0).toList();
+ List<PartRecord> merges = queue.stream().filter(part -> part.fact().level() > 0).toList();
+ boolean isReadOnly = !view.reason().isEmpty();
+ Instant logReadAt = Instant.ofEpochMilli(replica.logReadAtMs());
+ // The log is read every few seconds while there is a session.
+ Instant readOnlySince = isReadOnly && replica.logReadAtMs() > 0 ? logReadAt : null;
+ sink.row(t.database(), t.name().name(), t.uuid(), t.engineName(), 1, 1, isReadOnly, readOnlySince, isReadOnly, running,
+   replica.storage().damaged().count(), "default", replica.path().path(), replica.replica(), replica.path().replicas() + "/" + replica.replica(),
+   t.schemaVersion(), queue.size(), inserts.size(), merges.size(), 0, oldestTime(queue), oldestTime(inserts), oldestTime(merges), Instant.EPOCH,
+   oldestName(inserts), oldestName(merges), "", Math.max(0, logEnd.orElse(-1)), view.appliedIndex() + 1, logReadAt, delaySeconds, all.size(), active, lost,
+   view.phase() == ReplicaPhase.FOLLOWING ? view.reason() : view.lastError(), zooKeeperError,
+   all.stream().map(each -> List.of(each.replica(), each.isAlive())).toList(),
+   readOnlySince == null ? null : Math.max(0, Duration.between(readOnlySince, Instant.now()).toSeconds()),
+   view.reason(), view.phase().name(), view.appliedIndex(), view.stateHash(), agree, replica.storage().damaged().foundCount(), view.lastError(),
+   !replica.firstFill().isReadable());
+ }
 
-    static RowTable replicationQueue(NodeFacts node) {
-        return new RowTable("replication_queue", """
-                database String
-                table String
-                replica_name String
-                type String
-                new_part_name String
-                source_replica String
-                state String
-                age_seconds UInt64
-                num_tries UInt32
-                last_exception String
-                create_time DateTime
-                rows UInt64
-                is_damaged UInt8
-                is_lost UInt8
-                """, (sink, scan) -> {
-            Map<PartId, Fetch> fetches = new HashMap<>();
-            node.fetches().forEach(fetch -> fetches.put(fetch.part().partId(), fetch));
-            node.catalog()
-                    .tables()
-                    .forEach(t -> node.replica(t.uuid()).ifPresent(replica -> queueOf(t, replica, fetches, sink)));
-        });
-    }
+ private static Instant oldestTime(List<PartRecord> queue) { return queue.isEmpty() ? Instant.EPOCH : Instant.ofEpochMilli(queue.getFirst().changedAtMs()); }
 
-    /** Whatever queries do not see here has its row, oldest first, also before anybody is asked for it. */
-    private static void queueOf(TableEntry t, TableReplica replica, Map<PartId, Fetch> fetches, RowSink sink) {
-        long nowNs = System.nanoTime();
-        replica.storage()
-                .partSet()
-                .stream()
-                .filter(part -> part.state() == PartState.KNOWN)
-                .sorted(Comparator.comparingLong(PartRecord::changedAtMs)
-                        .thenComparing(PartRecord::partId))
-                .forEach(part -> {
-                    Optional<Fetch> fetch = Optional.ofNullable(fetches.get(part.partId()));
-                    sink.row(t.database(), t.name().name(), replica.replica(), "GET_PART", part.fact().name(),
-                            part.origin(), fetch.map(f -> f.state().name()).orElse("WAITING"),
-                            fetch.map(f -> Math.max(0, (nowNs - f.queuedAtNs()) / 1_000_000_000)).orElse(0L),
-                            fetch.map(Fetch::tries).orElse(0), fetch.map(Fetch::lastError).orElse(""),
-                            Instant.ofEpochMilli(part.changedAtMs()), part.fact().rowCount(),
-                            replica.storage().damaged().contains(part.partId()),
-                            fetch.map(Fetch::isLost).orElse(false));
-                });
-    }
+ private static String oldestName(List<PartRecord> queue) { return queue.isEmpty() ? "" : queue.getFirst().fact().name(); }
 
-    static RowTable clusters(NodeFacts node) {
+ static RowTable clusters(NodeFacts node) {
         return new RowTable("clusters", """
                 cluster String
                 shard_num UInt32
@@ -159,4 +147,6 @@ final class ReplicaTables {
             }
         });
     }
+
+    static RowTable replicationQueue(NodeFacts node) { return ReplicationQueueTable.of(node); }
 }

@@ -18,7 +18,6 @@ import io.millrace.values.column.TupleColumnBuilder;
 import io.millrace.values.text.Integers;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.NullableType;
-import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.time.DateTime64Type;
 import java.nio.ByteBuffer;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Takes rows as Java values and keeps the wanted columns. For tables of a few thousand rows; values are boxed. Numbers are
- * {@link Number}, texts {@link String}, times {@link Instant}, arrays {@link List}, yes and no {@link Boolean}.
+ * {@link Number}, texts {@link String}, times {@link Instant}, arrays, tuples and maps {@link List}, yes and no {@link Boolean}.
  */
 final class RowSink {
     private final List<DataType> types;
@@ -85,11 +84,11 @@ final class RowSink {
                 b.endValue();
             }
             case ArrayColumnBuilder b -> {
-                DataType element = ((ArrayType) type).element();
+                DataType element = type.innerTypes().getFirst();
                 ((List<?>) value).forEach(item -> append(element, b.elements(), item));
                 b.endRow();
             }
-            case TupleColumnBuilder b -> throw new IllegalArgumentException("no system table has a " + type.text());
+            case TupleColumnBuilder b -> { for (int i = 0; i < b.elements().size(); i++) { append(type.innerTypes().get(i), b.elements().get(i), ((List<?>) value).get(i)); } b.endRow(); }
             case StringColumnBuilder b -> b.append(value.toString());
             case DictionaryColumnBuilder b -> {
                 byte[] bytes = value.toString().getBytes(StandardCharsets.UTF_8);
