@@ -9,7 +9,7 @@ final class HttpStatuses {
             168, 223, 321, 376, 427, 441, 675, 676);
     private static final Set<Integer> FORBIDDEN = Set.of(192, 193, 512, 516);
     private static final Set<Integer> NOT_FOUND = Set.of(46, 47, 50, 56, 60, 63, 73, 78, 81, 115, 336, 511);
-    private static final Set<Integer> UNAVAILABLE = Set.of(76, 209, 439);
+    private static final Set<Integer> UNAVAILABLE = Set.of(76, 209, 369, 439);
 
     private HttpStatuses() {}
 
