@@ -60,8 +60,14 @@ final class LossCells {
         }
     }
 
-    private static void allCopies(Rig rig, RandomGenerator random) throws Exception {
-        String table = KafkaCells.newTables(rig, "loss", random, 1, "");
+    /** With a random column, so that its parts cannot be rebuilt from Kafka. */
+ private static String newTables(Rig rig, String prefix, RandomGenerator random) throws Exception {
+ String table = KafkaCells.newTables(rig, prefix, random, 1, "");
+ rig.nodes().getFirst().sql().run("ALTER TABLE " + table + " ADD COLUMN noise UInt32 DEFAULT rand()");
+ return table; }
+
+ private static void allCopies(Rig rig, RandomGenerator random) throws Exception {
+        String table = newTables(rig, "loss", random);
         KafkaCells.send(rig, table, 0, 0, MESSAGES);
         awaitRows(rig, table, 0, MESSAGES, MESSAGES);
         Node first = rig.nodes().getFirst();
@@ -121,7 +127,7 @@ final class LossCells {
     }
 
     private static void onlyCopy(Rig rig, RandomGenerator random) throws Exception {
-        String table = KafkaCells.newTables(rig, "only", random, 1, "");
+        String table = newTables(rig, "only", random);
         KafkaCells.send(rig, table, 0, 0, MESSAGES);
         awaitRows(rig, table, 0, MESSAGES, MESSAGES);
         Node owner = owner(rig, table);

@@ -1,19 +1,29 @@
 package io.millrace.clustertests.simulation;
 
+import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.meter.Meters;
+import io.millrace.storage.merge.MergeRule;
+import io.millrace.storage.merging.OptimizeRequest;
 import io.millrace.storage.recovery.NotRebuildableException;
 import io.millrace.storage.recovery.Recovery;
 import io.millrace.storage.recovery.RecoveryFailpoints;
 import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.replica.ReplicaFailpoints;
 import io.millrace.storage.table.InsertRows;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.UserException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -22,14 +32,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Loses the disk with the last copy of parts, gives blocks again as Kafka would, and judges what is declared lost. One thread. */
 final class RecoveryWork {
-    private static final long MS = 1_000_000;
+    private static final long MS = 1_000_000; private static final Duration MERGE_TIME = Duration.ofSeconds(5);
     /** Faults at the steps go on into the calm, where most recoveries run. So their number is limited. */
     private static final int STEP_FAULTS = 3;
 
     private final World world;
     private final Dice dice;
     private final Duration patience;
-    private int stepFaultCount;
+    private final Set<SimulatedNode> notFetching = new HashSet<>(); private int stepFaultCount;
     private @Nullable SimulatedNode wiped;
     /** The inserts that the wiped node has yet to show, by table. */
     private final Map<Tables.Target, Set<PartId>> owed = new LinkedHashMap<>();
@@ -78,32 +88,37 @@ final class RecoveryWork {
             int chaosMs = (int) plan.chaos().toMillis();
             int wipeMs = dice.between(chaosMs / 2, chaosMs - 1);
             SimulatedNode victim = world.nodes().get(dice.next31() % world.nodes().size());
-            // Each link breaks at its own time, so the others are left with different sources.
-            for (SimulatedNode one : world.nodes()) {
-                for (SimulatedNode other : world.nodes().subList(0, world.nodes().indexOf(one))) {
-                    int cutMs = dice.between(0, wipeMs);
-                    world.fibers()
-                            .after(cutMs * MS,
-                                    () -> world.network().cut(one.name(), other.name(), (wipeMs - cutMs) * MS));
-                }
-            }
-            world.fibers().after(wipeMs * MS, () -> wipe(victim));
-        }
-    }
+            // Each node stops fetching at its own time, so they are left with different sources.
+ world.nodes().stream().filter(node -> node != victim).forEach(node -> world.fibers().after(dice.between(0, wipeMs - 1) * MS, () -> notFetching.add(node)));
+ world.fibers().after(wipeMs * MS, dice.oneIn(4) ? () -> wipe(victim) : () -> victim.ifUp(process -> mergeAndWipe(victim, process)));
+ world.fibers().after(wipeMs * MS + MERGE_TIME.toNanos(), notFetching::clear);
+ } }
 
-    private void wipe(SimulatedNode victim) {
+ private void mergeAndWipe(SimulatedNode victim, NodeProcess process) {
+  process.spawn("last merge", () -> {
+   try {
+    for (Tables.Target target : Tables.TARGETS) {
+     process.merges().find(target.id()).orElseThrow().optimize(new OptimizeRequest(Optional.empty(), false, MergeRule.KEEP_ALL, MERGE_TIME), Allowance.unlimited()); }
+   } catch (RetriableException | UnknownOutcomeException | SupersededException | UserException e) {
+    world.trace(process.process(), "the last merge failed: " + e.getMessage());
+   } catch (CorruptionException e) { victim.disk().readDamage(e); }
+   if (victim.running() == process) { world.fibers().after(0, () -> wipe(victim)); }
+  });
+ }
+
+    private void wipe(SimulatedNode victim) { notFetching.clear();
         boolean hasWitness = world.nodes()
                 .stream()
                 .anyMatch(node -> node != victim && node.isUp() && Tables.TARGETS.stream()
                         .map(node.running()::table)
                         .allMatch(table -> table.firstFill().isComplete() && table.view().appliedIndex() >= 0));
-        if (!hasWitness || !victim.isUp() || world.counts().hasFired(Plan.DAMAGE)) {
+        if (!hasWitness || !victim.isUp() || world.counts().hasFired(Plan.DAMAGE) || world.counts().hasFired(Set.of(FaultKind.QUORUM_WIPED))) {
             return;
         }
         world.fired(FaultKind.LAST_COPY_LOST);
         Tables.TARGETS.forEach(target -> owed.put(target, victim.reader().shown(target)));
         wiped = victim;
-        victim.wipe();
+        victim.wipe(); world.quorumWork().wiped(victim);
         victim.restartAfter(dice.spread(1, 8_000) * MS);
         if (world.plan().has(FaultKind.KAFKA_BROKER_AWAY)) {
             world.kafka().brokerAway(dice.spread(1_000, 20_000) * MS);
@@ -111,7 +126,8 @@ final class RecoveryWork {
     }
 
     void reached(SimulatedNode node, SimulatedProcess process, String failpoint) {
-        if (failpoint.equals(RecoveryFailpoints.BEFORE_LOSS)) {
+        while (failpoint.equals(ReplicaFailpoints.BEFORE_FETCH) && notFetching.contains(node)) { world.fibers().delay(200 * MS); }
+ if (failpoint.equals(RecoveryFailpoints.BEFORE_LOSS)) {
             world.auditor().tables().forEach(model -> model.wiped(insert -> !isOnSomeDisk(model, insert)));
         }
         if (wiped == null || !failpoint.startsWith("recover.") || stepFaultCount == STEP_FAULTS || !dice.oneIn(12)) {
