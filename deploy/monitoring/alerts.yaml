@@ -55,11 +55,11 @@ groups:
           summary: "{{ $labels.instance }} has waited {{ $value | humanizeDuration }} for a part of {{ $labels.database }}.{{ $labels.table }}. system.replication_queue there shows the last error and which node has the part: start that node."
 
       - alert: MillracePartsLost
-        expr: millrace_lost_parts > 0
+        expr: millrace_lost_parts > 0 or round(increase(ClickHouseProfileEvents_ReplicatedDataLoss[1h])) > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No node has a good copy of {{ $value }} parts of {{ $labels.database }}.{{ $labels.table }}, and query results omit their rows. Put a copy from a backup into store/quarantine of a node, or read the messages again that system.replication_queue names."
+          summary: "No node has a good copy of {{ $value }} parts{{ if $labels.table }} of {{ $labels.database }}.{{ $labels.table }}{{ end }}, and query results omit their rows. Put a copy from a backup into store/quarantine of a node, or read the messages again that system.replication_queue names."
 
       - alert: MillraceCertificateEnds
         expr: (millrace_certificate_end_seconds - time()) / 86400 < 14

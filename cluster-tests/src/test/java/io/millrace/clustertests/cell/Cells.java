@@ -11,7 +11,8 @@ final class Cells {
 
     static List<Cell> all() {
         List<Cell> all = new ArrayList<>(KillCells.all());
-        all.addAll(MergeCells.all()); all.addAll(RecoveryCells.all());
+        all.addAll(MergeCells.all());
+        all.addAll(RecoveryCells.all());
         all.addAll(MutationCells.all());
         all.addAll(PartitionCells.all());
         all.addAll(NetworkCells.all());

@@ -61,12 +61,13 @@ final class LossCells {
     }
 
     /** With a random column, so that its parts cannot be rebuilt from Kafka. */
- private static String newTables(Rig rig, String prefix, RandomGenerator random) throws Exception {
- String table = KafkaCells.newTables(rig, prefix, random, 1, "");
- rig.nodes().getFirst().sql().run("ALTER TABLE " + table + " ADD COLUMN noise UInt32 DEFAULT rand()");
- return table; }
+    private static String newTables(Rig rig, String prefix, RandomGenerator random) throws Exception {
+        String table = KafkaCells.newTables(rig, prefix, random, 1, "");
+        rig.nodes().getFirst().sql().run("ALTER TABLE " + table + " ADD COLUMN noise UInt32 DEFAULT rand()");
+        return table;
+    }
 
- private static void allCopies(Rig rig, RandomGenerator random) throws Exception {
+    private static void allCopies(Rig rig, RandomGenerator random) throws Exception {
         String table = newTables(rig, "loss", random);
         KafkaCells.send(rig, table, 0, 0, MESSAGES);
         awaitRows(rig, table, 0, MESSAGES, MESSAGES);

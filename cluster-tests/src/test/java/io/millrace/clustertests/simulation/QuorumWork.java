@@ -238,18 +238,22 @@ final class QuorumWork {
                 || !Tables.TARGETS.stream().allMatch(target -> sparesTheUnpromised(target, victims))) {
             return;
         }
-        
+
         world.fired(FaultKind.QUORUM_WIPED);
         for (SimulatedNode victim : victims) {
-            victim.wipe(); wiped(victim);
+            victim.wipe();
+            wiped(victim);
             victim.restartAfter(dice.spread(1, 8_000) * MS);
         }
     }
 
     /** From now on one copy of acknowledged rows is enough. */
- void wiped(SimulatedNode victim) { isWiped = true; holdings.values().forEach(byNode -> byNode.remove(victim.name())); }
+    void wiped(SimulatedNode victim) {
+        isWiped = true;
+        holdings.values().forEach(byNode -> byNode.remove(victim.name()));
+    }
 
- /** The verdict expects every committed row, and a replica to clone from. Where the acknowledged rows are is not asked. */
+    /** The verdict expects every committed row, and a replica to clone from. Where the acknowledged rows are is not asked. */
     private boolean sparesTheUnpromised(Tables.Target target, List<SimulatedNode> victims) {
         TableModel model = world.auditor().table(target.path().path());
         List<String> names = victims.stream().map(SimulatedNode::name).toList();

@@ -32,14 +32,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Loses the disk with the last copy of parts, gives blocks again as Kafka would, and judges what is declared lost. One thread. */
 final class RecoveryWork {
-    private static final long MS = 1_000_000; private static final Duration MERGE_TIME = Duration.ofSeconds(5);
+    private static final long MS = 1_000_000;
+    private static final Duration MERGE_TIME = Duration.ofSeconds(5);
     /** Faults at the steps go on into the calm, where most recoveries run. So their number is limited. */
     private static final int STEP_FAULTS = 3;
 
     private final World world;
     private final Dice dice;
     private final Duration patience;
-    private final Set<SimulatedNode> notFetching = new HashSet<>(); private int stepFaultCount;
+    private final Set<SimulatedNode> notFetching = new HashSet<>();
+    private int stepFaultCount;
     private @Nullable SimulatedNode wiped;
     /** The inserts that the wiped node has yet to show, by table. */
     private final Map<Tables.Target, Set<PartId>> owed = new LinkedHashMap<>();
@@ -89,36 +91,55 @@ final class RecoveryWork {
             int wipeMs = dice.between(chaosMs / 2, chaosMs - 1);
             SimulatedNode victim = world.nodes().get(dice.next31() % world.nodes().size());
             // Each node stops fetching at its own time, so they are left with different sources.
- world.nodes().stream().filter(node -> node != victim).forEach(node -> world.fibers().after(dice.between(0, wipeMs - 1) * MS, () -> notFetching.add(node)));
- world.fibers().after(wipeMs * MS, dice.oneIn(4) ? () -> wipe(victim) : () -> victim.ifUp(process -> mergeAndWipe(victim, process)));
- world.fibers().after(wipeMs * MS + MERGE_TIME.toNanos(), notFetching::clear);
- } }
+            world.nodes()
+                    .stream()
+                    .filter(node -> node != victim)
+                    .forEach(node -> world.fibers()
+                            .after(dice.between(0, wipeMs - 1) * MS, () -> notFetching.add(node)));
+            world.fibers()
+                    .after(wipeMs * MS, dice.oneIn(4) ? () -> wipe(victim)
+                            : () -> victim.ifUp(process -> mergeAndWipe(victim, process)));
+            world.fibers().after(wipeMs * MS + MERGE_TIME.toNanos(), notFetching::clear);
+        }
+    }
 
- private void mergeAndWipe(SimulatedNode victim, NodeProcess process) {
-  process.spawn("last merge", () -> {
-   try {
-    for (Tables.Target target : Tables.TARGETS) {
-     process.merges().find(target.id()).orElseThrow().optimize(new OptimizeRequest(Optional.empty(), false, MergeRule.KEEP_ALL, MERGE_TIME), Allowance.unlimited()); }
-   } catch (RetriableException | UnknownOutcomeException | SupersededException | UserException e) {
-    world.trace(process.process(), "the last merge failed: " + e.getMessage());
-   } catch (CorruptionException e) { victim.disk().readDamage(e); }
-   if (victim.running() == process) { world.fibers().after(0, () -> wipe(victim)); }
-  });
- }
+    private void mergeAndWipe(SimulatedNode victim, NodeProcess process) {
+        process.spawn("last merge", () -> {
+            try {
+                for (Tables.Target target : Tables.TARGETS) {
+                    process.merges()
+                            .find(target.id())
+                            .orElseThrow()
+                            .optimize(new OptimizeRequest(Optional.empty(), false, MergeRule.KEEP_ALL, MERGE_TIME),
+                                    Allowance.unlimited());
+                }
+            } catch (RetriableException | UnknownOutcomeException | SupersededException | UserException e) {
+                world.trace(process.process(), "the last merge failed: " + e.getMessage());
+            } catch (CorruptionException e) {
+                victim.disk().readDamage(e);
+            }
+            if (victim.running() == process) {
+                world.fibers().after(0, () -> wipe(victim));
+            }
+        });
+    }
 
-    private void wipe(SimulatedNode victim) { notFetching.clear();
+    private void wipe(SimulatedNode victim) {
+        notFetching.clear();
         boolean hasWitness = world.nodes()
                 .stream()
                 .anyMatch(node -> node != victim && node.isUp() && Tables.TARGETS.stream()
                         .map(node.running()::table)
                         .allMatch(table -> table.firstFill().isComplete() && table.view().appliedIndex() >= 0));
-        if (!hasWitness || !victim.isUp() || world.counts().hasFired(Plan.DAMAGE) || world.counts().hasFired(Set.of(FaultKind.QUORUM_WIPED))) {
+        if (!hasWitness || !victim.isUp() || world.counts().hasFired(Plan.DAMAGE)
+                || world.counts().hasFired(Set.of(FaultKind.QUORUM_WIPED))) {
             return;
         }
         world.fired(FaultKind.LAST_COPY_LOST);
         Tables.TARGETS.forEach(target -> owed.put(target, victim.reader().shown(target)));
         wiped = victim;
-        victim.wipe(); world.quorumWork().wiped(victim);
+        victim.wipe();
+        world.quorumWork().wiped(victim);
         victim.restartAfter(dice.spread(1, 8_000) * MS);
         if (world.plan().has(FaultKind.KAFKA_BROKER_AWAY)) {
             world.kafka().brokerAway(dice.spread(1_000, 20_000) * MS);
@@ -126,8 +147,10 @@ final class RecoveryWork {
     }
 
     void reached(SimulatedNode node, SimulatedProcess process, String failpoint) {
-        while (failpoint.equals(ReplicaFailpoints.BEFORE_FETCH) && notFetching.contains(node)) { world.fibers().delay(200 * MS); }
- if (failpoint.equals(RecoveryFailpoints.BEFORE_LOSS)) {
+        while (failpoint.equals(ReplicaFailpoints.BEFORE_FETCH) && notFetching.contains(node)) {
+            world.fibers().delay(200 * MS);
+        }
+        if (failpoint.equals(RecoveryFailpoints.BEFORE_LOSS)) {
             world.auditor().tables().forEach(model -> model.wiped(insert -> !isOnSomeDisk(model, insert)));
         }
         if (wiped == null || !failpoint.startsWith("recover.") || stepFaultCount == STEP_FAULTS || !dice.oneIn(12)) {

@@ -145,9 +145,14 @@ final class Readiness implements NodeHealth {
                     .add("Not ready: " + name(now.catalog.catalog(), table) + ": " + parts + " missing"));
         }
         if (!wasReady) {
- now.replicas.all().stream().filter(replica -> !replica.firstFill().isReadable() && replica.view().phase() == ReplicaPhase.FOLLOWING)
-  .forEach(replica -> reasons.add("Not ready: " + name(now.catalog.catalog(), replica.tableId()) + " is still being copied")); }
- if (!wasReady && tolerated == 0) {
+            now.replicas.all()
+                    .stream()
+                    .filter(replica -> !replica.firstFill().isReadable()
+                            && replica.view().phase() == ReplicaPhase.FOLLOWING)
+                    .forEach(replica -> reasons.add(
+                            "Not ready: " + name(now.catalog.catalog(), replica.tableId()) + " is still being copied"));
+        }
+        if (!wasReady && tolerated == 0) {
             Map<TableReplica, Long> queued = now.replicas.fetches()
                     .stream()
                     .collect(Collectors.groupingBy(Fetch::table, Collectors.counting()));
@@ -157,7 +162,10 @@ final class Readiness implements NodeHealth {
                     .filter(replica -> replica.view().queueSize() > queued.getOrDefault(replica, 0L))
                     .forEach(replica -> reasons.add("Not ready: " + name(now.catalog.catalog(), replica.tableId())
                             + ": fetched parts are being made visible"));
-            } if (reasons.isEmpty()) { wasReady = true; }
+        }
+        if (reasons.isEmpty()) {
+            wasReady = true;
+        }
         return reasons;
     }
 

@@ -5,7 +5,6 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.server.catalog.TableEntry;
-import java.util.concurrent.TimeUnit;
 import io.millrace.storage.replica.Fetch;
 import io.millrace.storage.replica.FetchState;
 import io.millrace.storage.replica.ReplicaPhase;
@@ -17,6 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
 /** {@code system.replicas} and {@code clusters}. */
 final class ReplicaTables {
@@ -97,33 +97,45 @@ final class ReplicaTables {
                         && !r.replica().equals(replica.replica())
                         && !r.state().stateHash().equals(view.stateHash()));
         List<Fetch> fetches = node.fetches().stream().filter(fetch -> fetch.table() == replica).toList();
- long lost = replica.losses().declaredCount() + fetches.stream().filter(Fetch::isLost).count();
- long running = fetches.stream().filter(fetch -> fetch.state() != FetchState.QUEUED).count();
- long delaySeconds = fetches.stream().filter(fetch -> !fetch.isLost() && !fetch.isCovered()).findFirst()
-     .map(oldest -> TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - oldest.queuedAtNs())).orElse(0L);
- List<PartRecord> queue = ReplicationQueueTable.missingParts(replica);
- List<PartRecord> inserts = queue.stream().filter(part -> part.fact().level() == 0).toList();
- List<PartRecord> merges = queue.stream().filter(part -> part.fact().level() > 0).toList();
- boolean isReadOnly = !view.reason().isEmpty();
- Instant logReadAt = Instant.ofEpochMilli(replica.logReadAtMs());
- // The log is read every few seconds while there is a session.
- Instant readOnlySince = isReadOnly && replica.logReadAtMs() > 0 ? logReadAt : null;
- sink.row(t.database(), t.name().name(), t.uuid(), t.engineName(), 1, 1, isReadOnly, readOnlySince, isReadOnly, running,
-   replica.storage().damaged().count(), "default", replica.path().path(), replica.replica(), replica.path().replicas() + "/" + replica.replica(),
-   t.schemaVersion(), queue.size(), inserts.size(), merges.size(), 0, oldestTime(queue), oldestTime(inserts), oldestTime(merges), Instant.EPOCH,
-   oldestName(inserts), oldestName(merges), "", Math.max(0, logEnd.orElse(-1)), view.appliedIndex() + 1, logReadAt, delaySeconds, all.size(), active, lost,
-   view.phase() == ReplicaPhase.FOLLOWING ? view.reason() : view.lastError(), zooKeeperError,
-   all.stream().map(each -> List.of(each.replica(), each.isAlive())).toList(),
-   readOnlySince == null ? null : Math.max(0, Duration.between(readOnlySince, Instant.now()).toSeconds()),
-   view.reason(), view.phase().name(), view.appliedIndex(), view.stateHash(), agree, replica.storage().damaged().foundCount(), view.lastError(),
-   !replica.firstFill().isReadable());
- }
+        long lost = replica.losses().declaredCount() + fetches.stream().filter(Fetch::isLost).count();
+        long running = fetches.stream().filter(fetch -> fetch.state() != FetchState.QUEUED).count();
+        long delaySeconds = fetches.stream()
+                .filter(fetch -> !fetch.isLost() && !fetch.isCovered())
+                .findFirst()
+                .map(oldest -> TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - oldest.queuedAtNs()))
+                .orElse(0L);
+        List<PartRecord> queue = ReplicationQueueTable.missingParts(replica);
+        List<PartRecord> inserts = queue.stream().filter(part -> part.fact().level() == 0).toList();
+        List<PartRecord> merges = queue.stream().filter(part -> part.fact().level() > 0).toList();
+        boolean isReadOnly = !view.reason().isEmpty();
+        Instant logReadAt = Instant.ofEpochMilli(replica.logReadAtMs());
+        // The log is read every few seconds while there is a session.
+        Instant readOnlySince = isReadOnly && replica.logReadAtMs() > 0 ? logReadAt : null;
+        sink.row(t.database(), t.name().name(), t.uuid(), t.engineName(), 1, 1, isReadOnly, readOnlySince, isReadOnly,
+                running,
+                replica.storage().damaged().count(), "default", replica.path().path(), replica.replica(),
+                replica.path().replicas() + "/" + replica.replica(),
+                t.schemaVersion(), queue.size(), inserts.size(), merges.size(), 0, oldestTime(queue),
+                oldestTime(inserts), oldestTime(merges), Instant.EPOCH,
+                oldestName(inserts), oldestName(merges), "", Math.max(0, logEnd.orElse(-1)), view.appliedIndex() + 1,
+                logReadAt, delaySeconds, all.size(), active, lost,
+                view.phase() == ReplicaPhase.FOLLOWING ? view.reason() : view.lastError(), zooKeeperError,
+                all.stream().map(each -> List.of(each.replica(), each.isAlive())).toList(),
+                readOnlySince == null ? null : Math.max(0, Duration.between(readOnlySince, Instant.now()).toSeconds()),
+                view.reason(), view.phase().name(), view.appliedIndex(), view.stateHash(), agree,
+                replica.storage().damaged().foundCount(), view.lastError(),
+                !replica.firstFill().isReadable());
+    }
 
- private static Instant oldestTime(List<PartRecord> queue) { return queue.isEmpty() ? Instant.EPOCH : Instant.ofEpochMilli(queue.getFirst().changedAtMs()); }
+    private static Instant oldestTime(List<PartRecord> queue) {
+        return queue.isEmpty() ? Instant.EPOCH : Instant.ofEpochMilli(queue.getFirst().changedAtMs());
+    }
 
- private static String oldestName(List<PartRecord> queue) { return queue.isEmpty() ? "" : queue.getFirst().fact().name(); }
+    private static String oldestName(List<PartRecord> queue) {
+        return queue.isEmpty() ? "" : queue.getFirst().fact().name();
+    }
 
- static RowTable clusters(NodeFacts node) {
+    static RowTable clusters(NodeFacts node) {
         return new RowTable("clusters", """
                 cluster String
                 shard_num UInt32
@@ -148,5 +160,7 @@ final class ReplicaTables {
         });
     }
 
-    static RowTable replicationQueue(NodeFacts node) { return ReplicationQueueTable.of(node); }
+    static RowTable replicationQueue(NodeFacts node) {
+        return ReplicationQueueTable.of(node);
+    }
 }

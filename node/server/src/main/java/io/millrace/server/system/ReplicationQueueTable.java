@@ -51,14 +51,21 @@ final class ReplicationQueueTable {
         return new RowTable("replication_queue", COLUMNS, (sink, scan) -> {
             Map<PartId, Fetch> fetches = new HashMap<>();
             node.fetches().forEach(fetch -> fetches.put(fetch.part().partId(), fetch));
-            node.catalog().tables().forEach(table -> node.replica(table.uuid()).ifPresent(replica -> addRows(table, replica, fetches, sink)));
+            node.catalog()
+                    .tables()
+                    .forEach(table -> node.replica(table.uuid())
+                            .ifPresent(replica -> addRows(table, replica, fetches, sink)));
         });
     }
 
     /** Oldest first. */
     static List<PartRecord> missingParts(TableReplica replica) {
-        return replica.storage().partSet().stream().filter(part -> part.state() == PartState.KNOWN)
-                .sorted(Comparator.comparingLong(PartRecord::changedAtMs).thenComparing(PartRecord::partId)).toList();
+        return replica.storage()
+                .partSet()
+                .stream()
+                .filter(part -> part.state() == PartState.KNOWN)
+                .sorted(Comparator.comparingLong(PartRecord::changedAtMs).thenComparing(PartRecord::partId))
+                .toList();
     }
 
     private static void addRows(TableEntry table, TableReplica replica, Map<PartId, Fetch> fetches, RowSink sink) {
@@ -67,13 +74,18 @@ final class ReplicationQueueTable {
         for (PartRecord part : missingParts(replica)) {
             Optional<Fetch> fetch = Optional.ofNullable(fetches.get(part.partId()));
             Fetch.Postponement recovery = fetch.map(Fetch::postponement).orElse(new Fetch.Postponement(0, "", 0));
-            sink.row(table.database(), table.name().name(), replica.replica(), position++, part.partId().toString(), "GET_PART",
+            sink.row(table.database(), table.name().name(), replica.replica(), position++, part.partId().toString(),
+                    "GET_PART",
                     Instant.ofEpochMilli(part.changedAtMs()), 0, part.origin(), part.fact().name(), List.of(), false,
-                    fetch.filter(f -> f.state() != FetchState.QUEUED).isPresent(), fetch.map(Fetch::tries).orElse(0), fetch.map(Fetch::lastError).orElse(""),
-                    Instant.ofEpochMilli(fetch.map(Fetch::failedAtMs).orElse(0L)), Instant.ofEpochMilli(fetch.map(Fetch::triedAtMs).orElse(0L)),
+                    fetch.filter(f -> f.state() != FetchState.QUEUED).isPresent(), fetch.map(Fetch::tries).orElse(0),
+                    fetch.map(Fetch::lastError).orElse(""),
+                    Instant.ofEpochMilli(fetch.map(Fetch::failedAtMs).orElse(0L)),
+                    Instant.ofEpochMilli(fetch.map(Fetch::triedAtMs).orElse(0L)),
                     recovery.count(), recovery.reason(), Instant.ofEpochMilli(recovery.atMs()), "",
-                    fetch.map(f -> f.state().name()).orElse("WAITING"), fetch.map(f -> Math.max(0, (nowNs - f.queuedAtNs()) / 1_000_000_000)).orElse(0L),
-                    part.fact().rowCount(), replica.storage().damaged().contains(part.partId()), fetch.map(Fetch::isLost).orElse(false));
+                    fetch.map(f -> f.state().name()).orElse("WAITING"),
+                    fetch.map(f -> Math.max(0, (nowNs - f.queuedAtNs()) / 1_000_000_000)).orElse(0L),
+                    part.fact().rowCount(), replica.storage().damaged().contains(part.partId()),
+                    fetch.map(Fetch::isLost).orElse(false));
         }
     }
 }

@@ -88,7 +88,12 @@ final class RowSink {
                 ((List<?>) value).forEach(item -> append(element, b.elements(), item));
                 b.endRow();
             }
-            case TupleColumnBuilder b -> { for (int i = 0; i < b.elements().size(); i++) { append(type.innerTypes().get(i), b.elements().get(i), ((List<?>) value).get(i)); } b.endRow(); }
+            case TupleColumnBuilder b -> {
+                for (int i = 0; i < b.elements().size(); i++) {
+                    append(type.innerTypes().get(i), b.elements().get(i), ((List<?>) value).get(i));
+                }
+                b.endRow();
+            }
             case StringColumnBuilder b -> b.append(value.toString());
             case DictionaryColumnBuilder b -> {
                 byte[] bytes = value.toString().getBytes(StandardCharsets.UTF_8);

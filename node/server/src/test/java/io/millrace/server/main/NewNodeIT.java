@@ -95,34 +95,41 @@ final class NewNodeIT {
     }
 
     @Test
- void aNewNodeHoldsQueriesBackAndCanDropAStoppedReplica() throws Exception {
-  try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0);
-       CuratorZnodes znodes = CuratorZnodes.connect(ZooKeeperConfig.of(zooKeeper.connectString()), Ticker.SYSTEM)) {
-   try (NodeServer first = start("n1", "first", zooKeeper)) {
-     assertThat(ask(first, "CREATE TABLE t (a UInt8) ENGINE = ReplicatedMergeTree('/x/t', '{replica}') ORDER BY a")).isEmpty();
-     assertThat(ask(first, "INSERT INTO t VALUES (1)")).isEmpty();
-     assertThat(ask(first, "CHECK TABLE t")).isEqualTo("all_0_0_0\t1");
-     Files.write(Path.of(ask(first, "SELECT path FROM system.parts")), new byte[] {-1, -1}, StandardOpenOption.WRITE);
-     assertThat(ask(first, "CHECK TABLE t")).startsWith("all_0_0_0\t0\tpart all_0_0_0 ");
-     assertThat(ask(first, "CHECK TABLE t SETTINGS check_query_single_value_result = 1")).isEqualTo("0");
-     assertThat(ask(first, "SYSTEM DROP REPLICA 'n1'")).contains("Code: 305");
-   }
-   try (NodeServer second = start("n2", "second", zooKeeper)) {
-     awaitAnswer(second, "SELECT is_filling, oldest_part_to_get, replica_is_active FROM system.replicas", "1\tall_0_0_0\t{'n1':0,'n2':1}");
-     assertThat(ask(second, "SELECT position, new_part_name, source_replica FROM system.replication_queue")).isEqualTo("0\tall_0_0_0\tn1");
-     assertThat(ask(second, "SELECT count() FROM t SETTINGS max_execution_time = 0.1")).contains("Code: 159");
-     assertThat(ask(second, "SYSTEM DROP REPLICA 'n1' FROM ZKPATH '/x/u'")).contains("Code: 305");
-     assertThat(ask(second, "SYSTEM DROP REPLICA 'n1' FROM ZKPATH '/x/t'")).isEmpty();
-     assertThat(znodes.children("/x/t/replicas")).containsExactly("n2");
-     assertThat(znodes.children("/writers")).hasSize(2);
-     assertThat(ask(second, "SYSTEM DROP REPLICA 'n1'")).isEmpty();
-     assertThat(znodes.children("/writers")).containsExactly("n2");
-   }
-  }
-  client.close();
- }
+    void aNewNodeHoldsQueriesBackAndCanDropAStoppedReplica() throws Exception {
+        try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0);
+                CuratorZnodes znodes = CuratorZnodes.connect(ZooKeeperConfig.of(zooKeeper.connectString()),
+                        Ticker.SYSTEM)) {
+            try (NodeServer first = start("n1", "first", zooKeeper)) {
+                assertThat(ask(first,
+                        "CREATE TABLE t (a UInt8) ENGINE = ReplicatedMergeTree('/x/t', '{replica}') ORDER BY a"))
+                        .isEmpty();
+                assertThat(ask(first, "INSERT INTO t VALUES (1)")).isEmpty();
+                assertThat(ask(first, "CHECK TABLE t")).isEqualTo("all_0_0_0\t1");
+                Files.write(Path.of(ask(first, "SELECT path FROM system.parts")), new byte[] {-1, -1},
+                        StandardOpenOption.WRITE);
+                assertThat(ask(first, "CHECK TABLE t")).startsWith("all_0_0_0\t0\tpart all_0_0_0 ");
+                assertThat(ask(first, "CHECK TABLE t SETTINGS check_query_single_value_result = 1")).isEqualTo("0");
+                assertThat(ask(first, "SYSTEM DROP REPLICA 'n1'")).contains("Code: 305");
+            }
+            try (NodeServer second = start("n2", "second", zooKeeper)) {
+                awaitAnswer(second, "SELECT is_filling, oldest_part_to_get, replica_is_active FROM system.replicas",
+                        "1\tall_0_0_0\t{'n1':0,'n2':1}");
+                assertThat(ask(second, "SELECT position, new_part_name, source_replica FROM system.replication_queue"))
+                        .isEqualTo("0\tall_0_0_0\tn1");
+                assertThat(ask(second, "SELECT count() FROM t SETTINGS max_execution_time = 0.1"))
+                        .contains("Code: 159");
+                assertThat(ask(second, "SYSTEM DROP REPLICA 'n1' FROM ZKPATH '/x/u'")).contains("Code: 305");
+                assertThat(ask(second, "SYSTEM DROP REPLICA 'n1' FROM ZKPATH '/x/t'")).isEmpty();
+                assertThat(znodes.children("/x/t/replicas")).containsExactly("n2");
+                assertThat(znodes.children("/writers")).hasSize(2);
+                assertThat(ask(second, "SYSTEM DROP REPLICA 'n1'")).isEmpty();
+                assertThat(znodes.children("/writers")).containsExactly("n2");
+            }
+        }
+        client.close();
+    }
 
- private void awaitSame(NodeServer first, NodeServer other, String rows) throws IOException, InterruptedException {
+    private void awaitSame(NodeServer first, NodeServer other, String rows) throws IOException, InterruptedException {
         awaitAnswer(first, "SELECT * FROM v ORDER BY a", rows);
         awaitAnswer(other, "SELECT * FROM v ORDER BY a", rows);
         assertThat(ask(other, "SHOW CREATE TABLE t")).isEqualTo(ask(first, "SHOW CREATE TABLE t"));

@@ -58,7 +58,12 @@ public final class Scrub implements AutoCloseable {
             last = part;
         }
         last = null;
- try { context.store().deletion().clearQuarantine(); } catch (RetriableException e) { LOG.warn("Quarantined files that no table needs stay for now: {}", e.getMessage()); } }
+        try {
+            context.store().deletion().clearQuarantine();
+        } catch (RetriableException e) {
+            LOG.warn("Quarantined files that no table needs stay for now: {}", e.getMessage());
+        }
+    }
 
     private long check(PartId part) {
         Optional<StoredPart> here = context.store().retain(part);

@@ -6,7 +6,9 @@
  * replica instead of the log.
  *
  * <h2>Layout</h2> In the store, space {@code replica}, key {@code <table uuid>}: format u8 = 1, applied index i64, state hash
- * 2 × i64; written in the same batch as the part set. In ZooKeeper: see the coordination packages log, table and replica.
+ * 2 × i64; written in the same batch as the part set. With the same key, one big-endian i64 each: in space
+ * {@code first-fill} the end of the log when a new replica joined, until it has those parts; in {@code losses} the number of
+ * part-lost entries applied. In ZooKeeper: see the coordination packages log, table and replica.
  *
  * <h2>Steps of an insert</h2>
  *
@@ -44,9 +46,8 @@
  * <h2>Damaged parts</h2> Whoever meets a damage, reading, serving or scrubbing (see {@link
  * io.millrace.storage.replica.Scrub}), makes the owner thread record the part as known, which takes it out of what queries
  * see, and queue it to be fetched. While no replica gives a good copy the table's last error names the part, and the queue has
- * it; it is asked for until one comes. When all replicas are alive and all say, several times in a row, that they have no good
- * copy, the part is called lost: the log names it once with its rows and the messages that they were read from, and the queue
- * as long as the table is there, after restarts too.
+ * it; it is asked for until one comes, or {@code storage.recovery} replaces it. When all replicas say, several times in a row,
+ * that they have no good copy, and it cannot be made again, it is reported as lost.
  *
  * <h2>After a crash</h2>
  *

@@ -34,7 +34,8 @@ public final class DamageReports {
     void report(StoredPart part, CorruptionException cause) {
         partCount.incrementAndGet();
         UUID table = part.tableId();
-        LOG.error("Part {} ({}) of table {} is damaged here; it is quarantined and fetched again: {}", part.fact().name(), part.partId(), table,
+        LOG.error("Part {} ({}) of table {} is damaged here; it is quarantined and fetched again: {}",
+                part.fact().name(), part.partId(), table,
                 cause.getMessage());
         Listener listener = listeners.get(table);
         if (listener != null) {

@@ -59,9 +59,11 @@ public final class StoredPart {
     }
 
     /** The log has given the part its block numbers, and so its name. */
- public void logged(PartFact numbered) { fact = numbered; }
+    public void logged(PartFact numbered) {
+        fact = numbered;
+    }
 
- public UUID tableId() {
+    public UUID tableId() {
         return tableId;
     }
 

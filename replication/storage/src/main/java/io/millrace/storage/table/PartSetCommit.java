@@ -138,7 +138,8 @@ final class PartSetCommit {
         if (here == null) {
             return new PartRecord(table.tableId(), fact, PartState.KNOWN, "", origin, nowMs);
         }
-        came.put(fact.partId(), here.stored()); here.stored().logged(fact);
+        came.put(fact.partId(), here.stored());
+        here.stored().logged(fact);
         return new PartRecord(table.tableId(), fact, PartState.LOCAL, here.record().token(), origin, nowMs);
     }
 

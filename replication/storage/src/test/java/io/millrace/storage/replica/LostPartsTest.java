@@ -34,7 +34,8 @@ final class LostPartsTest {
         PartId part = rig.onlyPart();
         rig.disk.flipBit(part, BIT);
         StoredPart met = rig.store.retain(part).orElseThrow();
-        assertThatThrownBy(met::verifyFile).isInstanceOf(CorruptionException.class).hasMessageContaining("part all_0_0_0 ");
+        assertThatThrownBy(met::verifyFile).isInstanceOf(CorruptionException.class)
+                .hasMessageContaining("part all_0_0_0 ");
         return met;
     }
 

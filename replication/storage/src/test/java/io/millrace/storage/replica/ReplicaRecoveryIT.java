@@ -59,7 +59,11 @@ final class ReplicaRecoveryIT {
     Path dir;
 
     @AfterEach
-    void close() throws Exception { while (!opened.isEmpty()) { opened.pop().close(); } }
+    void close() throws Exception {
+        while (!opened.isEmpty()) {
+            opened.pop().close();
+        }
+    }
 
     private TestNode node(String name, String disk) throws IOException {
         TestNode node = new TestNode(zooKeeper, name, dir.resolve(disk), Failpoints.NONE);
@@ -72,11 +76,13 @@ final class ReplicaRecoveryIT {
         InsertRows rows = TestNode.rows(0, 10);
         Column values = rows.block().column(0);
         Schema schema = new Schema(List.of(new Field("a", A.type()), new Field("b", A.type())));
-        return new InsertRows(new Block(schema, List.of(values, values), 10), rows.partitions(), rows.sortKey(), RANGES);
+        return new InsertRows(new Block(schema, List.of(values, values), 10), rows.partitions(), rows.sortKey(),
+                RANGES);
     }
 
     private static void insert(TestNode node, TableReplica table) {
-        try (PreparedParts insert = node.inserter.prepare(UUID.randomUUID().toString(), List.of(new InsertTarget(table, block(), "view", 0, Optional.empty())))) {
+        try (PreparedParts insert = node.inserter.prepare(UUID.randomUUID().toString(),
+                List.of(new InsertTarget(table, block(), "view", 0, Optional.empty())))) {
             assertThat(insert.commit(List.of())).isInstanceOf(CommitOutcome.Committed.class);
         }
     }
@@ -93,16 +99,23 @@ final class ReplicaRecoveryIT {
         Merges merges = new Merges(node.context, MergeLimits.of(1, 64 << 20), new MemoryBudget(1 << 30));
         opened.push(merges);
         merges.register(table, () -> new LayoutRecipe(table.storage().layout(), MergeSettings.DEFAULT));
-        opened.push(new Recovery(node.context, node.replicas, merges, (_, _, _, taker) -> isInKafka && taker.test(block()), Duration.ZERO, Meters.NONE));
+        opened.push(new Recovery(node.context, node.replicas, merges,
+                (_, _, _, taker) -> isInKafka && taker.test(block()), Duration.ZERO, Meters.NONE));
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException { while (!condition.getAsBoolean()) { Thread.sleep(5); } }
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            Thread.sleep(5);
+        }
+    }
 
     private static void awaitPostponed(TestNode node, String reason) throws InterruptedException {
         await(() -> node.replicas.fetches().stream().anyMatch(fetch -> fetch.postponement().reason().contains(reason)));
     }
 
-    private static TableLayout withB(int schemaVersion, int id) { return new TableLayout(schemaVersion, List.of(A, new TableColumn(id, "b", A.type())), List.of("a")); }
+    private static TableLayout withB(int schemaVersion, int id) {
+        return new TableLayout(schemaVersion, List.of(A, new TableColumn(id, "b", A.type())), List.of("a"));
+    }
 
     @Test
     void aDamagedLastCopyIsRebuiltWithTheColumnsThatItHad() throws Exception {
@@ -115,7 +128,8 @@ final class ReplicaRecoveryIT {
         recover(node, table, true);
         await(() -> table.storage().index().find(before.partId()).isEmpty());
         assertThat(table.storage().rowCount()).isEqualTo(10);
-        assertThat(table.storage().partSet().getFirst().fact()).extracting(PartFact::name, PartFact::contentChecksum, PartFact::schemaVersion)
+        assertThat(table.storage().partSet().getFirst().fact())
+                .extracting(PartFact::name, PartFact::contentChecksum, PartFact::schemaVersion)
                 .containsExactly(before.name(), before.contentChecksum(), 0);
     }
 
@@ -155,8 +169,12 @@ final class ReplicaRecoveryIT {
         await(() -> table.registry().find("a").filter(ReplicaStatus::isAlive).isPresent());
         assertThatThrownBy(() -> table.registry().removeStopped("a")).isInstanceOf(ConflictException.class);
         String path = table.path().replicas() + "/a";
-        node.znodes.multi(List.of(new ZnodeOp.Delete(path + "/alive", Znodes.ANY_VERSION), new ZnodeOp.Delete(path, Znodes.ANY_VERSION)));
+        node.znodes.multi(List.of(new ZnodeOp.Delete(path + "/alive", Znodes.ANY_VERSION),
+                new ZnodeOp.Delete(path, Znodes.ANY_VERSION)));
         insert(node, table);
-        await(() -> table.registry().find("a").filter(again -> again.isAlive() && again.state().appliedIndex() == 0).isPresent());
+        await(() -> table.registry()
+                .find("a")
+                .filter(again -> again.isAlive() && again.state().appliedIndex() == 0)
+                .isPresent());
     }
 }

@@ -26,9 +26,11 @@ public final class FillGate {
             context.checkRunning();
             if (!retry.pause(deadline)) {
                 ReplicaSummary view = replica.view();
-                throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE, "This node is still copying table " + table.fullName() + ", with "
-                        + view.queueSize() + " parts in its queue. Send the query to another node, or try again later"
-                        + (view.lastError().isEmpty() ? "" : ". Last error: " + view.lastError()));
+                throw new UserException(ErrorCode.ALL_REPLICAS_ARE_STALE,
+                        "This node is still copying table " + table.fullName() + ", with "
+                                + view.queueSize()
+                                + " parts in its queue. Send the query to another node, or try again later"
+                                + (view.lastError().isEmpty() ? "" : ". Last error: " + view.lastError()));
             }
         }
     }

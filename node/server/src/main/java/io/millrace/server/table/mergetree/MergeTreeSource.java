@@ -52,12 +52,16 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
     }
 
     @Override
-    public Optional<Long> exactRowCount() { if (!replica.firstFill().isReadable()) { return Optional.empty(); }
+    public Optional<Long> exactRowCount() {
+        if (!replica.firstFill().isReadable()) {
+            return Optional.empty();
+        }
         return PendingDeletes.mayExist(replica) ? Optional.empty() : Optional.of(replica.storage().rowCount());
     }
 
     @Override
-    public BlockStream scan(ScanRequest asked, QueryContext context) { FillGate.await(replica, definition, context);
+    public BlockStream scan(ScanRequest asked, QueryContext context) {
+        FillGate.await(replica, definition, context);
         PartSnapshot snapshot = snapshot(context);
         try {
             PendingDeletes deletes = new PendingDeletes(this, snapshot, context);
