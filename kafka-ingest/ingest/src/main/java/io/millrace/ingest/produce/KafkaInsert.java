@@ -54,13 +54,13 @@ public final class KafkaInsert {
         writer.write(block, this::send);
     }
 
-    private void send(MessageWriter.Message message) {
+    private void send(OutgoingMessage message) {
         byte @Nullable [] key = message.key();
-        choose((key == null ? 0L : key.length) + message.value().length);
+        choose(message.sizeBytes());
         try {
             pending.addLast(client.send(new ProducerRecord<>(topic,
                     partitioner.partition(key, () -> client.partitionsFor(topic).size(), ThreadLocalRandom.current()),
-                    message.timestampMs(), key, message.value())));
+                    message.timestampMs(), key, message.value(), message.headers())));
             messageCount++;
         } catch (InterruptException e) {
             Thread.currentThread().interrupt();

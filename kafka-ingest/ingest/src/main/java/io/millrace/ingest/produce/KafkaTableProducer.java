@@ -66,8 +66,10 @@ public final class KafkaTableProducer implements AutoCloseable {
         if (settings.topics().size() != 1 || TopicPattern.isPattern(settings.topics().getFirst())) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Can't write to Kafka table with multiple topics!");
         }
-        MessageWriter writer = new MessageWriter(schema, settings.format(),
-                OutputFormats.encoder(settings.format(), schema, format), settings.maxRowsPerMessage());
+        MessageColumns columns = new MessageColumns(schema, settings.output().mapsVirtualColumns());
+        MessageWriter writer = new MessageWriter(columns, settings.format(),
+                OutputFormats.encoder(settings.format(), columns.payloadSchema(), format),
+                settings.maxRowsPerMessage());
         String topic = settings.topics().getFirst();
         Producer<byte[], byte[]> open = client();
         if (!isTopicKnown) {

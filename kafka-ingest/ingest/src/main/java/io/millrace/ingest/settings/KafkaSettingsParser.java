@@ -85,7 +85,8 @@ final class KafkaSettingsParser {
                 millis("kafka_poll_timeout_ms", session.streamPollTimeout()),
                 Duration.ofMillis(unsigned("kafka_consumer_reschedule_ms", 500)),
                 (int) Math.max(1, Math.min(Integer.MAX_VALUE, unsigned("kafka_max_rows_per_message", 1))),
-                (int) unsigned("kafka_schema_registry_skip_bytes", 0), client(), formatSettings);
+                (int) unsigned("kafka_schema_registry_skip_bytes", 0),
+                new OutputSettings(bool("kafka_map_virtual_columns_on_write")), client(), formatSettings);
     }
 
     private Map<String, String> readNamed() {
@@ -153,7 +154,7 @@ final class KafkaSettingsParser {
                 "kafka_aws_region and the SASL mechanism AWS_MSK_IAM are not supported");
         refuseIf(!text("kafka_autodetect_client_rack").isEmpty(),
                 "kafka_autodetect_client_rack is not supported; set client_rack in the <kafka> section of the configuration");
-        refuseIf(bool("kafka_map_virtual_columns_on_write"), "kafka_map_virtual_columns_on_write = 1 is not supported");
+
         refuseIf(unsigned("kafka_consumer_acquire_timeout_ms", 30_000) != 30_000,
                 "kafka_consumer_acquire_timeout_ms is not supported");
     }

@@ -29,7 +29,8 @@ import java.util.Set;
 public record KafkaTableSettings(String brokerList, List<String> topics, String group, String format,
         String formatSchema, String clientId, int consumerCount, long maxBlockRows, ErrorMode errorMode,
         long skipBrokenMessages, int pollMaxBatch, Duration flushInterval, Duration pollTimeout, Duration reschedule,
-        int maxRowsPerMessage, int skipBytes, ClientSettings client, Map<String, String> formatSettings) {
+        int maxRowsPerMessage, int skipBytes, OutputSettings output, ClientSettings client,
+        Map<String, String> formatSettings) {
 
     /** ClickHouse's {@code max_insert_block_size}. */
     static final long DEFAULT_BLOCK_ROWS = 1_048_449;

@@ -50,7 +50,7 @@ final class KafkaInsertTest {
 
     private long insert(String... texts) {
         Client large = new Client("large");
-        MessageWriter writer = new MessageWriter(SCHEMA, "TSV",
+        MessageWriter writer = new MessageWriter(new MessageColumns(SCHEMA, false), "TSV",
                 OutputFormats.encoder("TSV", SCHEMA, FormatSettings.defaults(ZoneOffset.UTC)), 1);
         KafkaInsert insert = new KafkaInsert(new Client("usual"), () -> {
             largeClientCount++;

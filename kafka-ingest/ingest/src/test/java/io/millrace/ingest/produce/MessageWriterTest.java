@@ -27,21 +27,22 @@ final class MessageWriterTest {
     private static final Schema SCHEMA = new Schema(List.of(new Field("id", NumberType.UINT64),
             new Field("_key", StringType.STRING), new Field("_timestamp", new DateTimeType(ZoneOffset.UTC))));
 
-    private static List<MessageWriter.Message> write(String format, int maxRows, int rows) {
+    private static List<OutgoingMessage> write(String format, int maxRows, int rows) {
         BlockBuilder block = new BlockBuilder(SCHEMA, rows);
         for (int i = 0; i < rows; i++) {
             ((LongColumnBuilder) block.column(0)).append(i);
             ((StringColumnBuilder) block.column(1)).append("k" + i);
             ((IntColumnBuilder) block.column(2)).append(1000 + i);
         }
-        List<MessageWriter.Message> messages = new ArrayList<>();
+        List<OutgoingMessage> messages = new ArrayList<>();
         FormatSettings settings = FormatSettings.defaults(ZoneOffset.UTC);
-        new MessageWriter(SCHEMA, format, OutputFormats.encoder(format, SCHEMA, settings), maxRows).write(block.build(),
-                messages::add);
+        new MessageWriter(new MessageColumns(SCHEMA, false), format, OutputFormats.encoder(format, SCHEMA, settings),
+                maxRows).write(block.build(),
+                        messages::add);
         return messages;
     }
 
-    private static String text(MessageWriter.Message message) {
+    private static String text(OutgoingMessage message) {
         return new String(message.value(), StandardCharsets.UTF_8);
     }
 
@@ -62,7 +63,7 @@ final class MessageWriterTest {
 
     @Test
     void keyAndTimestampAreThoseOfTheLastRow() {
-        MessageWriter.Message message = write("CSV", 3, 3).getFirst();
+        OutgoingMessage message = write("CSV", 3, 3).getFirst();
         assertThat(message.key()).isEqualTo("k2".getBytes(StandardCharsets.UTF_8));
         assertThat(message.timestampMs()).isEqualTo(1_002_000L);
     }

@@ -115,7 +115,7 @@ final class KafkaTableSettingsTest {
     @ParameterizedTest
     @CsvSource({"kafka_handle_error_mode,dead_letter_queue", "kafka_commit_every_batch,1", "kafka_commit_on_select,1",
         "kafka_keeper_path,/x", "kafka_replica_name,r", "kafka_aws_region,x", "kafka_sasl_mechanism,AWS_MSK_IAM",
-        "kafka_autodetect_client_rack,AWS_ZONE_ID", "kafka_map_virtual_columns_on_write,1",
+        "kafka_autodetect_client_rack,AWS_ZONE_ID",
         "kafka_consumer_acquire_timeout_ms,5"})
     void whatIsNotSupportedIsRefusedByName(String name, String value) {
         assertThatThrownBy(() -> with(name, literal(value))).isInstanceOfSatisfying(UserException.class, e -> {

@@ -1,0 +1,115 @@
+package io.millrace.ingest.produce;
+
+import io.millrace.values.column.ArrayColumn;
+import io.millrace.values.column.Cells;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ConstColumn;
+import io.millrace.values.column.StringColumn;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.time.DateTimeType;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.jspecify.annotations.Nullable;
+
+/** Which columns of a table give the key, timestamp, headers and value of a message. Immutable. */
+final class MessageColumns {
+    private static final int NONE = -1;
+
+    private final int key;
+    private final int timestamp;
+    private final int headerNames;
+    private final int headerValues;
+    private final int tombstone;
+    private final List<Integer> payload;
+    private final Schema payloadSchema;
+
+    /** @param isMapped {@code kafka_map_virtual_columns_on_write} */
+    MessageColumns(Schema schema, boolean isMapped) {
+        key = find(schema, "_key", StringType.STRING::equals);
+        timestamp = find(schema, "_timestamp", DateTimeType.class::isInstance);
+        Predicate<DataType> isStrings = new ArrayType(StringType.STRING)::equals;
+        int names = find(schema, "_headers.name", isStrings);
+        int values = find(schema, "_headers.value", isStrings);
+        boolean hasHeaders = isMapped && names != NONE && values != NONE;
+        headerNames = hasHeaders ? names : NONE;
+        headerValues = hasHeaders ? values : NONE;
+        tombstone = isMapped ? find(schema, "_tombstone", type -> Set.of("UInt8", "Bool").contains(type.text())) : NONE;
+        List<Integer> mapped = isMapped ? List.of(key, timestamp, headerNames, headerValues, tombstone) : List.of();
+        payload = IntStream.range(0, schema.fields().size()).boxed().filter(i -> !mapped.contains(i)).toList();
+        if (payload.isEmpty()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "With kafka_map_virtual_columns_on_write = 1, the table has no column left for the message value");
+        }
+        payloadSchema = new Schema(payload.stream().map(i -> schema.fields().get(i)).toList());
+    }
+
+    private static int find(Schema schema, String name, Predicate<DataType> fits) {
+        int position = schema.indexOf(name);
+        return position >= 0 && fits.test(schema.field(position).type()) ? position : NONE;
+    }
+
+    Schema payloadSchema() {
+        return payloadSchema;
+    }
+
+    Block payload(Block block) {
+        return new Block(payloadSchema, payload.stream().map(i -> block.columns().get(i)).toList(), block.rowCount());
+    }
+
+    boolean isTombstone(Block block, int row) {
+        return tombstone != NONE && number(block.column(tombstone), row) != 0;
+    }
+
+    /** A message with this value, and all else from the row. */
+    OutgoingMessage message(Block block, int row, byte @Nullable [] value) {
+        long seconds = timestamp == NONE ? 0 : number(block.column(timestamp), row);
+        // 0 is "now", as in librdkafka. Retention would delete a message of 1970 at once.
+        return new OutgoingMessage(key == NONE ? null : bytes(block.column(key), row), value,
+                seconds == 0 ? null : (Long) (seconds * 1000), headerNames == NONE ? List.of() : headers(block, row));
+    }
+
+    private List<Header> headers(Block block, int row) {
+        Column names = elements(block.column(headerNames), row);
+        Column values = elements(block.column(headerValues), row);
+        if (names.rowCount() != values.rowCount()) {
+            throw new UserException(ErrorCode.SIZES_OF_ARRAYS_DONT_MATCH,
+                    "Row " + (row + 1) + " has " + names.rowCount()
+                            + " elements in _headers.name and " + values.rowCount() + " in _headers.value");
+        }
+        List<Header> headers = new ArrayList<>(names.rowCount());
+        for (int i = 0; i < names.rowCount(); i++) {
+            headers.add(new RecordHeader(new String(bytes(names, i), StandardCharsets.UTF_8), bytes(values, i)));
+        }
+        return headers;
+    }
+
+    private static Column elements(Column column, int row) {
+        if (column instanceof ConstColumn constant) {
+            return elements(constant.single(), 0);
+        }
+        ArrayColumn arrays = (ArrayColumn) column;
+        return arrays.elements().slice(arrays.startAt(row), arrays.endAt(row));
+    }
+
+    private static byte[] bytes(Column column, int row) {
+        return column instanceof ConstColumn constant ? bytes(constant.single(), 0)
+                : ((StringColumn) column).copyBytesAt(row);
+    }
+
+    private static long number(Column column, int row) {
+        return column instanceof ConstColumn constant ? number(constant.single(), 0)
+                : Cells.integer(column, row, false);
+    }
+}
