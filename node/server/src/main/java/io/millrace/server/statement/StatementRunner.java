@@ -1,8 +1,6 @@
 package io.millrace.server.statement;
 
 import io.millrace.coordination.meter.Meters;
-import io.millrace.server.catalog.NestedColumns;
-import io.millrace.server.catalog.TableArguments;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.ddl.DdlService;
@@ -13,7 +11,6 @@ import io.millrace.server.query.QueryResult;
 import io.millrace.server.query.QueryService;
 import io.millrace.server.table.LiveTables;
 import io.millrace.sql.execution.SelectExecutor;
-import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.SettingType;
 import io.millrace.sql.settings.Settings;
@@ -22,14 +19,11 @@ import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.Statement;
-import io.millrace.sql.syntax.TypeName;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.Field;
-import io.millrace.values.type.Schema;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -247,7 +241,7 @@ public final class StatementRunner implements QueryService {
         return SettingType.Whole.toLong(text(settings, name));
     }
 
-    private static String text(Map<String, String> settings, String name) {
+    static String text(Map<String, String> settings, String name) {
         return settings.getOrDefault(name, KnownSettings.get().defaultText(name));
     }
 
@@ -364,28 +358,7 @@ public final class StatementRunner implements QueryService {
         Duration timeout = settings.containsKey("distributed_ddl_task_timeout")
                 ? Duration.ofSeconds(Math.max(1, number(settings, "distributed_ddl_task_timeout")))
                 : config.get().ddlTimeout();
-        // IF NOT EXISTS leaves a table that is there alone, with its rows.
-        boolean isThere = statement instanceof DdlStatement.CreateTable create && create.ifNotExists()
-                && catalog.catalog().entry(create.name().inDatabase(database)).isPresent();
-        new DropLimits(tables, settings).check(statement, catalog.catalog(), database);
-        NestedColumns nested = new NestedColumns(catalog.catalog(), database, text(settings, NestedColumns.SETTING));
-        ddl.execute(nested.flatten(TableArguments.qualify(statement, database)), database, timeout,
-                query -> columns(query, context));
-        if (!isThere && statement instanceof DdlStatement.CreateTable create
-                && create.as() instanceof DdlStatement.CreateSource.OfQuery query) {
-            inserts.fill(create.name().inDatabase(database), query.query(), effective, context);
-        }
-    }
-
-    /** The result columns of a query as they would be written in CREATE TABLE. */
-    private List<DdlStatement.ColumnDefinition> columns(Query query, QueryContext context) {
-        Schema schema = SelectExecutor.describe(query, context, tables);
-        return schema.fields().stream().map(StatementRunner::column).toList();
-    }
-
-    private static DdlStatement.ColumnDefinition column(Field field) {
-        TypeName type = SqlParser.parseType(field.declaredType().text());
-        return DdlStatement.ColumnDefinition.of(field.name(), type);
+        new DdlRun(catalog, ddl, tables, inserts).run(statement, database, timeout, effective, context);
     }
 
     /** Running statements, by id. */

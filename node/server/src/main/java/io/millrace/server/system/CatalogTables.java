@@ -2,12 +2,14 @@ package io.millrace.server.system;
 
 import io.millrace.server.catalog.CatalogColumn;
 import io.millrace.server.catalog.DatabaseEntry;
+import io.millrace.server.catalog.DroppedTable;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.TableDefinition;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +35,25 @@ final class CatalogTables {
                 sink.row(d.name(), "Replicated", "", "", d.uuid(), "Replicated", "");
             }
             sink.row(SystemTables.DATABASE, "Atomic", "", "", new java.util.UUID(0, 0), "Atomic", "");
+        });
+    }
+
+    static RowTable droppedTables(NodeFacts node) {
+        return new RowTable("dropped_tables", """
+                index UInt32
+                database String
+                table String
+                uuid UUID
+                engine String
+                metadata_dropped_path String
+                table_dropped_time DateTime
+                """, (sink, scan) -> {
+            int index = 0;
+            for (DroppedTable dropped : node.catalog().dropped()) {
+                TableEntry t = dropped.table();
+                sink.row(index++, t.database(), t.name().name(), t.uuid(), t.engineName(), "",
+                        Instant.ofEpochMilli(dropped.keptUntilMs()));
+            }
         });
     }
 

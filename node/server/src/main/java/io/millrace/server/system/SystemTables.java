@@ -18,22 +18,23 @@ public final class SystemTables {
 
     public SystemTables(NodeFacts node, MeterList meters, StorageFacts storage, Ticker ticker) {
         List<RowTable> tables = new ArrayList<>(MeterTables.of(meters));
-        tables.addAll(List.of(CatalogTables.databases(node), CatalogTables.tables(node),
-                CatalogTables.columns(node), PartColumnTable.of(node, storage),
-                PartTables.parts(node, storage), PartLogTable.of(node, storage),
-                MergeTables.merges(node, storage, ticker),
-                MutationTables.mutations(node, storage.merges()), PartTables.detachedParts(node, storage),
-                ZooKeeperTables.znodes(storage.zooKeeper()), ZooKeeperTables.connection(storage.zooKeeper()),
-                ReplicaTables.replicas(node),
-                ReplicaTables.replicationQueue(node),
-                ReplicaTables.clusters(node), KafkaTables.consumers(node), DictionaryStatus.table(node),
-                IndexTables.indexes(node),
-                ServerTables.settings(node),
-                ServerTables.macros(node),
-                ServerTables.buildOptions(node), ServerTables.tableEngines(), ServerTables.one(),
-                DiskTables.disks(node, storage.merges()), DiskTables.storagePolicies(),
-                MergeTreeSettingTable.of("merge_tree_settings", node),
-                MergeTreeSettingTable.of("replicated_merge_tree_settings", node)));
+        tables.addAll(
+                List.of(CatalogTables.databases(node), CatalogTables.tables(node), CatalogTables.droppedTables(node),
+                        CatalogTables.columns(node), PartColumnTable.of(node, storage),
+                        PartTables.parts(node, storage), PartLogTable.of(node, storage),
+                        MergeTables.merges(node, storage, ticker),
+                        MutationTables.mutations(node, storage.merges()), PartTables.detachedParts(node, storage),
+                        ZooKeeperTables.znodes(storage.zooKeeper()), ZooKeeperTables.connection(storage.zooKeeper()),
+                        ReplicaTables.replicas(node),
+                        ReplicaTables.replicationQueue(node),
+                        ReplicaTables.clusters(node), KafkaTables.consumers(node), DictionaryStatus.table(node),
+                        IndexTables.indexes(node),
+                        ServerTables.settings(node),
+                        ServerTables.macros(node),
+                        ServerTables.buildOptions(node), ServerTables.tableEngines(), ServerTables.one(),
+                        DiskTables.disks(node, storage.merges()), DiskTables.storagePolicies(),
+                        MergeTreeSettingTable.of("merge_tree_settings", node),
+                        MergeTreeSettingTable.of("replicated_merge_tree_settings", node)));
         tables.forEach(table -> byName.put(table.definition().name(), table));
     }
 

@@ -73,11 +73,18 @@ final class AltersIT {
                 totals = count + "\t" + count + "\t" + count;
                 expect(first, totals);
                 expect(second, totals);
+                run(first, "RENAME TABLE t TO u", "DROP TABLE u");
             }
             readsOldPartsAndRefusesWhatWouldBreak(first);
-            run(first, "ALTER TABLE t MODIFY COLUMN v Float64", "OPTIMIZE TABLE t FINAL");
+            run(first, "UNDROP TABLE u", "CREATE TABLE t (k UInt8) ENGINE = Null", "EXCHANGE TABLES t AND u",
+                    "ALTER TABLE t MODIFY COLUMN v Float64", "OPTIMIZE TABLE t FINAL");
             try (NodeServer restarted = start("n2", zooKeeper)) {
                 expect(restarted, totals);
+                run(first, "DROP TABLE t",
+                        "CREATE TABLE t (k UInt8, v UInt8) ENGINE = ReplicatedReplacingMergeTree('/t/t', '{replica}') ORDER BY k",
+                        "INSERT INTO t VALUES (1, 1)");
+                expect(restarted, "1\t1\t1");
+                assertThat(ask(restarted, "SELECT count() FROM system.dropped_tables")).isEqualTo("0");
             }
         }
     }

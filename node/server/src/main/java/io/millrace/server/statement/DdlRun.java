@@ -1,0 +1,62 @@
+package io.millrace.server.statement;
+
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.server.catalog.NestedColumns;
+import io.millrace.server.catalog.TableArguments;
+import io.millrace.server.ddl.CatalogHolder;
+import io.millrace.server.ddl.DdlService;
+import io.millrace.server.query.EffectiveSettings;
+import io.millrace.server.table.LiveTables;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.TypeName;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Sends a statement through the DDL log, and fills the table that it creates. Any thread. */
+record DdlRun(CatalogHolder catalog, DdlService ddl, LiveTables tables, Inserts inserts) {
+    void run(DdlStatement statement, String database, Duration timeout, EffectiveSettings effective,
+            QueryContext context) {
+        Map<String, String> settings = effective.values();
+        // IF NOT EXISTS leaves a table that is there alone, with its rows.
+        boolean isThere = statement instanceof DdlStatement.CreateTable create && create.ifNotExists()
+                && catalog.catalog().entry(create.name().inDatabase(database)).isPresent();
+        new DropLimits(tables, settings).check(statement, catalog.catalog(), database);
+        NestedColumns nested = new NestedColumns(catalog.catalog(), database,
+                StatementRunner.text(settings, NestedColumns.SETTING));
+        Consumer<DdlStatement> run = each -> ddl.execute(nested.flatten(TableArguments.qualify(each, database)),
+                database, timeout, query -> columns(query, context));
+        Optional<TableReplacement> replacement = TableReplacement.of(statement, catalog.catalog(), database);
+        if (replacement.isPresent() && ddl.hasLevel(FormatLevel.FOURTH)) {
+            replacement.get().run(database, run, (table, query) -> inserts.fill(table, query, effective, context));
+            return;
+        }
+        boolean isSync = Set.of("1", "true")
+                .contains(StatementRunner.text(settings, "database_atomic_wait_for_drop_and_detach_synchronously"));
+        run.accept(isSync && statement instanceof DdlStatement.Drop drop ? drop.withSync() : statement);
+        if (!isThere && statement instanceof DdlStatement.CreateTable create
+                && create.as() instanceof DdlStatement.CreateSource.OfQuery query) {
+            inserts.fill(create.name().inDatabase(database), query.query(), effective, context);
+        }
+    }
+
+    /** The result columns of a query as they would be written in CREATE TABLE. */
+    private List<DdlStatement.ColumnDefinition> columns(Query query, QueryContext context) {
+        Schema schema = SelectExecutor.describe(query, context, tables);
+        return schema.fields().stream().map(DdlRun::column).toList();
+    }
+
+    private static DdlStatement.ColumnDefinition column(Field field) {
+        TypeName type = SqlParser.parseType(field.declaredType().text());
+        return DdlStatement.ColumnDefinition.of(field.name(), type);
+    }
+}
