@@ -70,7 +70,7 @@ final class DataCells {
         Node node = rig.nodes().getFirst();
         node.sql().run("DROP TABLE " + name + "_mv");
         node.sql().run("DROP TABLE " + name + "_queue");
-        node.sql().run("DROP TABLE " + name);
+        node.sql().run("DROP TABLE " + name + " SYNC");
     }
 
     /** Each time and to each topic partition compressed otherwise, many in a batch. */

@@ -148,7 +148,7 @@ final class KafkaCells {
         Node node = rig.nodes().getFirst();
         node.sql().run("DROP TABLE " + name + "_mv");
         node.sql().run("DROP TABLE " + name + "_queue");
-        node.sql().run("DROP TABLE " + name);
+        node.sql().run("DROP TABLE " + name + " SYNC");
     }
 
     static void send(Rig rig, String topic, int partition, int from, int end) throws Exception {

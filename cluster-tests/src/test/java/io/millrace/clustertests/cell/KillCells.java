@@ -173,7 +173,7 @@ final class KillCells {
             Await.until(node + " has the row", Duration.ofMinutes(2),
                     () -> node.sql().number("SELECT count() FROM " + table) == 1);
         }
-        asked.sql().run("DROP TABLE " + table);
+        asked.sql().run("DROP TABLE " + table + " SYNC");
     }
 
     private static void duringDrop(Rig rig, RandomGenerator random, String failpoint) throws Exception {
@@ -188,7 +188,7 @@ final class KillCells {
         victim.sql().run("INSERT INTO " + table + " VALUES (1), (2), (3), (4)");
         Rig.arm(victim, failpoint + "=halt");
         try {
-            rig.others(victim).getFirst().sql().run("DROP TABLE " + table);
+            rig.others(victim).getFirst().sql().run("DROP TABLE " + table + " SYNC");
         } catch (IOException late) {
             rig.say("  the statement was not answered: " + late.getMessage());
         }

@@ -171,7 +171,7 @@ final class OperationCells {
                         .equals(List.of(Integer.toString(count + 1),
                                 Long.toString((long) (count + 1) * (count + 2) / 2))),
                 () -> victim.explain(20));
-        first.sql().run("DROP TABLE " + table);
+        first.sql().run("DROP TABLE " + table + " SYNC");
     }
 
     /** As the nodes' configuration has it. */
@@ -271,7 +271,7 @@ final class OperationCells {
             Await.until(each + " has it too", TIMEOUT,
                     () -> each.sql().number("SELECT count() FROM " + table) == before + 1);
         }
-        node.sql().run("DROP TABLE " + table);
+        node.sql().run("DROP TABLE " + table + " SYNC");
     }
 
     private static void contradictions(Rig rig, RandomGenerator random) throws Exception {
