@@ -1,5 +1,6 @@
 package io.millrace.ingest.block;
 
+import io.millrace.values.type.Block;
 import java.util.Set;
 
 /**
@@ -19,7 +20,15 @@ public interface BlockSink {
      *
      * @throws io.millrace.coordination.failure.RetriableException the same block is offered again later (no space, too many
      *             parts): it stays in memory, and the consumer pauses when the next one is full
-     * @throws RuntimeException anything else, e.g. a view's error: the block is dropped and read again from Kafka later
+     * @throws PoisonException a view fails on some of the messages
+     * @throws RuntimeException anything else: the block is dropped and read again from Kafka later
      */
     PreparedInsert prepare(SourceBlock block);
+
+    /**
+     * Runs the views on a message that {@link PoisonException#stops} named, and writes nothing. Called on the consumer's thread.
+     *
+     * @throws RuntimeException why its topic partition must still wait
+     */
+    default void check(KeptMessage message, Block rows) {}
 }

@@ -26,6 +26,11 @@ public interface PreparedInsert extends AutoCloseable {
      */
     default void awaitCopies() {}
 
+    /** The messages that views went without. */
+    default List<Rejection> rejections() {
+        return List.of();
+    }
+
     /** Whether the block's rows, or columns made of them, are read after {@link #close}. If not, their memory is used again. */
     boolean keepsRows();
 

@@ -15,7 +15,8 @@ import java.util.List;
  * @param group        the consumer group
  * @param messageCount messages read, those without a row included
  */
-public record SourceBlock(Block block, List<SourceRange> ranges, String token, String group, long messageCount) {
+public record SourceBlock(Block block, List<SourceRange> ranges, String token, String group, long messageCount,
+        BlockTrace trace) {
     public SourceBlock {
         ranges = List.copyOf(ranges);
         if (ranges.isEmpty()) {

@@ -2,6 +2,9 @@ package io.millrace.ingest.consume;
 
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
+import io.millrace.ingest.block.KeptMessage;
+import io.millrace.ingest.block.MessageRows;
+import io.millrace.ingest.block.PoisonException;
 import io.millrace.ingest.block.PolledRecords;
 import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.block.SpareArrays;
@@ -27,6 +30,7 @@ final class BlockFiller {
     private final ConsumerLog log;
     private final RecordDecoder decoder;
     private final PolledRecords polled = new PolledRecords();
+    private final Tracing tracing = new Tracing();
     private Set<VirtualColumn> virtuals = EnumSet.noneOf(VirtualColumn.class);
     private OpenBlock open;
     private BlockBuilder rows;
@@ -47,6 +51,10 @@ final class BlockFiller {
 
     OpenBlock open() {
         return open;
+    }
+
+    Tracing tracing() {
+        return tracing;
     }
 
     PolledRecords polled() {
@@ -100,7 +108,7 @@ final class BlockFiller {
             virtuals = wanted;
             virtualColumns = new VirtualColumns(virtuals, setup.table(), LEAST_EXPECTED_ROWS);
         }
-        return new OpenBlock(rows, virtualColumns, setup.limits(), setup.ticker().nanoTime());
+        return new OpenBlock(rows, virtualColumns, tracing.newTrace(), setup.limits(), setup.ticker().nanoTime());
     }
 
     /** The virtual columns that the views want now. */
@@ -163,6 +171,9 @@ final class BlockFiller {
                 continue; // delivered twice
             }
             try {
+                if (message.offset() == partition.suspectOffset() && !passesViews(message, partition)) {
+                    return false;
+                }
                 open.add(message, decoder);
             } catch (UserException e) {
                 if (!broken(message, partition, e)) {
@@ -185,11 +196,34 @@ final class BlockFiller {
         return true;
     }
 
+    /** Tries a message alone, so that it cannot fail a block again. If it fails, its topic partition waits at it. */
+    private boolean passesViews(Message message, OwnedPartition partition) {
+        MessageRows alone = new MessageRows(decoder, setup.schema(), askedFor(), setup.table(),
+                setup.errorMode() == ErrorMode.STREAM);
+        KeptMessage kept = alone.add(KeptMessage.copyOf(partition.topicPartition().topic(),
+                partition.topicPartition().partition(), message, 0));
+        try {
+            setup.sink().check(kept, alone.build());
+            return true;
+        } catch (RuntimeException e) {
+            String why = e instanceof PoisonException ? String.valueOf(e.getMessage())
+                    : kept + " waits and will be tried again: " + e.getMessage();
+            log.broken();
+            log.record(why);
+            waitAtMessage(partition, PartitionPhase.BROKEN_MESSAGE, why);
+            return false;
+        }
+    }
+
     /** A message that cannot be parsed; the open block is as before it. False if its topic partition waits at it. */
     private boolean broken(Message message, OwnedPartition partition, UserException e) {
         log.broken();
         if (setup.errorMode() == ErrorMode.STREAM) {
             open.addBroken(message, String.valueOf(e.getMessage()));
+            return true;
+        }
+        if (setup.errorMode() == ErrorMode.DEAD_LETTER_QUEUE) {
+            log.record("dead letter: " + open.addDeadLetter(message, e).error());
             return true;
         }
         UserException named = named(partition.topicPartition(), message, e);

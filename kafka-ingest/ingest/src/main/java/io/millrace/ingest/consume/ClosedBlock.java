@@ -1,11 +1,21 @@
 package io.millrace.ingest.consume;
 
 import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.ledger.Counters;
+import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.log.SourceRange;
+import io.millrace.ingest.block.BlockTrace;
+import io.millrace.ingest.block.ErrorPolicy;
+import io.millrace.ingest.block.KeptMessage;
+import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.block.SourceBlock;
 import io.millrace.ingest.block.SpareArrays;
 import io.millrace.values.type.Block;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -18,16 +28,50 @@ import org.apache.kafka.common.TopicPartition;
  * @param firstMessagesMs Unix time of the first message of each topic partition; negative if it has none
  */
 record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partitions, List<SourceRange> ranges,
-        List<LedgerAdvance> advances, List<Long> firstMessagesMs, String token, String group, Counts counts) {
+        List<LedgerAdvance> advances, List<Long> firstMessagesMs, String token, String group, Counts counts,
+        BlockTrace trace) {
 
-    /** Messages of the block. */
-    record Counts(long messages, long payloadBytes, long skipped, long filtered, long errorRows) {}
+    /** Messages of the block. {@code rejected}: those that a view went without. */
+    record Counts(long messages, long payloadBytes, long skipped, long filtered, long errorRows, long rejected) {}
 
     SourceBlock toSource() {
-        return new SourceBlock(block, ranges, token, group, counts.messages());
+        return new SourceBlock(block, ranges, token, group, counts.messages(), trace);
     }
 
     boolean holds(TopicPartition partition) {
         return partitions.stream().anyMatch(p -> p.topicPartition().equals(partition));
+    }
+
+    /** Counts these messages not as inserted, but as dead-lettered if they have a letter, and else as skipped. */
+    ClosedBlock withRejections(List<Rejection> rejections) {
+        Map<KeptMessage, Boolean> hasLetter = new TreeMap<>(KeptMessage.ORDER);
+        rejections.forEach(
+                r -> hasLetter.merge(r.message(), r.policy() == ErrorPolicy.DEAD_LETTER_QUEUE, Boolean::logicalOr));
+        List<LedgerAdvance> recounted = new ArrayList<>();
+        for (int i = 0; i < ranges.size(); i++) {
+            SourceRange range = ranges.get(i);
+            List<Boolean> own = hasLetter.entrySet()
+                    .stream()
+                    .filter(e -> e.getKey().isOf(range))
+                    .map(Map.Entry::getValue)
+                    .toList();
+            recounted.add(
+                    recounted(advances.get(i), Collections.frequency(own, false), Collections.frequency(own, true)));
+        }
+        return new ClosedBlock(block, memory, partitions, ranges, recounted, firstMessagesMs, token, group,
+                new Counts(counts.messages(), counts.payloadBytes(),
+                        counts.skipped() + Collections.frequency(hasLetter.values(), false), counts.filtered(),
+                        counts.errorRows(), hasLetter.size()),
+                trace);
+    }
+
+    private static LedgerAdvance recounted(LedgerAdvance advance, long skipped, long deadLettered) {
+        LedgerState next = advance.next();
+        Counters old = next.counters();
+        Counters counters = new Counters(old.consumed(), old.inserted() - skipped - deadLettered, old.filtered(),
+                old.skipped() + skipped, old.deadLettered() + deadLettered, old.gap());
+        return new LedgerAdvance(advance.key(), advance.expectedVersion(),
+                new LedgerState(next.topicId(), next.nextOffset(), next.leaderEpoch(), next.owner(), next.epoch(),
+                        counters, next.gaps(), next.token(), next.formerTopicIds()));
     }
 }

@@ -9,10 +9,12 @@ import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.PreparedInsert;
+import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.block.SourceBlock;
 import io.millrace.ingest.source.TopicIds;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -50,7 +52,8 @@ final class CommitPipeline {
     record Finished(ClosedBlock block, Result result, boolean keepsRows) {}
 
     private static final class InFlight {
-        private final ClosedBlock block;
+        /** Replaced when views reject messages. */
+        private volatile ClosedBlock block;
         /** Written before the result, read after it. */
         private boolean keepsRows = true;
         private volatile @Nullable Result result;
@@ -181,6 +184,13 @@ final class CommitPipeline {
             }
         }
         try {
+            List<Rejection> rejections = prepared.rejections();
+            if (!rejections.isEmpty()) {
+                block = block.withRejections(rejections);
+                flight.block = block;
+                log.record("messages that a view went without: " + block.counts().rejected() + ". The first: "
+                        + rejections.getFirst().error());
+            }
             Result refused = refusedTopic(source);
             if (refused != null) {
                 return refused;

@@ -5,6 +5,7 @@ import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.ingest.block.PoisonException;
 import io.millrace.ingest.consume.CommitPipeline.Finished;
 import io.millrace.ingest.consume.CommitPipeline.Result;
 import io.millrace.ingest.source.Departure;
@@ -209,6 +210,10 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
             case Result.Decided(CommitOutcome.Overtaken o, int rows) -> fenced(block, o.ledgers());
             case Result.Decided(CommitOutcome.TableGone g, int rows) ->
                 failed("a target table is gone: " + g.tables(), null);
+            case Result.Failed(PoisonException poison) -> {
+                filler.tracing().poisoned(block, poison);
+                dropBoth();
+            }
             case Result.Failed f -> failed("a block of " + block.counts().messages() + " messages failed", f.cause());
             case Result.TopicRecreated r -> recreated(r.topic());
             case Result.TopicGone g -> gone(block, g.topic());
@@ -219,6 +224,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     private void committed(ClosedBlock block, Map<LedgerKey, Integer> versions, int rows) {
         setup.failpoints().reach(ConsumerFailpoints.AFTER_COMMIT);
         blockBackoff.reset();
+        filler.tracing().committed(block);
         Map<TopicPartition, OffsetAndMetadata> advisory = new HashMap<>();
         for (int i = 0; i < block.partitions().size(); i++) {
             OwnedPartition partition = block.partitions().get(i);

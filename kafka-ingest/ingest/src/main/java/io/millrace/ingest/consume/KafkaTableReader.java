@@ -275,7 +275,7 @@ public final class KafkaTableReader implements AutoCloseable {
                     rows.column(i).appendDefault();
                 }
                 extra.appendBroken(message, String.valueOf(e.getMessage()));
-            } else if (broken++ >= settings.skipBrokenMessages()) {
+            } else if (settings.errorMode() == ErrorMode.DEFAULT && broken++ >= settings.skipBrokenMessages()) {
                 throw BlockFiller.named(partition, message, e);
             }
         } catch (DecoderUnavailableException e) {

@@ -2,7 +2,9 @@ package io.millrace.ingest.consume;
 
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.ingest.block.BlockLimits;
+import io.millrace.ingest.block.BlockTrace;
 import io.millrace.ingest.block.RecordDecoder;
+import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.block.RunOrder;
 import io.millrace.ingest.block.SpareArrays;
 import io.millrace.ingest.block.VirtualColumns;
@@ -40,6 +42,7 @@ final class OpenBlock {
 
     private final BlockBuilder rows;
     private final VirtualColumns virtuals;
+    private final BlockTrace trace;
     private final BlockLimits limits;
     private final long openedNs;
     private final Map<TopicPartition, PartitionTally> tallies = new LinkedHashMap<>();
@@ -56,7 +59,8 @@ final class OpenBlock {
     private boolean isCrowded;
 
     /** Both builders are empty, and in use until {@link #close}. */
-    OpenBlock(BlockBuilder rows, VirtualColumns virtuals, BlockLimits limits, long nowNs) {
+    OpenBlock(BlockBuilder rows, VirtualColumns virtuals, BlockTrace trace, BlockLimits limits, long nowNs) {
+        this.trace = trace;
         this.rows = rows;
         this.virtuals = virtuals;
         this.limits = limits;
@@ -129,6 +133,7 @@ final class OpenBlock {
         int appended = decoder.decode(message, rows);
         if (appended > 0) {
             virtuals.append(message, appended);
+            trace.add(tally.partition().topicPartition(), message, appended);
             tally.inserted();
         } else if (appended == RecordDecoder.TOO_SHORT) {
             tally.skipped();
@@ -145,9 +150,18 @@ final class OpenBlock {
             rows.column(i).appendDefault();
         }
         virtuals.appendBroken(message, why);
+        trace.add(tally.partition().topicPartition(), message, 1);
         tally.inserted();
         errorRows++;
         passed(tally, message);
+    }
+
+    Rejection addDeadLetter(Message message, UserException cause) {
+        PartitionTally tally = entered();
+        Rejection letter = trace.addUnparsed(tally.partition().topicPartition(), message, cause);
+        tally.deadLettered();
+        passed(tally, message);
+        return letter;
     }
 
     /** Passes over a broken message. */
@@ -181,7 +195,8 @@ final class OpenBlock {
 
     /** Cut by rows, bytes or topic partitions: no further message may be added. */
     boolean isFull() {
-        return isCrowded || rows.rowCount() >= limits.maxRows() || measuredBytes + unmeasuredBytes >= limits.maxBytes();
+        return isCrowded || rows.rowCount() >= limits.maxRows() || trace.isFull()
+                || measuredBytes + unmeasuredBytes + trace.sizeBytes() >= limits.maxBytes();
     }
 
     /** Cut by age. */
@@ -259,13 +274,13 @@ final class OpenBlock {
                 inOrder.stream().map(PartitionTally::partition).toList(),
                 inOrder.stream().map(PartitionTally::range).toList(),
                 inOrder.stream().map(tally -> tally.advance(token)).toList(),
-                inOrder.stream().map(PartitionTally::firstMessageMs).toList(), token, group, counts(inOrder));
+                inOrder.stream().map(PartitionTally::firstMessageMs).toList(), token, group, counts(inOrder), trace);
     }
 
     private ClosedBlock.Counts counts(List<PartitionTally> inOrder) {
         return new ClosedBlock.Counts(messageCount, payloadBytes,
                 inOrder.stream().mapToLong(PartitionTally::skippedCount).sum(),
-                inOrder.stream().mapToLong(PartitionTally::filteredCount).sum(), errorRows);
+                inOrder.stream().mapToLong(PartitionTally::filteredCount).sum(), errorRows, 0);
     }
 
     private RunOrder order(List<PartitionTally> inOrder) {

@@ -40,6 +40,8 @@ final class OwnedPartition {
     /** Where reading went on as before although a broker had refused it; -1 if nowhere. */
     private long retriedOffset = -1;
     private long retriedAtNs;
+    /** Of the last message that stopped a view; -1 for none. */
+    private long suspectOffset = -1;
     private @Nullable Retry fencedBackoff;
     /** Unix time of the last decoded message, and of the last one handed over. */
     private long readMs = -1;
@@ -90,6 +92,15 @@ final class OwnedPartition {
             fencedBackoff = setup.newFencedBackoff();
         }
         return fencedBackoff;
+    }
+
+    long suspectOffset() {
+        return suspectOffset;
+    }
+
+    /** This message enters a block only after the views have passed it alone. */
+    void suspect(long offset) {
+        this.suspectOffset = offset;
     }
 
     long divergentOffset() {

@@ -15,6 +15,7 @@ final class PartitionTally {
     private long inserted;
     private long filtered;
     private long skipped;
+    private long deadLettered;
     private long firstMessageMs = -1;
 
     PartitionTally(OwnedPartition partition) {
@@ -45,8 +46,12 @@ final class PartitionTally {
         skipped++;
     }
 
+    void deadLettered() {
+        deadLettered++;
+    }
+
     long messageCount() {
-        return inserted + filtered + skipped;
+        return inserted + filtered + skipped + deadLettered;
     }
 
     long filteredCount() {
@@ -99,7 +104,7 @@ final class PartitionTally {
             throw new IllegalStateException(partition + ": the block begins at " + firstOffset + ", the ledger is at "
                     + held.value().nextOffset());
         }
-        Counters added = new Counters(messageCount(), inserted, filtered, skipped, 0, 0);
+        Counters added = new Counters(messageCount(), inserted, filtered, skipped, deadLettered, 0);
         return new LedgerAdvance(partition.key(), held.version(),
                 held.value().advanced(token, endOffsetExclusive, leaderEpoch, added));
     }

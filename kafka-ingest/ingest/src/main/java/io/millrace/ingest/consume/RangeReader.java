@@ -2,10 +2,9 @@ package io.millrace.ingest.consume;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
-import io.millrace.ingest.block.RecordDecoder;
-import io.millrace.ingest.block.VirtualColumns;
+import io.millrace.ingest.block.BlockTrace;
+import io.millrace.ingest.block.MessageRows;
 import io.millrace.ingest.fetch.ListedRun;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.ingest.fetch.MessageRun;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -40,14 +38,13 @@ import org.apache.kafka.common.TopicPartition;
 /** Reads the block of some offset ranges again, outside the consumer group. Used once, by one thread. */
 public final class RangeReader {
     private static final Duration POLL = Duration.ofMillis(100);
-    private static final int EXPECTED_ROWS = 256;
+
     /** Only the ranges of a merged part can be this large. */
     private static final long MAX_BYTES = 3L * Tuning.DEFAULT.maxBlockBytes();
 
     private final KafkaTableSettings settings;
-    private final RecordDecoder decoder;
-    private final BlockBuilder rows;
-    private final VirtualColumns virtuals;
+    private final MessageRows rows;
+    private final BlockTrace trace = new BlockTrace(Integer.MAX_VALUE);
     private final Duration timeout;
 
     /**
@@ -58,11 +55,21 @@ public final class RangeReader {
     public RangeReader(KafkaTableSettings settings, String table, Schema columns, Set<String> wanted,
             FormatSettings baseFormat, Duration timeout) {
         this.settings = settings;
-        this.decoder = KafkaTableConsumer.decoders(columns, settings, baseFormat).get();
-        this.rows = new BlockBuilder(columns, EXPECTED_ROWS);
-        this.virtuals = new VirtualColumns(KafkaTableReader.virtualsAmong(wanted, columns, settings), table,
-                EXPECTED_ROWS);
+        this.rows = newRows(settings, table, columns, wanted, baseFormat);
         this.timeout = timeout;
+    }
+
+    /** Decodes messages as the table's consumers do. */
+    public static MessageRows newRows(KafkaTableSettings settings, String table, Schema columns, Set<String> wanted,
+            FormatSettings baseFormat) {
+        return new MessageRows(KafkaTableConsumer.decoders(columns, settings, baseFormat).get(), columns,
+                KafkaTableReader.virtualsAmong(wanted, columns, settings), table,
+                settings.errorMode() == ErrorMode.STREAM);
+    }
+
+    /** Of the block that was read. It is off if no consumer could have traced so large a block. */
+    public BlockTrace trace() {
+        return trace;
     }
 
     /**
@@ -107,17 +114,13 @@ public final class RangeReader {
                         e);
             }
         }
-        Block built = rows.build();
-        return new Block(
-                new Schema(Stream.concat(built.schema().fields().stream(), virtuals.fields().stream()).toList()),
-                Stream.concat(built.columns().stream(), virtuals.build().stream()).toList(), built.rowCount());
+        return rows.build();
     }
 
     private void append(Consumer<ByteBuffer, ByteBuffer> client, SourceRange range) {
         TopicPartition partition = new TopicPartition(range.topic(), range.topicPartition());
         client.assign(List.of(partition));
         client.seek(partition, range.firstOffset());
-        virtuals.enter(range.topic(), range.topicPartition());
         long idlePolls = 0;
         while (client.position(partition, timeout) < range.endOffsetExclusive()) {
             List<MessageRun> runs = ListedRun.of(client.poll(POLL));
@@ -130,30 +133,30 @@ public final class RangeReader {
                 while (run.hasNext()) {
                     Message message = run.next();
                     if (message.offset() < range.endOffsetExclusive()) {
-                        decode(message);
+                        decode(partition, message);
                     }
                 }
             }
-            if (rows.sizeBytes() + virtuals.sizeBytes() > MAX_BYTES) {
+            if (Math.max(rows.sizeBytes(), trace.sizeBytes()) > MAX_BYTES) {
                 throw new NotRebuildableException("its messages are too many for one block");
             }
         }
     }
 
-    private void decode(Message message) {
+    private void decode(TopicPartition partition, Message message) {
         try {
-            int appended = decoder.decode(message, rows);
+            int appended = rows.add(partition.topic(), partition.partition(), message);
             if (appended > 0) {
-                virtuals.append(message, appended);
+                trace.add(partition, message, appended);
             }
         } catch (UserException e) {
-            // In other modes the message was skipped, or else the range would have ended before it.
-            if (settings.errorMode() == ErrorMode.STREAM) {
-                for (int i = 0; i < rows.schema().size(); i++) {
-                    rows.column(i).appendDefault();
-                }
-                virtuals.appendBroken(message, String.valueOf(e.getMessage()));
+            // In mode default the message was skipped, or else the range would have ended before it.
+            if (settings.errorMode() == ErrorMode.DEAD_LETTER_QUEUE) {
+                trace.addUnparsed(partition, message, e);
             }
+        }
+        if (trace.sizeBytes() > 2L * Tuning.DEFAULT.maxBlockBytes()) {
+            trace.turnOff();
         }
     }
 }

@@ -36,7 +36,10 @@
  * <h2>When it fails</h2>
  * <ul>
  * <li>A message cannot be parsed: what is before it commits, its topic partition waits at it, the others go on.</li>
- * <li>A view fails: both blocks are dropped, all topic partitions are sought back to their ledgers and paused for a while;
+ * <li>A view fails on a value: both blocks are dropped and read again at once, now with a copy of each message (a <i>trace</i>). The sink
+ * finds the messages. Those that are skipped or become dead letters are counted so in 7. If one stops its view, the blocks are read once
+ * more, and its topic partition waits at it. None of this is durable: the next owner finds the same messages.</li>
+ * <li>A view fails otherwise: both blocks are dropped, all topic partitions are sought back to their ledgers and paused for a while;
  * the consumer stays in its group.</li>
  * <li>The commit cannot be sent: the block is kept and sent again.</li>
  * <li>Kafka does not say whether the topics are still those that the ledgers count for: the block is kept and asked again before

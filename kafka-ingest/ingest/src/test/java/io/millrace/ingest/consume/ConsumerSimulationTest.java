@@ -7,11 +7,13 @@ import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.memory.MultiFault;
 import io.millrace.ingest.block.BlockLimits;
+import io.millrace.ingest.block.ErrorPolicy;
 import io.millrace.ingest.consume.LoopFixture.World;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.source.TopicIds;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Three consumers of one group over four topic partitions, with virtual time: rebalances with and without notice, zombies that go
  * on, views that fail, commits whose connection is lost before, during and after, brokers that tell the topic's id at times only, a
- * schema registry that is away, in each error mode. In the end every message is stored once.
+ * schema registry that is away, in each error mode. Even seeds add poison messages. In the end every message is stored, skipped or
+ * a dead letter, once.
  */
 final class ConsumerSimulationTest {
     private static final int PARTITIONS = 4;
@@ -33,6 +36,10 @@ final class ConsumerSimulationTest {
 
     private final World world = new World();
     private final Set<String> produced = new TreeSet<>();
+    private final List<String> letters = new ArrayList<>();
+    private final List<String> skipped = new ArrayList<>();
+    private final PickyView view = new PickyView();
+    private boolean hasPoison;
     private final List<LoopFixture> nodes = new ArrayList<>();
     /** Who has a topic partition, as the group sees it. */
     private final Map<TopicPartition, LoopFixture> owners = new HashMap<>();
@@ -41,6 +48,7 @@ final class ConsumerSimulationTest {
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
     void everyMessageIsStoredOnceWhateverHappens(long seed) {
         Random random = new Random(seed);
+        hasPoison = seed % 2 == 0;
         for (int i = 0; i < 3; i++) {
             nodes.add(node(i, random));
         }
@@ -53,6 +61,7 @@ final class ConsumerSimulationTest {
                 disturb(random);
             } else {
                 nodes.forEach(node -> node.decoder.isAwayFor = _ -> false);
+                view.failing.remove(ErrorPolicy.STOP);
             }
             stepAll(random);
         }
@@ -68,6 +77,8 @@ final class ConsumerSimulationTest {
         assertThat(nodes).as("seed %s", seed)
                 .anyMatch(node -> node.decoder.refusals > 0)
                 .allMatch(node -> node.log.status().counts().errorRows() == 0);
+        assertThat(world.store().rejected(ErrorPolicy.DEAD_LETTER_QUEUE)).containsExactlyInAnyOrderElementsOf(letters);
+        assertThat(world.store().rejected(ErrorPolicy.SKIP)).containsExactlyInAnyOrderElementsOf(skipped);
         Map<String, Integer> stored = world.store().offsets();
         assertThat(stored.keySet()).as("seed %s", seed).isEqualTo(produced);
         assertThat(stored).as("seed %s", seed).allSatisfy((offset, times) -> assertThat(times).isEqualTo(1));
@@ -76,15 +87,19 @@ final class ConsumerSimulationTest {
             assertThat(ledger.nextOffset()).isEqualTo(world.kafka().end(partition(p)));
             Counters counters = ledger.counters();
             String prefix = LoopFixture.TOPIC + "-" + p + "@";
+            assertThat(counters.deadLettered()).isEqualTo(letters.stream().filter(o -> o.startsWith(prefix)).count());
+            assertThat(counters.skipped()).isEqualTo(skipped.stream().filter(o -> o.startsWith(prefix)).count());
             assertThat(counters.inserted()).isEqualTo(produced.stream().filter(o -> o.startsWith(prefix)).count());
         }
     }
 
     private LoopFixture node(int i, Random random) {
         LoopFixture node = new LoopFixture(world, "node" + i, new BlockLimits(40, 1 << 20, Duration.ofSeconds(2)),
-                i == 0 ? ErrorMode.STREAM : ErrorMode.DEFAULT, i == 1 ? 1000 : 0, ResetPolicy.EARLIEST, random);
+                hasPoison ? ErrorMode.DEAD_LETTER_QUEUE : i == 0 ? ErrorMode.STREAM : ErrorMode.DEFAULT,
+                i == 1 ? 1000 : 0, ResetPolicy.EARLIEST, random);
         node.source.maxPerPartition = 7;
         node.isByHand = true;
+        node.sink.view = view;
         node.sink.beforePrepare = block -> {
             int dice = random.nextInt(40);
             if (dice == 0) {
@@ -117,10 +132,24 @@ final class ConsumerSimulationTest {
         for (int i = random.nextInt(6); i > 0; i--) {
             if (random.nextInt(10) == 0) {
                 world.kafka().appendHole(partition);
+            } else if (hasPoison && random.nextInt(25) == 0) {
+                producePoison(partition, random);
             } else {
                 produced.add(partition + "@" + world.kafka().append(partition, LoopFixture.json(i)));
             }
         }
+    }
+
+    private void producePoison(TopicPartition partition, Random random) {
+        ErrorPolicy policy = List.of(ErrorPolicy.values()).get(random.nextInt(3));
+        Collection<String> expected = switch (policy) {
+            case STOP -> produced;
+            case SKIP -> skipped;
+            case DEAD_LETTER_QUEUE -> letters;
+        };
+        boolean isUnparsed = policy == ErrorPolicy.DEAD_LETTER_QUEUE && random.nextBoolean();
+        expected.add(
+                partition + "@" + world.kafka().append(partition, isUnparsed ? "{broken" : PickyView.poison(policy)));
     }
 
     private void disturb(Random random) {
@@ -148,6 +177,8 @@ final class ConsumerSimulationTest {
             case 4 -> world.kafka().topicId = "id-1";
             case 5, 6 -> world.kafka().topicId = TopicIds.UNTOLD;
             case 7 -> from.decoder.isAwayFor = _ -> random.nextInt(4) == 0;
+            case 30 -> view.failing.add(ErrorPolicy.STOP);
+            case 31 -> view.failing.remove(ErrorPolicy.STOP);
             case 8, 9 -> to.decoder.isAwayFor = _ -> false;
             default -> {
             }

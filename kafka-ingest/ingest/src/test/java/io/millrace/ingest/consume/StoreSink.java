@@ -7,7 +7,10 @@ import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.ErrorPolicy;
+import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.block.PreparedInsert;
+import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.block.SourceBlock;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.LongColumn;
@@ -20,6 +23,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A sink that keeps rows in memory and commits ledgers for real, so that what is in it is what was committed. */
 final class StoreSink implements BlockSink {
@@ -29,6 +34,18 @@ final class StoreSink implements BlockSink {
     static final class Store {
         private final Map<String, Block> blocks = new ConcurrentHashMap<>();
         private final List<Block> inOrder = new ArrayList<>();
+        private final Map<String, List<Rejection>> rejections = new ConcurrentHashMap<>();
+
+        /** Each as {@code topic-partition@offset}. */
+        List<String> rejected(ErrorPolicy policy) {
+            return rejections.values()
+                    .stream()
+                    .flatMap(List::stream)
+                    .filter(r -> r.policy() == policy)
+                    .map(Rejection::message)
+                    .map(m -> m.topic() + "-" + m.partition() + "@" + m.offset())
+                    .toList();
+        }
 
         /** A token is stored once, however often its commit is reported. */
         synchronized void add(String token, Block block) {
@@ -76,6 +93,9 @@ final class StoreSink implements BlockSink {
     volatile Consumer<SourceBlock> beforeCommit = block -> {
     };
 
+    /** Null for a view that takes all rows. */
+    volatile @Nullable PickyView view;
+
     StoreSink(Store store, Committer committer) {
         this.store = store;
         this.committer = committer;
@@ -89,13 +109,24 @@ final class StoreSink implements BlockSink {
     @Override
     public PreparedInsert prepare(SourceBlock source) {
         beforePrepare.accept(source);
+        PickyView.Output output = view == null ? new PickyView.Output(List.of(source.block()), List.of())
+                : view.run(source);
         return new PreparedInsert() {
+            @Override
+            public List<Rejection> rejections() {
+                return output.rejections();
+            }
+
             @Override
             public CommitOutcome commit(List<LedgerAdvance> advances) {
                 beforeCommit.accept(source);
                 CommitOutcome outcome = committer.commit(new BlockCommit(source.token(), advances, List.of()));
                 if (outcome instanceof CommitOutcome.Committed) {
-                    store.add(source.token(), source.block());
+                    for (int i = 0; i < output.pieces().size(); i++) {
+                        store.add(source.token() + "/" + i, output.pieces().get(i));
+                    }
+                    store.rejections.put(source.token(),
+                            Stream.concat(source.trace().unparsed().stream(), output.rejections().stream()).toList());
                 }
                 return outcome;
             }
@@ -108,5 +139,10 @@ final class StoreSink implements BlockSink {
             @Override
             public void close() {}
         };
+    }
+
+    @Override
+    public void check(KeptMessage message, Block rows) {
+        view.search(rows, List.of(message));
     }
 }

@@ -29,7 +29,7 @@ final class UnavailableDecoderTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"DEFAULT, 0", "DEFAULT, 100", "STREAM, 0", "STREAM, 100"})
+    @CsvSource({"DEFAULT, 0", "DEFAULT, 100", "STREAM, 0", "STREAM, 100", "DEAD_LETTER_QUEUE, 0"})
     void theMessageWaitsWhileOthersAreCommittedAndIsStoredLater(ErrorMode mode, long skipBroken) {
         LoopFixture f = waitingAtOffset5(mode, skipBroken);
         f.produce(P1, 3);

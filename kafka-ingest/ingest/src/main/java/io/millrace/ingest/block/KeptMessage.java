@@ -1,0 +1,71 @@
+package io.millrace.ingest.block;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.ingest.fetch.Message;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.record.TimestampType;
+
+/**
+ * A message that outlives the buffer it was fetched into. Never changed.
+ *
+ * @param rowCount how many rows of its block it gave
+ */
+public record KeptMessage(String topic, int partition, Message content, int rowCount) {
+    /** The order of a {@link SourceBlock}. */
+    public static final Comparator<KeptMessage> ORDER = Comparator.comparing(KeptMessage::topic)
+            .thenComparingInt(KeptMessage::partition)
+            .thenComparingLong(KeptMessage::offset);
+
+    private static final int OBJECT_BYTES = 160;
+
+    public static KeptMessage copyOf(String topic, int partition, Message message, int rowCount) {
+        RecordHeaders headers = new RecordHeaders();
+        message.headers().forEach(header -> headers.add(header.key(), header.value()));
+        return new KeptMessage(topic, partition, content(message.offset(), message.timestampMs(),
+                Arrays.copyOfRange(message.keyBytes(), message.keyAt(), message.keyAt() + message.keyLength()),
+                Arrays.copyOfRange(message.valueBytes(), message.valueAt(), message.valueAt() + message.valueLength()),
+                headers), rowCount);
+    }
+
+    /** Without key, time and headers. */
+    public static KeptMessage of(String topic, int partition, long offset, byte[] value) {
+        return new KeptMessage(topic, partition, content(offset, -1, new byte[0], value, new RecordHeaders()), 0);
+    }
+
+    static Message content(long offset, long timestampMs, byte[] key, byte[] value, RecordHeaders headers) {
+        return Message.of(new ConsumerRecord<>("", 0, offset, timestampMs, TimestampType.CREATE_TIME, key.length,
+                value.length, ByteBuffer.wrap(key), ByteBuffer.wrap(value), headers, Optional.empty()));
+    }
+
+    public KeptMessage withRowCount(int rows) {
+        return new KeptMessage(topic, partition, content, rows);
+    }
+
+    public long offset() {
+        return content.offset();
+    }
+
+    public boolean isOf(SourceRange range) {
+        return partition == range.topicPartition() && topic.equals(range.topic());
+    }
+
+    /** Roughly, on the heap. */
+    public long sizeBytes() {
+        long size = (long) OBJECT_BYTES + content.keyLength() + content.valueLength();
+        for (Header header : content.headers()) {
+            size += OBJECT_BYTES + header.key().length() + (header.value() == null ? 0 : header.value().length);
+        }
+        return size;
+    }
+
+    @Override
+    public String toString() {
+        return "Kafka message (topic: " + topic + ", partition: " + partition + ", offset: " + offset() + ")";
+    }
+}
