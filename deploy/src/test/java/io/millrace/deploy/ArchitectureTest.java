@@ -62,7 +62,7 @@ final class ArchitectureTest {
                     "cast registry", "input"),
             new MavenModule("replication/storage", "coordination values", "part", "medium", "rocks", "store", "table",
                     "folder merge transfer", "replica", "quorum", "merging", "partition recovery"),
-            new MavenModule("kafka-ingest/formats", "values", "input output"),
+            new MavenModule("kafka-ingest/formats", "values", "avro", "input output"),
             new MavenModule("kafka-ingest/ingest", "coordination values storage formats", "fetch settings",
                     "source block", "consume produce"),
             new MavenModule("node/sql", "values formats", "grammar syntax json time value", "parser settings",
@@ -70,7 +70,8 @@ final class ArchitectureTest {
                     "aggregate expression table", "plan", "operator", "analysis", "execution"),
             new MavenModule("node/server", "coordination values storage formats ingest sql",
                     "config meter query catalog terminal",
-                    "access ddl system", "table", "statement initial watch failpoint", "http rpc", "cli admin", "main"),
+                    "access ddl schema system", "table", "statement initial watch failpoint", "http rpc", "cli admin",
+                    "main"),
             new MavenModule("deploy", "coordination values storage formats ingest sql server", "cli events",
                     "broker zookeeper",
                     "produce local", "demo", "train"));

@@ -38,6 +38,8 @@ public final class InputFormats {
         add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.LINE), "LineAsString");
         add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.MESSAGE), "RawBLOB");
         add(NativeReader::new, "Native");
+        add(AvroReader::container, "Avro");
+        add(AvroReader::confluent, "AvroConfluent");
         BY_NAME.put("Values", ValuesReader::new);
     }
 

@@ -167,7 +167,7 @@ public final class StreamDecoder {
             return false;
         }
         started = true;
-        waitForBytes = 1;
+        accept(start);
         return true;
     }
 

@@ -23,7 +23,7 @@ public final class OutputFormats {
             encoder(name, PROBE, PROBE_SETTINGS);
             return true;
         } catch (UserException e) {
-            return false;
+            return e.code() != ErrorCode.UNKNOWN_FORMAT;
         }
     }
 
@@ -89,6 +89,8 @@ public final class OutputFormats {
                 new PrettyEncoder(schema, settings, PrettyGrid.Style.SPACE, true);
             case "prettyspacenoescapes", "prettyspacenoescapesmonoblock" ->
                 new PrettyEncoder(schema, settings, PrettyGrid.Style.SPACE, false);
+            case "avro" -> new AvroEncoder(schema, settings);
+            case "avroconfluent" -> new AvroConfluentEncoder(schema, settings);
             case "native" -> new NativeEncoder(schema, settings, 0);
             default -> throw unknown(name);
         };

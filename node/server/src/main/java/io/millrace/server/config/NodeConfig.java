@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.sql.syntax.SecretText;
 import io.millrace.storage.replica.ChoreLimits;
 import io.millrace.storage.transfer.ClusterSecret;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param nodeName unique in the cluster; also the replica's name
  * @param path the data directory
+ * @param formatSchemaPath the directory of schema files
  * @param listenHost address that all faces bind
  * @param advertisedHost host that other nodes reach this one by
  * @param httpPort ClickHouse's HTTP interface; 0 takes a free one
@@ -41,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 public record NodeConfig(
         String nodeName,
         Path path,
+        Path formatSchemaPath,
         String listenHost,
         String advertisedHost,
         int httpPort,
@@ -75,6 +78,7 @@ public record NodeConfig(
         return new NodeConfig(
                 nodeName,
                 path,
+                formatSchemaPath,
                 listenHost,
                 advertisedHost,
                 httpPort,
@@ -159,7 +163,7 @@ public record NodeConfig(
         return "NodeConfig[nodeName=" + nodeName + ", path=" + path + ", listenHost=" + listenHost + ", advertisedHost="
                 + advertisedHost + ", httpPort=" + httpPort + ", transferPort=" + transferPort + ", rpcPort=" + rpcPort
                 + ", securePorts=" + securePorts + ", secret=" + secret + ", zooKeeper=" + zooKeeper + ", macros="
-                + macros + ", profile=" + profile + ", users="
+                + macros + ", profile=" + SecretText.shown(profile) + ", users="
                 + users.keySet()
                 + ", zone=" + zone + ", logger=" + logger + (test.equals(Test.NONE) ? "" : ", test=" + test) + "]";
     }

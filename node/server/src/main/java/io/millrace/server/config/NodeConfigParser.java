@@ -22,6 +22,7 @@ public final class NodeConfigParser {
             "block_cache_size",
             "display_name",
             "distributed_ddl",
+            "format_schema_path",
             "http_port",
             "https_port",
             "include_from",
@@ -68,9 +69,15 @@ public final class NodeConfigParser {
         macros.putIfAbsent("replica", name);
         String listenHost = listenHost(root);
         UsersSection users = UsersSection.parse(root);
+        Path path = Path.of(root.value("path").orElse("data")).toAbsolutePath().normalize();
         return new NodeConfig(
                 name,
-                Path.of(root.value("path").orElse("data")).toAbsolutePath().normalize(),
+                path,
+                root.value("format_schema_path")
+                        .map(Path::of)
+                        .orElse(path.resolve("format_schemas"))
+                        .toAbsolutePath()
+                        .normalize(),
                 listenHost,
                 root.value("interserver_http_host").orElseGet(() -> advertised(listenHost)),
                 port(root, "http_port", 8123),

@@ -5,7 +5,9 @@ import io.millrace.formats.output.OutputFormats;
 import io.millrace.formats.output.OutputStatistics;
 import io.millrace.server.query.EffectiveSettings;
 import io.millrace.server.query.QueryProgress;
+import io.millrace.server.schema.ReadOnlySchemas;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
@@ -23,13 +25,15 @@ public final class FormatEncodings implements OutputEncodings {
     private final FormatSettings defaults;
 
     /** @param serverZone of DateTime columns that name none */
-    public FormatEncodings(ZoneId serverZone) {
-        this.defaults = FormatSettings.defaults(serverZone);
+    public FormatEncodings(ZoneId serverZone, ExternalSchemas schemas) {
+        this.defaults = FormatSettings.defaults(serverZone).withSchemas(schemas);
     }
 
     @Override
     public OutputEncoding open(String format, Schema schema, EffectiveSettings settings) {
-        return new Encoding(format, OutputFormats.encoder(format, schema, defaults.with(settings.values())));
+        FormatSettings allowed = settings.text("readonly").orElse("0").equals("0") ? defaults
+                : defaults.withSchemas(new ReadOnlySchemas(defaults.schemas()));
+        return new Encoding(format, OutputFormats.encoder(format, schema, allowed.with(settings.values())));
     }
 
     private static final class Encoding implements OutputEncoding {

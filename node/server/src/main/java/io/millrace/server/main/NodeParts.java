@@ -74,6 +74,7 @@ import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.transfer.TransferClient;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
+import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.FormatSettings;
 import java.time.Duration;
 import java.time.Instant;
@@ -114,13 +115,15 @@ final class NodeParts {
     private final Optional<ArmedFailpoints> armed;
     private final Failpoints failpoints;
     private final MeterList meters;
+    private final ExternalSchemas schemas;
     private final Ticker ticker = Ticker.SYSTEM;
     /** Of the default profile, for what belongs to no session. Follows the configuration. */
     private volatile Map<String, String> serverSettings;
 
     NodeParts(ConfigInForce inForce, Authentication authentication, NodeCertificates certificates, PartStore store,
             String installationId, String instanceId, String zooKeeperServers, Map<String, Integer> httpPorts,
-            AwaitedQueries queries, ProcessEnd end, Optional<ArmedFailpoints> armed, MeterList meters) {
+            AwaitedQueries queries, ProcessEnd end, Optional<ArmedFailpoints> armed, MeterList meters,
+            ExternalSchemas schemas) {
         this.inForce = inForce;
         this.authentication = authentication;
         this.certificates = certificates;
@@ -135,6 +138,7 @@ final class NodeParts {
         this.end = end;
         this.armed = armed;
         this.meters = meters;
+        this.schemas = schemas;
         this.failpoints = armed.<Failpoints> map(f -> f).orElse(Failpoints.NONE);
     }
 
@@ -261,7 +265,7 @@ final class NodeParts {
         StatementRunner statements = new StatementRunner(inForce, catalog, ddlService, tables,
                 new NodeCommands(inForce, catalog, replicas, mergeStatements, retentionStatements,
                         new ReplicaDrops(catalog::catalog, replicas, new Macros(config.macros()), znodes), ticker),
-                mergeStatements, retentionStatements, memory, meters);
+                mergeStatements, retentionStatements, memory, meters, schemas);
         FirstStart first = new FirstStart(config.nodeName(), znodes, new Leases(znodes, ephemerals), log,
                 () -> catalog.catalog().ddlIndex(), statements);
         patient.untilDone("the initial statements are running", () -> {
@@ -284,7 +288,8 @@ final class NodeParts {
             Retention retention) {
         TableServices services = new TableServices(config.nodeName(), instanceId, replicas,
                 new BlockInserter(context, VISIBLE_TIMEOUT), new Macros(config.macros()), ledgers,
-                FormatSettings.defaults(config.zone()), () -> KafkaSections.of(inForce.get().kafka()), kafkaDefaults(),
+                FormatSettings.defaults(config.zone()).withSchemas(schemas),
+                () -> KafkaSections.of(inForce.get().kafka()), kafkaDefaults(),
                 setting("max_partitions_per_insert_block"), config.zone(), serverContexts(), ticker, failpoints, meters,
                 merging, retention);
         return new LiveTables(services);

@@ -19,9 +19,11 @@ import io.millrace.server.http.HttpServerOptions;
 import io.millrace.server.http.MeterServer;
 import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.meter.MeterList;
+import io.millrace.server.schema.NodeSchemas;
 import io.millrace.server.watch.ProcessGauges;
 import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.PartStore;
+import io.millrace.values.text.ExternalSchemas;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -91,8 +93,10 @@ final class NodeServer implements AutoCloseable {
                     () -> inForce.get().availability().toleratedParts()));
             NodeCertificates certificates = NodeCertificates.load(inForce, Threads.PLATFORM, meters);
             started.push(certificates);
+            ExternalSchemas schemas = new NodeSchemas(inForce);
             HttpServer http = HttpServer.start(HttpServerOptions.of(inForce, authentication), queries,
-                    new FormatEncodings(config.zone()), queries.readiness(), meters, certificates.https(config));
+                    new FormatEncodings(config.zone(), schemas), queries.readiness(), meters,
+                    certificates.https(config));
             meters.gauge("millrace_ready",
                     "1 while queries on this node see all committed rows; otherwise /ready lists what is missing.",
                     () -> queries.readiness().missing().isEmpty() ? 1 : 0);
@@ -111,7 +115,7 @@ final class NodeServer implements AutoCloseable {
             NodeParts parts = new NodeParts(inForce, authentication, certificates, store, installationId,
                     UUID.randomUUID().toString(), servers,
                     http.ports(),
-                    queries, end, armed, meters);
+                    queries, end, armed, meters, schemas);
             self[0] = new NodeServer(inForce, queries.readiness(), http, started,
                     () -> parts.start(initial, () -> self[0].stopping, self[0]::keep));
             self[0].startup.start();

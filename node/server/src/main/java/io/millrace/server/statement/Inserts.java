@@ -1,6 +1,7 @@
 package io.millrace.server.statement;
 
 import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.input.InputFormats;
 import io.millrace.formats.input.OmittedMask;
 import io.millrace.formats.input.RowDecoder;
@@ -27,6 +28,7 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
@@ -50,10 +52,12 @@ final class Inserts {
 
     private final CatalogHolder catalog;
     private final LiveTables tables;
+    private final ExternalSchemas schemas;
 
-    Inserts(CatalogHolder catalog, LiveTables tables) {
+    Inserts(CatalogHolder catalog, LiveTables tables, ExternalSchemas schemas) {
         this.catalog = catalog;
         this.tables = tables;
+        this.schemas = schemas;
     }
 
     QueryResult run(Statement.Insert insert, SentStatement text, EffectiveSettings settings,
@@ -205,7 +209,9 @@ final class Inserts {
                 formatSettings.put(name, value);
             }
         });
-        FormatSettings options = FormatSettings.defaults(context.serverZone()).with(formatSettings);
+        FormatSettings options = FormatSettings.defaults(context.serverZone())
+                .withSchemas(schemas)
+                .with(formatSettings);
         Supplier<BlockBuilder> blocks = () -> new BlockBuilder(schema, 1024, mask(columns));
         long maxRows = number(settings, "max_insert_block_size");
         if (text.isWhole()) {
@@ -226,7 +232,11 @@ final class Inserts {
     private static void fromMemory(RowDecoder decoder, SentStatement text, BlockBuilder builder, long maxRows,
             TableWriter writer) {
         int offset = text.parsed().dataOffset();
-        decoder.decode(text.bytes(), offset, text.bytes().length - offset, builder);
+        try {
+            decoder.decode(text.bytes(), offset, text.bytes().length - offset, builder);
+        } catch (DecoderUnavailableException e) {
+            throw e.toUser("the data");
+        }
         OmittedMask omitted = builder.omitted();
         Block all = builder.build();
         if (all.rowCount() <= maxRows) {

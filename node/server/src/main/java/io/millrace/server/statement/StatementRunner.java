@@ -24,6 +24,7 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ExternalSchemas;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -58,7 +59,7 @@ public final class StatementRunner implements QueryService {
 
     public StatementRunner(Supplier<NodeConfig> config, CatalogHolder catalog, DdlService ddl, LiveTables tables,
             SystemCommands systemCommands, MergeStatements merges, RetentionStatements retention, MemoryBudget memory,
-            Meters meters) {
+            Meters meters, ExternalSchemas schemas) {
         this.config = config;
         this.catalog = catalog;
         this.ddl = ddl;
@@ -69,7 +70,7 @@ public final class StatementRunner implements QueryService {
         this.memory = memory;
         this.tables = tables;
         this.shows = new Shows(catalog, tables);
-        this.inserts = new Inserts(catalog, tables);
+        this.inserts = new Inserts(catalog, tables, schemas);
         this.systemCommands = systemCommands;
         this.meters = new QueryMeters(meters);
         meters.gauge("ClickHouseMetrics_Query", "Running statements.", running::size);
@@ -118,6 +119,9 @@ public final class StatementRunner implements QueryService {
         }
         Allowance allowance = allowance(settings);
         QueryContext context = context(request, settings, allowance);
+        if (request.readOnly() || isReadOnly || isReadOnly(profile) || isReadOnly(request.session().settings())) {
+            settings.put("readonly", "1"); // for the output format, whatever the query's SETTINGS say
+        }
         if (running.putIfAbsent(request.queryId(), context) != null) {
             throw new UserException(ErrorCode.QUERY_WITH_SAME_ID_IS_ALREADY_RUNNING,
                     "Query with id = " + request.queryId() + " is already running");

@@ -4,6 +4,7 @@ import io.millrace.server.catalog.EngineName;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.sql.settings.KnownSetting;
 import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.syntax.SecretText;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -27,7 +28,8 @@ final class ServerTables {
                 String value = scan.context()
                         .setting(s.name())
                         .orElse(node.profile().getOrDefault(s.name(), s.defaultText()));
-                sink.row(s.name(), value, !value.equals(s.defaultText()), s.description(), null, null, 0,
+                sink.row(s.name(), SecretText.shown(s.name(), value), !value.equals(s.defaultText()), s.description(),
+                        null, null, 0,
                         s.type().text(),
                         s.defaultText());
             }

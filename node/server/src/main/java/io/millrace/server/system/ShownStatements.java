@@ -25,7 +25,6 @@ import java.util.function.Function;
  * hidden. What is shown can be run again.
  */
 public final class ShownStatements {
-    private static final Literal HIDDEN = new Literal.StringLiteral("[HIDDEN]");
     private static final String GRANULARITY = "index_granularity";
 
     private final Catalog catalog;
@@ -111,7 +110,7 @@ public final class ShownStatements {
         List<Setting> settings = new ArrayList<>(s.settings()
                 .stream()
                 .filter(setting -> !setting.name().equals(KeeperMapDefinition.MAP_ID))
-                .map(setting -> SecretText.isSecret(setting.name()) ? new Setting(setting.name(), HIDDEN) : setting)
+                .map(SecretText::shown)
                 .toList());
         // The old syntax has the granularity among its arguments.
         boolean hasKeyClause = s.orderBy() != null || s.primaryKey() != null;

@@ -7,6 +7,7 @@ import io.millrace.server.query.EffectiveSettings;
 import io.millrace.server.query.QueryProgress;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ExternalSchemas;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class FormatEncodingsTest {
-    private final FormatEncodings formats = new FormatEncodings(ZoneId.of("UTC"));
+    private final FormatEncodings formats = new FormatEncodings(ZoneId.of("UTC"), ExternalSchemas.NONE);
 
     private String encode(String format, Map<String, String> settings) throws IOException {
         OutputEncoding encoding = formats.open(format, FakeQueryService.TEXT, new EffectiveSettings(settings));

@@ -3,6 +3,7 @@ package io.millrace.server.main;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
+import io.millrace.ingest.memory.MockRegistry;
 import io.millrace.server.access.Credentials;
 import io.millrace.server.admin.AdminCli;
 import java.io.ByteArrayOutputStream;
@@ -124,20 +125,39 @@ final class PasswordsIT {
     }
 
     @Test
+    void aReadOnlyUserCannotMakeTheNodeCallAUrl() throws Exception {
+        try (MockRegistry registry = new MockRegistry()) {
+            String settings = " SETTINGS readonly = 0, output_format_avro_confluent_subject = 's', format_avro_schema_registry_url = '"
+                    + registry.url() + "'";
+            String query = "SELECT 1 AS a" + settings + " FORMAT AvroConfluent";
+            assertThat(ask("user=viewer&password=hush-viewer", query).body()).contains("READONLY");
+            assertThat(registry.requests()).isEmpty();
+            assertThat(ask(ADMIN, query).body()).isEqualTo("\0\0\0\0\1\2");
+            assertThat(ask(ADMIN,
+                    "SELECT value, getSetting('format_avro_schema_registry_url') FROM system.settings WHERE name LIKE '%registry_url'"
+                            + settings)
+                    .body())
+                    .contains("key:[HIDDEN]@")
+                    .doesNotContain(MockRegistry.PASSWORD);
+        }
+    }
+
+    @Test
     void nobodyReadsASecretInWhatANodeSays() throws Exception {
         String kafka = "ENGINE = Kafka SETTINGS kafka_broker_list = '127.0.0.1:" + broker.getLocalPort()
                 + "', kafka_topic_list = 't', kafka_group_name = 'g', kafka_format = 'JSONEachRow'"
                 + ", kafka_security_protocol = 'sasl_plaintext', kafka_sasl_mechanism = 'PLAIN'"
+                + ", format_avro_schema_registry_url = 'http://u:hush-registry@localhost'"
                 + ", kafka_sasl_username = 'u', kafka_sasl_password = 'hush-table'";
         assertThat(ask(ADMIN, "CREATE TABLE q (a UInt8) " + kafka).body()).isEmpty();
         assertThat(ask(ADMIN, "CREATE TABLE t (a UInt8) ENGINE = Memory").body()).isEmpty();
         assertThat(ask(ADMIN, "CREATE MATERIALIZED VIEW v TO t AS SELECT a FROM q").body()).isEmpty();
         assertThat(ask(ADMIN, "SHOW CREATE TABLE q").body()).contains("kafka_sasl_password = \\'[HIDDEN]\\'");
+        assertThat(ask(ADMIN, "ALTER TABLE q MODIFY SETTING kafka_sasl_password = 'hush-alter'").body()).isEmpty();
         for (String refused : List.of("CREATE TABLE q (a UInt8) " + kafka, "CREATE TABLE r (a Odd) " + kafka,
                 "CREATE TABLE r (a UInt8) " + kafka + ", kafka_odd = 1", "CREATE TABLE r (a UInt8) " + kafka + " odd",
                 "CREATE TABLE r (a UInt8) " + kafka.replace("'hush-table'", "'hush-table"),
                 "CREATE TABLE r (a UInt8) " + kafka.replace("Kafka", "MergeTree"),
-                "ALTER TABLE q MODIFY SETTING kafka_sasl_password = 'hush-alter'",
                 "SET kafka_sasl_password = 'hush-set'")) {
             assertThat(ask(ADMIN, refused).statusCode()).as(refused).isNotEqualTo(200);
         }
@@ -150,7 +170,8 @@ final class PasswordsIT {
             assertThat(ask(parameters, "SELECT 1").statusCode()).as(parameters).isNotEqualTo(200);
         }
         for (String table : ask(ADMIN, "SELECT name FROM system.tables WHERE database = 'system'").body().split("\n")) {
-            assertThat(ask(ADMIN, "SELECT * FROM system." + table + " LIMIT 2000").statusCode()).as(table)
+            String where = table.equals("zookeeper") ? " WHERE path = '/'" : "";
+            assertThat(ask(ADMIN, "SELECT * FROM system." + table + where + " LIMIT 2000").statusCode()).as(table)
                     .isEqualTo(200);
         }
         for (String command : List.of("members", "tables", "consumers")) {

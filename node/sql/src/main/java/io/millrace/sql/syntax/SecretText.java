@@ -2,6 +2,8 @@ package io.millrace.sql.syntax;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -9,9 +11,35 @@ import java.util.regex.Pattern;
 public final class SecretText {
     /** The name, and the content of the literal behind it, up to its end or the text's. Possessive: a text may be long. */
     private static final Pattern SECRET = Pattern
-            .compile("(?is)(kafka_sasl_password[`\"]?[\\s=]*+'|\\bpassword\\s++')((?:[^'\\\\]++|\\\\.|'')++)");
+            .compile(
+                    "(?is)((?:kafka_sasl_password|schema_registry_url)[`\"]?[\\s=]*+'|\\bpassword\\s++')((?:[^'\\\\]++|\\\\.|'')++)");
+
+    /** Scheme and user of a URL, and then all up to the last {@code @}. */
+    private static final Pattern URL_PASSWORD = Pattern.compile("(?s)^((?:\\w++://)?+(?:[^:@]*+:)?).*@");
 
     private SecretText() {}
+
+    /** The value of a setting as anybody may see it. */
+    public static String shown(String setting, String value) {
+        if (setting.equalsIgnoreCase("format_avro_schema_registry_url")) {
+            return URL_PASSWORD.matcher(value).replaceFirst("$1[HIDDEN]@");
+        }
+        return isSecret(setting) ? "[HIDDEN]" : value;
+    }
+
+    public static Map<String, String> shown(Map<String, String> settings) {
+        Map<String, String> shown = new TreeMap<>(settings);
+        shown.replaceAll(SecretText::shown);
+        return shown;
+    }
+
+    public static Setting shown(Setting setting) {
+        if (setting.value() instanceof Literal.StringLiteral text) {
+            String shown = shown(setting.name(), text.value());
+            return shown.equals(text.value()) ? setting : new Setting(setting.name(), new Literal.StringLiteral(shown));
+        }
+        return isSecret(setting.name()) ? new Setting(setting.name(), new Literal.StringLiteral("[HIDDEN]")) : setting;
+    }
 
     /** Whether nobody may see the value of a setting of that name. */
     public static boolean isSecret(String setting) {

@@ -7,6 +7,6 @@ public record Setting(String name, @Nullable Literal value) {
     /** Without a password. */
     @Override
     public String toString() {
-        return name + (SecretText.isSecret(name) ? "" : " = " + value);
+        return name + (SecretText.isSecret(name) ? "" : " = " + SecretText.shown(this).value);
     }
 }

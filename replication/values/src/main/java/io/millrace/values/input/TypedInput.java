@@ -1,6 +1,7 @@
 package io.millrace.values.input;
 
 import io.millrace.values.cast.Casts;
+import io.millrace.values.column.Append;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.NullableColumnBuilder;
@@ -167,11 +168,37 @@ public final class TypedInput {
             endValue();
         } catch (UserException e) {
             if (!type.isNullable() || !castsToNull(bytes, from, length)) {
-                String shown = TextEscapes.quote(ParseFailure.shown(bytes, from, from + length, SHOWN_BYTES));
-                throw failure(e.code(), "Value " + shown + ": " + e.getMessage());
+                throw badText(e, bytes, from, length);
             }
             column.appendDefault();
         }
+    }
+
+    /** As {@link #putBytes}, but a bad text is always an error. */
+    public void putValidText(byte[] bytes, int from, int length) {
+        try {
+            text.parse(bytes, from, from + length, values);
+        } catch (UserException e) {
+            throw badText(e, bytes, from, length);
+        }
+        endValue();
+    }
+
+    /** The integer that the column stores, unchecked. For a decoder that has looked at the type beforehand. */
+    public void putStored(long bits) {
+        Append.bits(values, bits);
+        endValue();
+    }
+
+    /** The same for the bytes of a String. */
+    public void putStored(byte[] bytes, int from, int length) {
+        Append.bytes(values, bytes, from, length);
+        endValue();
+    }
+
+    private UserException badText(UserException e, byte[] bytes, int from, int length) {
+        String value = TextEscapes.quote(ParseFailure.shown(bytes, from, from + length, SHOWN_BYTES));
+        return failure(e.code(), "Value " + value + ": " + e.getMessage());
     }
 
     private boolean castsToNull(byte[] bytes, int from, int length) {

@@ -49,4 +49,9 @@ public interface ExternalSchemas {
      * @throws UserException FILE_DOESNT_EXIST (107), CANNOT_OPEN_FILE (76), or BAD_ARGUMENTS (36) for a path outside that directory
      */
     String readFile(String path);
+
+    /** For a thread with other work: {@link Registry#fetch} gives up soon, while its request goes on. */
+    default ExternalSchemas withoutWaiting() {
+        return this;
+    }
 }

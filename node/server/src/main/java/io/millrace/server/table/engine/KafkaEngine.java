@@ -107,7 +107,8 @@ public final class KafkaEngine implements TableEngine {
                         entry.name().name(),
                         access().columns()),
                 settings(), access().config(), sink,
-                new KafkaTableConsumer.Environment(services.ledgers(), services.formats(), Tuning.DEFAULT,
+                new KafkaTableConsumer.Environment(services.ledgers(),
+                        services.formats().withSchemas(services.formats().schemas().withoutWaiting()), Tuning.DEFAULT,
                         Threads.PLATFORM, services.ticker(),
                         InstantSource.system(), RandomGenerator.getDefault(), services.failpoints(),
                         services.meters()));

@@ -11,6 +11,7 @@ import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.ServerVersion;
+import io.millrace.sql.syntax.SecretText;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.FixedBytesColumn;
@@ -163,7 +164,7 @@ final class ServerFunctions implements FunctionFamily {
             long whole = Long.parseLong(value);
             return Kernels.constantLong(NumberType.UINT64, whole);
         } catch (NumberFormatException e) {
-            return Kernels.constantString(value); // a setting of text
+            return Kernels.constantString(SecretText.shown(name, value)); // a setting of text
         }
     }
 

@@ -1,0 +1,57 @@
+package io.millrace.formats.input;
+
+import io.millrace.formats.avro.AvroColumns;
+import io.millrace.formats.avro.AvroRows;
+import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Schema;
+import java.util.function.Function;
+
+/** Avro and AvroConfluent. */
+final class AvroReader extends RowReader {
+    private final FieldReaders fields;
+    private final AvroColumns columns;
+    private final AvroRows rows;
+
+    private AvroReader(Schema schema, FormatSettings settings, Function<AvroColumns, AvroRows> framing) {
+        this.fields = new FieldReaders(schema, settings);
+        this.columns = new AvroColumns(schema, settings, fields::appendOmitted);
+        this.rows = framing.apply(columns);
+    }
+
+    static AvroReader container(Schema schema, FormatSettings settings) {
+        return new AvroReader(schema, settings, AvroRows::container);
+    }
+
+    static AvroReader confluent(Schema schema, FormatSettings settings) {
+        return new AvroReader(schema, settings,
+                columns -> AvroRows.confluent(columns, settings.schemas().registry(settings)));
+    }
+
+    @Override
+    void bind(BlockBuilder target) {
+        fields.bind(target);
+        columns.bind(target::column);
+    }
+
+    @Override
+    int prefix(byte[] b, int p, int end) {
+        return rows.begin(b, p, end);
+    }
+
+    @Override
+    int row(byte[] b, int p, int end, long rowNumber) {
+        try {
+            int next = rows.readRow(b, p, end, mayContinue);
+            at = end;
+            return next == AvroRows.END ? NO_ROW : next;
+        } catch (UserException e) {
+            throw new UserException(e.code(), e.getMessage() + ": (at row " + (rowNumber + 1) + ")", e);
+        }
+    }
+
+    @Override
+    boolean canResync() {
+        return false;
+    }
+}
