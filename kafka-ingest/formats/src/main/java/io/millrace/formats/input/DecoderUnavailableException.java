@@ -13,13 +13,29 @@ import org.jspecify.annotations.Nullable;
 public final class DecoderUnavailableException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
+    private final @Nullable UserException ofStatement;
+
     /** @param message what is missing and why; users see it */
     public DecoderUnavailableException(String message, @Nullable Throwable cause) {
+        this(message, cause, null);
+    }
+
+    private DecoderUnavailableException(String message, @Nullable Throwable cause,
+            @Nullable UserException ofStatement) {
         super(message, cause);
+        this.ofStatement = ofStatement;
+    }
+
+    /** A schema or setting is wrong. A consumer waits until somebody fixes it; a statement fails with {@code cause} itself. */
+    static DecoderUnavailableException misconfigured(UserException cause) {
+        return new DecoderUnavailableException(String.valueOf(cause.getMessage()), cause, cause);
     }
 
     /** The error of a statement, which cannot wait. {@code what} names the data. */
     public UserException toUser(String what) {
+        if (ofStatement != null) {
+            return ofStatement;
+        }
         return new UserException(ErrorCode.NETWORK_ERROR,
                 "Cannot decode " + what + " now: " + getMessage() + ". Try again later", this);
     }

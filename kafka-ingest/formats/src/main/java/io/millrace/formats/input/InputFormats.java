@@ -1,5 +1,6 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.protobuf.ProtobufFraming;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
@@ -33,6 +34,12 @@ public final class InputFormats {
                 "RowBinary");
         add((schema, settings) -> new RowBinaryReader(schema, settings, false, false, true), "RowBinaryWithDefaults");
         add(TskvReader::new, "TSKV");
+        add((schema, settings) -> new ProtobufReader(schema, settings, ProtobufFraming.DELIMITED), "Protobuf");
+        add((schema, settings) -> new ProtobufReader(schema, settings, ProtobufFraming.SINGLE), "ProtobufSingle");
+        add((schema, settings) -> new ProtobufReader(schema, settings, ProtobufFraming.LIST), "ProtobufList");
+        add((schema, settings) -> new ProtobufReader(schema, settings, ProtobufFraming.CONFLUENT), "ProtobufConfluent");
+        add(TaggedReader::msgPack, "MsgPack");
+        add(TaggedReader::bson, "BSONEachRow");
         add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.JSON_OBJECT),
                 "JSONAsString");
         add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.LINE), "LineAsString");

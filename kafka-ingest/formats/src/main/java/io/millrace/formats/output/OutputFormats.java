@@ -1,6 +1,9 @@
 package io.millrace.formats.output;
 
 import io.millrace.formats.output.DelimitedEncoder.Notation;
+import io.millrace.formats.protobuf.ProtobufFraming;
+import io.millrace.formats.tagged.BsonOutput;
+import io.millrace.formats.tagged.MsgPackOutput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
@@ -75,6 +78,12 @@ public final class OutputFormats {
             case "jsoneachrow", "jsonlines", "ndjson" ->
                 new JsonEachRowEncoder(schema, settings, false, false, false, false);
             case "jsonstringseachrow" -> new JsonEachRowEncoder(schema, settings, false, true, false, false);
+            case "protobuf" -> new ProtobufEncoder(schema, settings, ProtobufFraming.DELIMITED);
+            case "protobufsingle" -> new ProtobufEncoder(schema, settings, ProtobufFraming.SINGLE);
+            case "protobuflist" -> new ProtobufEncoder(schema, settings, ProtobufFraming.LIST);
+            case "protobufconfluent" -> new ProtobufEncoder(schema, settings, ProtobufFraming.CONFLUENT);
+            case "msgpack" -> new TaggedEncoder(new MsgPackOutput(schema, settings));
+            case "bsoneachrow" -> new TaggedEncoder(new BsonOutput(schema, settings));
             case "xml" -> new XmlEncoder(schema, settings);
             case "markdown", "md" -> new MarkdownEncoder(schema, settings);
             case "vertical" -> new VerticalEncoder(schema, settings);

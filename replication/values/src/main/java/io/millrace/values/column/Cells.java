@@ -1,8 +1,25 @@
 package io.millrace.values.column;
 
-/** Integers out of columns of any width. */
+/** Single values out of columns of any form. */
 public final class Cells {
     private Cells() {}
+
+    /** The column that holds the values of a constant, nullable or dictionary column. */
+    public static Column plain(Column column) {
+        if (column instanceof ConstColumn constant) {
+            return plain(constant.single());
+        }
+        return column instanceof NullableColumn nullable ? nullable.values()
+                : column instanceof DictionaryColumn codes ? codes.dictionary() : column;
+    }
+
+    /** Where a row's value is in {@link #plain}. */
+    public static int plainRow(Column column, int row) {
+        if (column instanceof ConstColumn constant) {
+            return plainRow(constant.single(), 0);
+        }
+        return column instanceof DictionaryColumn codes ? codes.codeAt(row) : row;
+    }
 
     /** Sign- or zero-extended. */
     public static long integer(Column c, int row, boolean signed) {

@@ -50,6 +50,11 @@ public interface ExternalSchemas {
      */
     String readFile(String path);
 
+    /** Grows with each SYSTEM DROP FORMAT SCHEMA CACHE. Who keeps a schema then loads it again. Fast enough for each message. */
+    default long generation() {
+        return 0;
+    }
+
     /** For a thread with other work: {@link Registry#fetch} gives up soon, while its request goes on. */
     default ExternalSchemas withoutWaiting() {
         return this;

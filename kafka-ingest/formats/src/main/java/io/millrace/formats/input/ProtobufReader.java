@@ -1,0 +1,105 @@
+package io.millrace.formats.input;
+
+import io.millrace.formats.protobuf.ProtobufFraming;
+import io.millrace.formats.protobuf.ProtobufRowInput;
+import io.millrace.formats.protobuf.ProtobufWire;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.type.Schema;
+import java.util.function.IntFunction;
+
+/** The Protobuf family. */
+final class ProtobufReader extends BinaryRowReader {
+    private final ProtobufFraming framing;
+    private final ProtobufInputs inputs;
+    private final FieldReaders fields;
+    private final ProtobufWire wire = new ProtobufWire();
+    private IntFunction<ColumnBuilder> columns;
+    // Bytes left in the list before and after row listRow. Both are kept, because a stream may try a row again.
+    private long listRow;
+    private long leftBefore;
+    private long leftAfter;
+
+    ProtobufReader(Schema schema, FormatSettings settings, ProtobufFraming framing) {
+        this.framing = framing;
+        this.inputs = new ProtobufInputs(schema, settings, framing);
+        this.fields = new FieldReaders(schema, settings);
+        this.columns = fields.target()::column;
+    }
+
+    @Override
+    void bind(BlockBuilder target) {
+        fields.bind(target);
+        columns = target::column;
+        inputs.rebind(columns);
+    }
+
+    @Override
+    int prefix(byte[] b, int p, int end) {
+        inputs.refresh();
+        listRow = 0;
+        leftBefore = 0;
+        return p;
+    }
+
+    @Override
+    int readRow(byte[] b, int p, int end, long rowNumber) {
+        if (p == end && framing != ProtobufFraming.LIST) {
+            return NO_ROW;
+        }
+        wire.open(b, p, end);
+        rowEnd = switch (framing) {
+            case DELIMITED -> wire.lengthEnd();
+            case LIST -> listRowEnd(end, rowNumber);
+            case SINGLE, CONFLUENT -> end;
+        };
+        if (rowEnd == NO_ROW || rowEnd == end && mayContinue) {
+            return rowEnd; // a stream asks again for a row that ends with its bytes
+        }
+        ProtobufRowInput input = framing == ProtobufFraming.CONFLUENT ? inputs.afterHeader(wire, b)
+                : inputs.configured();
+        input.read(wire, rowEnd, columns);
+        for (int column : input.unmatchedColumns()) {
+            fields.appendOmitted(column);
+        }
+        return rowEnd;
+    }
+
+    private int listRowEnd(int end, long rowNumber) {
+        if (rowNumber != listRow) {
+            listRow = rowNumber;
+            leftBefore = leftAfter;
+        }
+        long left = leftBefore;
+        while (left == 0) {
+            if (wire.position() == end) {
+                at = end;
+                return NO_ROW;
+            }
+            left = wire.varint();
+        }
+        int from = wire.position();
+        if (wire.varint() != ProtobufWire.LIST_ROW_TAG) {
+            throw wire.damaged("the rows of a list must be in field 1");
+        }
+        int next = wire.lengthEnd();
+        if (next - from > left) {
+            throw wire.damaged("the row is longer than the rest of its list");
+        }
+        leftAfter = left - (next - from);
+        return next;
+    }
+
+    @Override
+    ParseFailure atRow(ParseFailure e, long rowNumber) {
+        ParseFailure placed = super.atRow(e, rowNumber);
+        boolean mayBeOtherFraming = e.code() == ErrorCode.UNKNOWN_PROTOBUF_FORMAT
+                || e.code() == ErrorCode.ATTEMPT_TO_READ_AFTER_EOF;
+        return mayBeOtherFraming
+                ? placed.with("Check the format: Protobuf has a length before each message, ProtobufSingle has none, "
+                        + "and ProtobufConfluent has the header of a schema registry")
+                : placed;
+    }
+}

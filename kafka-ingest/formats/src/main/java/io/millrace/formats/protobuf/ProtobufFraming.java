@@ -1,0 +1,13 @@
+package io.millrace.formats.protobuf;
+
+/** What stands around the messages. Lengths are varints. */
+public enum ProtobufFraming {
+    /** Protobuf: each row has its length before it. */
+    DELIMITED,
+    /** ProtobufSingle: all bytes are one row. */
+    SINGLE,
+    /** ProtobufList: a length, then a message that has the rows in its repeated field 1. */
+    LIST,
+    /** ProtobufConfluent: a {@link RegistryHeader}, then one row. */
+    CONFLUENT
+}

@@ -1,0 +1,181 @@
+package io.millrace.formats;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.formats.input.DecoderUnavailableException;
+import io.millrace.formats.input.InputFormats;
+import io.millrace.formats.input.RowDecoder;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.text.ExternalSchemas;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.RegisteredSchema;
+import io.millrace.values.type.Schema;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Where schemas come from, and what Millrace reads beyond ClickHouse. */
+final class ProtobufSchemasTest {
+    private static final Schema COLUMNS = Golden.schema("id UInt8, name String");
+    private static final String PROTO3 = "syntax = 'proto3'; ";
+
+    private static final class FakeSchemas implements ExternalSchemas, ExternalSchemas.Registry {
+        final Map<String, String> files = new HashMap<>();
+        final List<RegisteredSchema> registered = new ArrayList<>();
+        long generation;
+        int fetchCount;
+
+        @Override
+        public Registry registry(FormatSettings settings) {
+            return this;
+        }
+
+        @Override
+        public long generation() {
+            return generation;
+        }
+
+        @Override
+        public String readFile(String path) {
+            if (!files.containsKey(path)) {
+                throw new UserException(ErrorCode.FILE_DOESNT_EXIST, path + " is missing");
+            }
+            return files.get(path);
+        }
+
+        @Override
+        public RegisteredSchema fetch(int id) {
+            fetchCount++;
+            if (id >= registered.size()) {
+                throw new DecoderUnavailableException("away", null);
+            }
+            return registered.get(id);
+        }
+
+        @Override
+        public int register(String subject, String type, String text) {
+            registered.add(new RegisteredSchema(type, text, Map.of()));
+            return registered.size() - 1;
+        }
+    }
+
+    private final FakeSchemas schemas = new FakeSchemas();
+    private final FormatSettings settings = Golden.DEFAULTS.withSchemas(schemas);
+
+    private static String read(RowDecoder decoder, String hex) {
+        return Golden.tsv(BinaryFormatsTest.decode(decoder, COLUMNS, HexFormat.of().parseHex(hex)));
+    }
+
+    private FormatSettings inline(String text) {
+        return settings.with("format_schema_source", "string").with("format_schema", PROTO3 + text);
+    }
+
+    @Test
+    void aMissingOrWrongFileDelaysAndALoadedOneStaysUntilTheCacheIsDropped() {
+        RowDecoder decoder = InputFormats.decoder("ProtobufSingle", COLUMNS,
+                settings.with("format_schema", "v1.0/m:M"));
+        assertThatThrownBy(() -> read(decoder, "0801")).isInstanceOf(DecoderUnavailableException.class)
+                .hasMessageContaining("v1.0/m.proto");
+        for (String wrong : List.of("", "message M {", "import 'gone.proto';", "message M { int32 other = 1; }")) {
+            schemas.files.put("v1.0/m.proto", PROTO3 + wrong);
+            assertThatThrownBy(() -> read(decoder, "0801")).isInstanceOf(DecoderUnavailableException.class);
+        }
+        schemas.files.put("v1.0/m.proto", PROTO3 + "message M { int32 id = 1; }");
+        assertThat(read(decoder, "0801120161")).isEqualTo("1\t\n");
+        schemas.files.put("v1.0/m.proto", PROTO3 + "message M { int32 id = 1; string name = 2; }");
+        assertThat(read(decoder, "0801120161")).isEqualTo("1\t\n");
+        schemas.generation++;
+        assertThat(read(decoder, "0801120161")).isEqualTo("1\ta\n");
+    }
+
+    @Test
+    void eachMessageIsReadWithTheTypeThatItsHeaderNames() {
+        RowDecoder decoder = InputFormats.decoder("ProtobufConfluent", COLUMNS, settings);
+        assertThatThrownBy(() -> read(decoder, "0000000000000801")).isInstanceOf(DecoderUnavailableException.class);
+        schemas.registered.add(new RegisteredSchema("PROTOBUF",
+                PROTO3 + "import 'e.proto'; message A { int32 id = 1; }"
+                        + "message B { map<string, A> m = 1; message C { e.E name = 1; } }",
+                Map.of("e.proto", PROTO3 + "package e; enum E { X = 0; Y = 1; }")));
+        schemas.register("s", "AVRO", "{}");
+        for (int i = 0; i < 3; i++) {
+            assertThat(read(decoder, "0000000000" + "00" + "0801")).isEqualTo("1\t\n");
+            assertThat(read(decoder, "0000000000" + "00")).isEqualTo("0\t\n");
+            assertThat(read(decoder, "0000000000" + "040200" + "0801")).isEqualTo("0\tY\n");
+            Map.of("00000000000204", "indexes [2]", "00000000000202", "None of the columns", "000000000100", "is AVRO",
+                    "0801", "zero byte", "0000", "ends inside")
+                    .forEach(
+                            (hex, why) -> assertThatThrownBy(() -> read(decoder, hex)).isInstanceOf(UserException.class)
+                                    .hasMessageContaining(why));
+        }
+        assertThat(schemas.fetchCount).isEqualTo(6);
+    }
+
+    @Test
+    void writesTheHeaderOfTheSchemaThatItRegisters() {
+        schemas.register("s", "AVRO", "{}");
+        FormatSettings own = inline("message A {} message B { message C { int32 id = 2; } }")
+                .with("format_schema_message_name", "B.C")
+                .with("output_format_avro_confluent_subject", "s");
+        String hex = HexFormat.of()
+                .formatHex(BinaryFormatsTest.encode("ProtobufConfluent", BinaryFormatsTest.rows(COLUMNS, "7\tx"), own));
+        assertThat(hex).isEqualTo("0000000001" + "040200" + "1007");
+        assertThat(read(InputFormats.decoder("ProtobufConfluent", COLUMNS, own), hex)).isEqualTo("7\t\n");
+        assertThat(schemas.fetchCount).isZero();
+        assertThat(read(InputFormats.decoder("ProtobufConfluent", COLUMNS, settings), hex)).isEqualTo("7\t\n");
+        assertThatThrownBy(
+                () -> BinaryFormatsTest.encode("ProtobufSingle", BinaryFormatsTest.rows(COLUMNS, "7\tx\n8\ty"), own))
+                .hasMessageContaining("only one row");
+    }
+
+    @Test
+    void timestampsAndDurationsAreSecondsWithAFraction() {
+        FormatSettings own = inline("import 'google/protobuf/timestamp.proto'; import 'google/protobuf/duration.proto';"
+                + "message M { google.protobuf.Timestamp t = 1; google.protobuf.Duration d = 2; }");
+        Schema times = Golden.schema("t Nullable(DateTime64(3)), d Decimal(18, 3)");
+        String tsv = "1969-12-31 23:59:58.500\t-1.5\n\\N\t0\n1970-01-01 00:00:00.000\t2\n";
+        byte[] bytes = BinaryFormatsTest.encode("Protobuf", BinaryFormatsTest.rows(times, tsv), own);
+        assertThat(Golden.tsv(BinaryFormatsTest.decode("Protobuf", times, own, bytes))).isEqualTo(tsv);
+        assertThat(Golden.tsv(BinaryFormatsTest.decode("Protobuf",
+                Golden.schema("t Tuple(Int64, Int32), d Tuple(Int64, Int32)"), own, bytes)))
+                .startsWith("(-2,500000000)\t(-1,-500000000)\n");
+        assertThatThrownBy(() -> BinaryFormatsTest.decode("Protobuf", Golden.schema("t DateTime"), own, bytes))
+                .hasMessageContaining("-2 s");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a UInt8 | int32 a = 1; | 0a0105 | ! 444
+            a UInt8 | int32 a = 1; | 0d01000000 | ! 444
+            a UInt8 | int32 a = 1; | 00 | ! 444
+            a UInt8 | int32 a = 1; | 130801140802 | 2
+            a String | string a = 1; | 0a01610a0162 | b
+            a UInt8 | string a = 1; | 0a027a7a | ! 6
+            a DateTime64(3) | int64 a = 1; | 08aeb683c1cc31 | ! 436
+            a UUID | bytes a = 1; | 0a1000112233445566778899aabbccddeeff | 00112233-4455-6677-8899-aabbccddeeff
+            a Array(UInt8) | repeated int32 a = 1; | 08010a000a020203 | [1,2,3]
+            a Tuple(x UInt8, y UInt8) | M a = 1; int32 x = 2; int32 y = 3; | 0a0210010a021802 | (1,2)
+            """)
+    void readsMoreCarefullyThanClickHouse(String column, String fields, String hex, String expected) {
+        assertThat(
+                BinaryFormatsTest
+                        .outcome(
+                                () -> Golden
+                                        .tsv(BinaryFormatsTest.decode("ProtobufSingle", Golden.schema(column),
+                                                inline("message M {" + fields + "}"), HexFormat.of().parseHex(hex)))
+                                        .strip()))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void deepGroupsAreAnError() {
+        assertThatThrownBy(() -> read(InputFormats.decoder("ProtobufSingle", COLUMNS, settings), "1b".repeat(50_000)))
+                .hasMessageContaining("100 deep");
+    }
+}
