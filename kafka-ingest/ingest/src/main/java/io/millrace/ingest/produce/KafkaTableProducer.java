@@ -1,5 +1,7 @@
 package io.millrace.ingest.produce;
 
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
 import io.millrace.formats.output.OutputFormats;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
@@ -7,6 +9,7 @@ import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +20,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KafkaTableProducer implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration RULES_LIFETIME = Duration.ofMinutes(1);
 
     private final KafkaTableSettings settings;
     private final KafkaClientConfig config;
@@ -38,6 +43,9 @@ public final class KafkaTableProducer implements AutoCloseable {
     private boolean isClosed;
     /** Asked for once; what happens to it later the client tells. */
     private volatile boolean isTopicKnown;
+    private volatile @Nullable KnownRules rules;
+
+    private record KnownRules(TopicRules topic, Map<String, Object> producer, Deadline expiry) {}
 
     /**
      * Contacts nobody.
@@ -63,20 +71,93 @@ public final class KafkaTableProducer implements AutoCloseable {
      *                       topic does not exist
      */
     public KafkaInsert begin() {
+        String topic = topic();
+        MessageWriter writer = newWriter();
+        Producer<byte[], byte[]> open = client();
+        requireTopic();
+        return new KafkaInsert(open, this::largeClient, topic, writer, partitioner);
+    }
+
+    private String topic() {
         if (settings.topics().size() != 1 || TopicPattern.isPattern(settings.topics().getFirst())) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Can't write to Kafka table with multiple topics!");
         }
+        return settings.topics().getFirst();
+    }
+
+    private MessageWriter newWriter() {
         MessageColumns columns = new MessageColumns(schema, settings.output().mapsVirtualColumns());
-        MessageWriter writer = new MessageWriter(columns, settings.format(),
+        return new MessageWriter(columns, settings.format(),
                 OutputFormats.encoder(settings.format(), columns.payloadSchema(), format),
                 settings.maxRowsPerMessage());
-        String topic = settings.topics().getFirst();
-        Producer<byte[], byte[]> open = client();
+    }
+
+    private TopicCheck brokers() {
+        return new TopicCheck(config, clientId, settings.brokerList());
+    }
+
+    private void requireTopic() {
         if (!isTopicKnown) {
-            new TopicCheck(config, clientId, settings.brokerList()).require(topic);
+            brokers().require(topic());
             isTopicKnown = true;
         }
-        return new KafkaInsert(open, this::largeClient, topic, writer, partitioner);
+    }
+
+    /** Encodes rows as {@link PackedMessages}. */
+    public Block pack(Block rows) {
+        PackedMessages packed = new PackedMessages();
+        newWriter().write(rows, packed::add);
+        return packed.build();
+    }
+
+    /**
+     * Refuses packed messages that are known not to fit the topic. Once committed, they would hold up all later ones.
+     *
+     * @throws UserException with the reason
+     */
+    public void requireSendable(Block packed, Ticker ticker) {
+        KnownRules known = rules;
+        if (known == null || known.expiry().isPassed()
+                || known.topic().refusal(topic(), packed, known.producer()).isPresent()) {
+            known = new KnownRules(
+                    brokers().readRules(topic()).orElse(known == null ? TopicRules.UNKNOWN : known.topic()),
+                    ProducerProperties.ofLarge(config, clientId), Deadline.after(ticker, RULES_LIFETIME));
+            rules = known;
+            known.topic().refusal(topic(), packed, known.producer()).ifPresent(refusal -> { throw refusal; });
+        }
+    }
+
+    /**
+     * Tries a transaction with this id, and returns why there can be none.
+     *
+     * @throws UserException the topic cannot be written to at all now, so nothing is known
+     */
+    public Optional<String> probeTransactions(String id) {
+        String topic = topic();
+        if (!ProducerProperties.isIdempotent(ProducerProperties.of(config, clientId))) {
+            return Optional.of(
+                    "acks, retries, max_in_flight or enable_idempotence in the <kafka> section rule transactions out");
+        }
+        try {
+            Producer<byte[], byte[]> open = client();
+            requireTopic();
+            var _ = open.partitionsFor(topic); // waits for the brokers, and lets them create the topic
+        } catch (KafkaException e) {
+            throw new UserException(
+                    e instanceof TimeoutException ? ErrorCode.TIMEOUT_EXCEEDED : ErrorCode.NETWORK_ERROR,
+                    "Topic " + topic + " on " + settings.brokerList() + " is not available: " + e.getMessage(), e);
+        }
+        Optional<String> obstacle = brokers().whyNoTransactionLog()
+                .or(() -> KafkaTransactions.probe(config, clientId, topic, id));
+        if (obstacle.isPresent() && !brokers().isReachable()) {
+            throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "No answer from " + settings.brokerList());
+        }
+        return obstacle;
+    }
+
+    /** A new client for messages up to this size. The caller closes it. */
+    public TopicTransactions openTransactions(String id, int largestBytes) {
+        return KafkaTransactions.open(config, clientId, topic(), id, largestBytes);
     }
 
     /**

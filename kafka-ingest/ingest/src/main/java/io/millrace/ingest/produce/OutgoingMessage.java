@@ -5,16 +5,13 @@ import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One message for a topic. Nobody changes its arrays.
+ * One message for a topic. Nobody changes its arrays or its list.
  *
  * @param value       null for a tombstone
  * @param timestampMs null for the time of sending
  */
 record OutgoingMessage(byte @Nullable [] key, byte @Nullable [] value, @Nullable Long timestampMs,
         List<Header> headers) {
-    OutgoingMessage {
-        headers = List.copyOf(headers);
-    }
 
     /** Of key, value and headers. */
     long sizeBytes() {

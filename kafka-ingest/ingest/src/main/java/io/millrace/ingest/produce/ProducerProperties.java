@@ -3,8 +3,10 @@ package io.millrace.ingest.produce;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
 
 /** What a table's producer is made with: our defaults, the user's settings, and what follows from these. */
@@ -17,6 +19,11 @@ final class ProducerProperties {
     private static final int REQUEST_TIMEOUT_MS = 30_000;
     private static final int LINGER_MS = 5;
     private static final int MOST_IN_FLIGHT_IN_ORDER = 5;
+
+    /** For each request to the coordinators of transactions and groups. */
+    static final Duration TRANSACTION_PATIENCE = Duration.ofSeconds(15);
+    /** Enough for a large block on a slow link. After a crash, the next writer ends the transaction sooner. */
+    private static final int TRANSACTION_TIMEOUT_MS = 300_000;
 
     private ProducerProperties() {}
 
@@ -46,6 +53,44 @@ final class ProducerProperties {
         properties.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG,
                 config.producer().getOrDefault(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, MAX_LARGE_REQUEST_BYTES));
         return properties;
+    }
+
+    /** Overrides the user's settings that rule transactions out. */
+    static Map<String, Object> ofTransactions(KafkaClientConfig config, String clientId, String id,
+            boolean isForLarge) {
+        Map<String, Object> properties = isForLarge ? ofLarge(config, clientId) : of(config, clientId);
+        properties.put(ProducerConfig.TRANSACTIONAL_ID_CONFIG, id);
+        properties.put(ProducerConfig.TRANSACTION_TIMEOUT_CONFIG, TRANSACTION_TIMEOUT_MS);
+        properties.put(ProducerConfig.MAX_BLOCK_MS_CONFIG, TRANSACTION_PATIENCE.toMillis());
+        if (!isIdempotent(properties)) {
+            properties.put(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG, "true");
+            properties.put(ProducerConfig.ACKS_CONFIG, "all");
+            properties.put(ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1);
+            properties.remove(ProducerConfig.RETRIES_CONFIG);
+        }
+        return properties;
+    }
+
+    /** Of the consumer that reads a producer's progress, with the producer's credentials. */
+    static Map<String, Object> ofProgress(KafkaClientConfig config, String clientId, String group) {
+        Map<String, Object> properties = new HashMap<>(config.producerAdmin());
+        properties.putIfAbsent(ConsumerConfig.CLIENT_ID_CONFIG, clientId + "-progress");
+        properties.put(ConsumerConfig.GROUP_ID_CONFIG, group);
+        properties.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+        properties.put(ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
+        properties.put(ConsumerConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
+        // Brokers before Kafka 2.5 may answer with the offset before the last transaction.
+        properties.put("internal.throw.on.fetch.stable.offset.unsupported", true);
+        return properties;
+    }
+
+    static boolean isIdempotent(Map<String, Object> properties) {
+        return String.valueOf(properties.get(ProducerConfig.ENABLE_IDEMPOTENCE_CONFIG)).equals("true");
+    }
+
+    static long maxMessageBytes(Map<String, Object> properties) {
+        return Math.min(number(properties, ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 0),
+                number(properties, ProducerConfig.BUFFER_MEMORY_CONFIG, 0));
     }
 
     /** On, unless a setting of the user's rules it out; brokers of before Kafka 2.8 may want a right for it. */

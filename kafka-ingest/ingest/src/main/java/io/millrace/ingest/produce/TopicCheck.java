@@ -4,25 +4,29 @@ import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Tells at once what a producer finds out only after a minute: that there is no such topic, or that the brokers refuse us. */
 final class TopicCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(TopicCheck.class);
+    private static final String TRANSACTION_COPIES = "transaction.state.log.replication.factor";
     private static final int TIMEOUT_MS = 5000;
     private static final String CREATES_TOPICS = "auto.create.topics.enable";
 
@@ -66,16 +70,70 @@ final class TopicCheck {
 
     /** Many brokers create a topic as soon as a producer asks for it. */
     private static boolean mayCreateTopics(Admin admin) {
+        return !"false".equals(brokerSetting(admin, CREATES_TOPICS).orElse(""));
+    }
+
+    /** Empty if we may not ask, or the brokers do not know it. */
+    private static Optional<String> brokerSetting(Admin admin, String name) {
         try {
-            Collection<Node> nodes = answer(admin.describeCluster().nodes());
-            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER,
-                    nodes.iterator().next().idString());
-            return answer(admin.describeConfigs(List.of(broker)).all()).values()
-                    .stream()
-                    .map(config -> config.get(CREATES_TOPICS))
-                    .noneMatch(entry -> entry != null && "false".equals(entry.value()));
+            return answer(admin.describeCluster().nodes()).stream()
+                    .findFirst()
+                    .map(node -> settings(admin, ConfigResource.Type.BROKER, node.idString()).get(name));
         } catch (KafkaException e) {
-            return true; // Not allowed to ask, or not known there.
+            return Optional.empty();
+        }
+    }
+
+    private static Map<String, String> settings(Admin admin, ConfigResource.Type type, String name) {
+        Map<String, String> settings = new HashMap<>();
+        answer(admin.describeConfigs(List.of(new ConfigResource(type, name))).all()).values()
+                .stream()
+                .flatMap(config -> config.entries().stream())
+                .filter(entry -> entry.value() != null)
+                .forEach(entry -> settings.put(entry.name(), entry.value()));
+        return settings;
+    }
+
+    /** Empty if the brokers do not tell. */
+    Optional<TopicRules> readRules(String topic) {
+        return ask(admin -> settings(admin, ConfigResource.Type.TOPIC, topic)).map(settings -> new TopicRules(
+                Optional.ofNullable(settings.get("max.message.bytes")).map(Long::parseLong).orElse(Long.MAX_VALUE),
+                settings.getOrDefault("cleanup.policy", "").contains("compact")));
+    }
+
+    boolean isReachable() {
+        return ask(admin -> answer(admin.describeCluster().nodes())).isPresent();
+    }
+
+    /** Tells at once if there are too few brokers to create the log of transactions. A producer would only time out. */
+    Optional<String> whyNoTransactionLog() {
+        return ask(admin -> {
+            int count = answer(admin.describeCluster().nodes()).size();
+            return brokerSetting(admin, TRANSACTION_COPIES)
+                    .filter(copies -> Integer.parseInt(copies) > count && !exists(admin, "__transaction_state"))
+                    .map(copies -> TRANSACTION_COPIES + " is " + copies + ", but the number of brokers is " + count);
+        }).flatMap(reason -> reason);
+    }
+
+    private static boolean exists(Admin admin, String topic) {
+        try {
+            return !answer(admin.describeTopics(List.of(topic)).allTopicNames()).isEmpty();
+        } catch (UnknownTopicOrPartitionException e) {
+            return false;
+        }
+    }
+
+    /** Empty without an answer. */
+    private <T> Optional<T> ask(Function<Admin, T> question) {
+        try (Admin admin = Admin.create(properties)) {
+            try {
+                return Optional.of(question.apply(admin));
+            } finally {
+                admin.close(Duration.ZERO);
+            }
+        } catch (KafkaException e) {
+            LOG.debug("No answer from {}", brokers, e);
+            return Optional.empty();
         }
     }
 

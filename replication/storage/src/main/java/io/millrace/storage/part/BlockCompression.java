@@ -43,6 +43,11 @@ public final class BlockCompression {
         return Math.addExact(length, length / 255 + 128);
     }
 
+    /** Undoes {@link #compress} with LZ4, for bytes whose checksum is verified. */
+    public static byte[] decompressLz4(byte[] source, int from, int length, int plainLength) {
+        return LZ4.safeDecompressor().decompress(source, from, length, plainLength);
+    }
+
     /** Returns the number of bytes written at {@code at}. */
     public static int compress(ColumnCodec codec, byte[] source, int from, int length, byte[] target, int at) {
         int room = maxLength(length);

@@ -1,0 +1,160 @@
+package io.millrace.ingest.produce;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.ingest.settings.KafkaClientConfig;
+import io.millrace.values.type.Block;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+
+/** Kafka's transactions. The progress is an offset for partition 0 of the topic, in a group that is named like the transactional id. */
+final class KafkaTransactions implements TopicTransactions {
+    /** Closing aborts an open transaction, if that is possible in this time. */
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
+
+    private final String topic;
+    private final TopicPartition progressKey;
+    private final KeyPartitioner partitioner;
+    private final boolean isForLarge;
+    private final Producer<byte[], byte[]> producer;
+    /** Never joins the group. Unlike the admin client, it waits for an offset whose transaction is still being completed. */
+    private final KafkaConsumer<byte[], byte[]> group;
+    private boolean isInTransaction;
+
+    private KafkaTransactions(KafkaClientConfig config, String clientId, String topic, String id, boolean isForLarge) {
+        this.topic = topic;
+        this.progressKey = new TopicPartition(topic, 0);
+        this.partitioner = KeyPartitioner.byName(config.partitioner());
+        this.isForLarge = isForLarge;
+        this.producer = new KafkaProducer<>(ProducerProperties.ofTransactions(config, clientId, id, isForLarge),
+                new ByteArraySerializer(), new ByteArraySerializer());
+        try {
+            this.group = new KafkaConsumer<>(ProducerProperties.ofProgress(config, clientId, id),
+                    new ByteArrayDeserializer(),
+                    new ByteArrayDeserializer());
+        } catch (RuntimeException e) {
+            producer.close(Duration.ZERO);
+            throw e;
+        }
+    }
+
+    static KafkaTransactions open(KafkaClientConfig config, String clientId, String topic, String id,
+            int largestBytes) {
+        try {
+            KafkaTransactions opened = new KafkaTransactions(config, clientId, topic, id,
+                    largestBytes > ProducerProperties.MAX_USUAL_BYTES);
+            try {
+                opened.producer.initTransactions();
+                return opened;
+            } catch (RuntimeException e) {
+                opened.close();
+                throw e;
+            }
+        } catch (KafkaException e) {
+            throw failed(topic, e);
+        }
+    }
+
+    /** Runs a transaction without messages, and aborts it. Returns why that fails. */
+    static Optional<String> probe(KafkaClientConfig config, String clientId, String topic, String id) {
+        try (KafkaTransactions probe = open(config, clientId, topic, id, 0)) {
+            var _ = probe.readProgress();
+            probe.addProgress(0);
+            probe.producer.abortTransaction();
+            return Optional.empty();
+        } catch (KafkaException | RetriableException e) {
+            return Optional.of("a test transaction failed: " + reason(e));
+        }
+    }
+
+    @Override
+    public OptionalLong readProgress() {
+        try {
+            OffsetAndMetadata found = group.committed(Set.of(progressKey), ProducerProperties.TRANSACTION_PATIENCE)
+                    .get(progressKey);
+            return found == null ? OptionalLong.empty() : OptionalLong.of(found.offset());
+        } catch (KafkaException e) {
+            throw failed(topic, e);
+        }
+    }
+
+    @Override
+    public boolean isFor(int messageBytes) {
+        return isForLarge || messageBytes <= ProducerProperties.MAX_USUAL_BYTES;
+    }
+
+    @Override
+    public void send(Block packed) {
+        try {
+            int partitionCount = producer.partitionsFor(topic).size();
+            begin();
+            PackedMessages.unpack(packed, message -> {
+                // A message that fails makes the commit fail.
+                var _ = producer.send(new ProducerRecord<>(topic,
+                        partitioner.partition(message.key(), () -> partitionCount, ThreadLocalRandom.current()),
+                        message.timestampMs(), message.key(), message.value(), message.headers()));
+            });
+        } catch (KafkaException e) {
+            throw failed(topic, e);
+        }
+    }
+
+    @Override
+    public void commit(long progress) {
+        try {
+            producer.flush(); // has more patience than the commit
+            addProgress(progress);
+            producer.commitTransaction();
+            isInTransaction = false;
+        } catch (KafkaException e) {
+            throw failed(topic, e);
+        }
+    }
+
+    private void begin() {
+        if (!isInTransaction) {
+            producer.beginTransaction();
+            isInTransaction = true;
+        }
+    }
+
+    private void addProgress(long progress) {
+        begin();
+        producer.sendOffsetsToTransaction(Map.of(progressKey, new OffsetAndMetadata(progress)), group.groupMetadata());
+    }
+
+    private static RetriableException failed(String topic, KafkaException e) {
+        return new RetriableException("cannot write to topic " + topic + ": " + reason(e), e);
+    }
+
+    private static String reason(Throwable failure) {
+        if (failure instanceof TimeoutException) {
+            return "no answer from the brokers: " + failure.getMessage();
+        }
+        Throwable cause = failure.getCause();
+        return cause == null ? String.valueOf(failure.getMessage()) : reason(cause);
+    }
+
+    @Override
+    public void close() {
+        try {
+            group.close(CloseOptions.timeout(Duration.ZERO));
+        } finally {
+            producer.close(CLOSE_TIMEOUT);
+        }
+    }
+}
