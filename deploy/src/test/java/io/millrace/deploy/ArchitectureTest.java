@@ -62,7 +62,7 @@ final class ArchitectureTest {
                     "cast registry", "input"),
             new MavenModule("replication/storage", "coordination values", "part", "medium", "rocks", "store", "table",
                     "folder merge transfer", "replica", "quorum", "merging", "partition recovery"),
-            new MavenModule("kafka-ingest/formats", "values", "avro proto tagged", "protobuf", "input output"),
+            new MavenModule("kafka-ingest/formats", "values", "layout avro proto tagged", "protobuf", "input output"),
             new MavenModule("kafka-ingest/ingest", "coordination values storage formats", "fetch settings",
                     "source block", "consume produce"),
             new MavenModule("node/sql", "values formats", "grammar syntax json time value", "parser settings",

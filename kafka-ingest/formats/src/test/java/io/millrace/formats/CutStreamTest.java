@@ -125,7 +125,8 @@ final class CutStreamTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"JSONEachRow", "JSONCompactEachRow", "JSONCompactEachRowWithNames", "TSV",
-        "TSVWithNamesAndTypes", "TSKV", "CSV", "CSVWithNames", "Values", "RowBinary", "RowBinaryWithNames"})
+        "TSVWithNamesAndTypes", "TSKV", "CSV", "CSVWithNames", "Values", "RowBinary", "RowBinaryWithNames", "JSON",
+        "JSONCompact", "JSONColumnsWithMetadata", "JSONObjectEachRow", "CustomSeparatedWithNames"})
     void mayBeCutAnywhere(String format) {
         check(format, Golden.DEFAULTS);
     }

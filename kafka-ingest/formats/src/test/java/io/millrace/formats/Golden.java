@@ -85,13 +85,17 @@ record Golden(String format, Schema schema, FormatSettings settings, byte[] inpu
         if (head.length > 2 && !head[2].isBlank()) {
             for (String s : head[2].split(", ")) {
                 settings = settings.with(s.substring(0, s.indexOf('=')).strip(),
-                        s.substring(s.indexOf('=') + 1).strip());
+                        unquote(s.substring(s.indexOf('=') + 1).strip()));
             }
         }
         String shown = String.join(" ", lines);
         return new Golden(head[0], schema(columns), settings, unescape(data).getBytes(StandardCharsets.UTF_8),
                 expected.toString(),
                 shown.substring(0, Math.min(150, shown.length())));
+    }
+
+    private static String unquote(String value) {
+        return value.matches("'.*'") ? unescape(value.substring(1, value.length() - 1)) : value;
     }
 
     static Schema schema(String columns) {

@@ -27,7 +27,9 @@ final class OutputFormatsGoldenTest {
             "Native");
 
     static List<Golden> outputs() {
-        return Stream.of("outputs.txt", "tuple-outputs.txt", "wide-and-ip-outputs.txt", "dictionary-outputs.txt")
+        return Stream
+                .of("outputs.txt", "tuple-outputs.txt", "wide-and-ip-outputs.txt", "dictionary-outputs.txt",
+                        "layout-outputs.txt")
                 .flatMap(file -> Golden.load(file).stream())
                 .toList();
     }

@@ -1,17 +1,31 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.layout.EscapingRule;
+import io.millrace.formats.layout.RuleScanner;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.text.FieldText;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.JsonText;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.tuple.TupleType;
+import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /** A schema's value readers with the rules for NULL and for fields left out, which all row formats share. */
 final class FieldReaders {
+    private static final byte[] NULL_WORD = "NULL".getBytes(StandardCharsets.UTF_8);
+    private static final byte[] SMALL_NULL_WORD = "ᴺᵁᴸᴸ".getBytes(StandardCharsets.UTF_8);
+
     final Schema schema;
     final ReadContext context;
+    final RuleScanner rules;
+    /** Not the context's, which a value's reader may need for the content. */
+    private final JsonText string;
     private final ValueReader[] readers;
     private final boolean[] nullAsDefault;
     private final boolean reportOmitted;
@@ -21,6 +35,8 @@ final class FieldReaders {
     FieldReaders(Schema schema, FormatSettings settings) {
         this.schema = schema;
         this.context = new ReadContext(settings);
+        this.rules = new RuleScanner(context);
+        this.string = new ReadContext(settings).json;
         this.readers = new ValueReader[schema.size()];
         this.nullAsDefault = new boolean[schema.size()];
         this.reportOmitted = settings.isOn(FormatSetting.INPUT_FORMAT_DEFAULTS_FOR_OMITTED_FIELDS);
@@ -83,5 +99,41 @@ final class FieldReaders {
     /** Whether {@code ""} stands at {@code p}. */
     static boolean isEmptyString(byte[] b, int p, int end) {
         return p + 1 < end && b[p] == '"' && b[p + 1] == '"';
+    }
+
+    int byRule(int column, EscapingRule rule, RuleScanner.Stop stop, byte[] b, int p, int end) {
+        DataType type = schema.field(column).type();
+        if (rule == EscapingRule.CSV && type instanceof TupleType) {
+            return readers[column].csv(b, p, end); // has several fields
+        }
+        int q = nullAsDefault[column] || type.isNullable() ? rules.afterNull(rule, stop, b, p, end) : -1;
+        if (q < 0) {
+            return rules.read(rule, stop, readers[column], b, p, end);
+        }
+        if (nullAsDefault[column]) {
+            appendOmitted(column);
+        } else {
+            readers[column].quoted(NULL_WORD, 0, NULL_WORD.length);
+        }
+        return q;
+    }
+
+    /** A value whose text is in a JSON string. */
+    int inString(int column, byte[] b, int p, int end) {
+        int q = string.read(b, p, end);
+        int last = string.from + string.length;
+        if (nullAsDefault[column] && (FieldText.after(NULL_WORD, string.source, string.from, last) == last
+                || FieldText.after(SMALL_NULL_WORD, string.source, string.from, last) == last)) {
+            appendOmitted(column);
+            return q;
+        }
+        try {
+            readers[column].whole(string.source, string.from, last);
+        } catch (ParseFailure e) {
+            throw new ParseFailure(
+                    e.code() == ErrorCode.CANNOT_PARSE_TEXT ? ErrorCode.UNEXPECTED_DATA_AFTER_PARSED_VALUE : e.code(),
+                    String.valueOf(e.getMessage()), q); // its position may be in a copy
+        }
+        return q;
     }
 }

@@ -121,7 +121,7 @@ abstract class HeaderedReader extends RowReader {
         allPresent = true;
     }
 
-    private void inOrderOf(List<String> found, int p) {
+    final void inOrderOf(List<String> found, int p) {
         order = new int[found.size()];
         Arrays.fill(present, false);
         // What is spelt like the column goes before another letter case of it.
@@ -244,7 +244,7 @@ abstract class HeaderedReader extends RowReader {
         return holdsText(fields.schema.field(column).type());
     }
 
-    private static boolean holdsText(DataType type) {
+    static boolean holdsText(DataType type) {
         return switch (type) {
             case LowCardinalityType t -> holdsText(t.inner());
             case NullableType t -> holdsText(t.inner());

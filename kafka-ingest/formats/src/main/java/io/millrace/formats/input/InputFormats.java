@@ -1,5 +1,6 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.layout.JsonColumnsKind;
 import io.millrace.formats.protobuf.ProtobufFraming;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -23,8 +24,29 @@ public final class InputFormats {
     private static final Map<String, Format> BY_NAME = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
 
     static {
-        add(JsonEachRowReader::new, "JSONEachRow", "JSONLines", "NDJSON");
-        addWithHeaders(JsonCompactReader::new, "JSONCompactEachRow");
+        add(JsonEachRowReader::new, "JSONEachRow", "JSONLines", "JSONL", "NDJSON");
+        add((schema, settings) -> new JsonEachRowReader(schema, settings, true), "JSONStringsEachRow");
+        addWithHeaders((schema, settings, names, types) -> new JsonCompactReader(schema, settings, names, types, false),
+                "JSONCompactEachRow");
+        addWithHeaders((schema, settings, names, types) -> new JsonCompactReader(schema, settings, names, types, true),
+                "JSONCompactStringsEachRow");
+        add((schema, settings) -> new JsonDocumentReader(schema, settings, false, false), "JSON");
+        add((schema, settings) -> new JsonDocumentReader(schema, settings, false, true), "JSONStrings");
+        add((schema, settings) -> new JsonDocumentReader(schema, settings, true, false), "JSONCompact");
+        add((schema, settings) -> new JsonDocumentReader(schema, settings, true, true), "JSONCompactStrings");
+        add((schema, settings) -> new JsonColumnsReader(schema, settings, JsonColumnsKind.NAMED), "JSONColumns");
+        add((schema, settings) -> new JsonColumnsReader(schema, settings, JsonColumnsKind.COMPACT),
+                "JSONCompactColumns");
+        add((schema, settings) -> new JsonColumnsReader(schema, settings, JsonColumnsKind.WITH_METADATA),
+                "JSONColumnsWithMetadata");
+        add(JsonObjectsReader::new, "JSONObjectEachRow");
+        addWithHeaders((schema, settings, names, types) -> new CustomReader(schema, settings, false, names, types),
+                "CustomSeparated");
+        addWithHeaders((schema, settings, names, types) -> new CustomReader(schema, settings, true, names, types),
+                "CustomSeparatedIgnoreSpaces");
+        add((schema, settings) -> new TemplateReader(schema, settings, false), "Template");
+        add((schema, settings) -> new TemplateReader(schema, settings, true), "TemplateIgnoreSpaces");
+        add(RegexpReader::new, "Regexp");
         addWithHeaders(CsvReader::new, "CSV");
         addWithHeaders((schema, settings, names, types) -> new TsvReader(schema, settings, false, names, types),
                 "TabSeparated", "TSV");

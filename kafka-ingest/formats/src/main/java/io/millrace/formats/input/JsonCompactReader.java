@@ -8,14 +8,16 @@ import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** JSONCompactEachRow, with and without header. */
+/** JSONCompactEachRow and JSONCompactStringsEachRow, with and without header. */
 final class JsonCompactReader extends HeaderedReader {
     private final boolean variable;
+    private final boolean strings;
     private final boolean emptyAsDefault;
     private final int maxDepth;
 
-    JsonCompactReader(Schema schema, FormatSettings settings, boolean names, boolean types) {
+    JsonCompactReader(Schema schema, FormatSettings settings, boolean names, boolean types, boolean strings) {
         super(schema, settings, names, types);
+        this.strings = strings;
         this.variable = settings.isOn(FormatSetting.INPUT_FORMAT_JSON_COMPACT_ALLOW_VARIABLE_NUMBER_OF_COLUMNS);
         this.emptyAsDefault = settings.isOn(FormatSetting.INPUT_FORMAT_JSON_EMPTY_AS_DEFAULT);
         this.maxDepth = settings.count(FormatSetting.INPUT_FORMAT_JSON_MAX_DEPTH) + 1;
@@ -71,7 +73,8 @@ final class JsonCompactReader extends HeaderedReader {
             fields.appendOmitted(column);
             return JsonScan.skipSpace(b, q, end);
         }
-        return JsonScan.skipSpace(b, fields.get(column).json(b, p, end), end);
+        return JsonScan.skipSpace(b, strings ? fields.inString(column, b, p, end) : fields.get(column).json(b, p, end),
+                end);
     }
 
     @Override

@@ -23,6 +23,7 @@ final class JsonEachRowReader extends RowReader {
     private final boolean[] nullAsDefault;
     private final boolean skipUnknown;
     private final boolean nested;
+    private final boolean strings;
     private final int maxDepth;
     private final boolean emptyAsDefault;
     private final JsonKeys keys;
@@ -40,6 +41,12 @@ final class JsonEachRowReader extends RowReader {
     private boolean ended;
 
     JsonEachRowReader(Schema schema, FormatSettings settings) {
+        this(schema, settings, false);
+    }
+
+    /** @param strings each value is its text in a JSON string */
+    JsonEachRowReader(Schema schema, FormatSettings settings, boolean strings) {
+        this.strings = strings;
         this.fields = new FieldReaders(schema, settings);
         this.context = fields.context;
         this.readers = new ValueReader[schema.size()];
@@ -153,7 +160,7 @@ final class JsonEachRowReader extends RowReader {
                     return q;
                 }
             }
-            return readers[column].json(b, p, end);
+            return strings ? fields.inString(column, b, p, end) : readers[column].json(b, p, end);
         } catch (ParseFailure e) {
             throw ofKey(e, column);
         }
@@ -258,5 +265,11 @@ final class JsonEachRowReader extends RowReader {
             throw ParseFailure.expected("eof", b, q, end);
         }
         return q;
+    }
+
+    /** Gives a column of the last row the value at {@code p}. */
+    void replace(int column, byte[] b, int p, int end) {
+        fields.forget(column);
+        readers[column].json(b, p, end);
     }
 }

@@ -27,6 +27,12 @@ final class JsonEncoder implements BlockEncoder {
     @Override
     public void begin(ByteSink out) {
         rows = 0;
+        head(out);
+        out.put("\t[\n");
+    }
+
+    /** What stands before the data. */
+    void head(ByteSink out) {
         out.put("{\n\t\"meta\":\n\t[\n");
         for (int i = 0; i < schema.size(); i++) {
             out.put("\t\t{\n\t\t\t\"name\": ");
@@ -36,7 +42,7 @@ final class JsonEncoder implements BlockEncoder {
             out.put("\n\t\t}");
             out.put(i + 1 < schema.size() ? ",\n" : "\n");
         }
-        out.put("\t],\n\n\t\"data\":\n\t[\n");
+        out.put("\t],\n\n\t\"data\":\n");
     }
 
     @Override
@@ -79,8 +85,14 @@ final class JsonEncoder implements BlockEncoder {
 
     @Override
     public void end(OutputStatistics statistics, ByteSink out) {
-        out.put("\n\t],\n\n\t\"rows\": ");
-        out.putLong(rows);
+        out.put("\n\t]");
+        tail(rows, statistics, out);
+    }
+
+    /** What stands behind the data. */
+    void tail(long rowCount, OutputStatistics statistics, ByteSink out) {
+        out.put(",\n\n\t\"rows\": ");
+        out.putLong(rowCount);
         if (statistics.rowsBeforeLimit() >= 0) {
             out.put(",\n\n\t\"rows_before_limit_at_least\": ");
             out.putLong(statistics.rowsBeforeLimit());

@@ -1,5 +1,6 @@
 package io.millrace.formats.output;
 
+import io.millrace.formats.layout.JsonColumnsKind;
 import io.millrace.formats.output.DelimitedEncoder.Notation;
 import io.millrace.formats.protobuf.ProtobufFraming;
 import io.millrace.formats.tagged.BsonOutput;
@@ -33,7 +34,7 @@ public final class OutputFormats {
     /** Whether rows stand for themselves, so that a message may hold any number of them; else a block makes one message. */
     public static boolean isRowBased(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
-        return !lower.startsWith("pretty") && !lower.equals("native");
+        return !lower.startsWith("pretty") && !lower.contains("columns") && !lower.equals("native");
     }
 
     /**
@@ -51,6 +52,7 @@ public final class OutputFormats {
             case "tabseparated", "tsv" -> new DelimitedEncoder(schema, settings, Notation.TSV, names, types);
             case "tabseparatedraw", "tsvraw", "raw" ->
                 new DelimitedEncoder(schema, settings, Notation.TSV_RAW, names, types);
+            case "customseparated" -> new CustomEncoder(schema, settings, names, types);
             case "csv" -> new DelimitedEncoder(schema, settings, Notation.CSV, names, types);
             case "jsoncompacteachrow" -> new JsonEachRowEncoder(schema, settings, true, false, names, types);
             case "jsoncompactstringseachrow" -> new JsonEachRowEncoder(schema, settings, true, true, names, types);
@@ -75,7 +77,7 @@ public final class OutputFormats {
             case "jsonstrings" -> new JsonEncoder(schema, settings, false, true);
             case "jsoncompact" -> new JsonEncoder(schema, settings, true, false);
             case "jsoncompactstrings" -> new JsonEncoder(schema, settings, true, true);
-            case "jsoneachrow", "jsonlines", "ndjson" ->
+            case "jsoneachrow", "jsonlines", "jsonl", "ndjson" ->
                 new JsonEachRowEncoder(schema, settings, false, false, false, false);
             case "jsonstringseachrow" -> new JsonEachRowEncoder(schema, settings, false, true, false, false);
             case "protobuf" -> new ProtobufEncoder(schema, settings, ProtobufFraming.DELIMITED);
@@ -84,6 +86,11 @@ public final class OutputFormats {
             case "protobufconfluent" -> new ProtobufEncoder(schema, settings, ProtobufFraming.CONFLUENT);
             case "msgpack" -> new TaggedEncoder(new MsgPackOutput(schema, settings));
             case "bsoneachrow" -> new TaggedEncoder(new BsonOutput(schema, settings));
+            case "jsoncolumns" -> new JsonColumnsEncoder(schema, settings, JsonColumnsKind.NAMED);
+            case "jsoncompactcolumns" -> new JsonColumnsEncoder(schema, settings, JsonColumnsKind.COMPACT);
+            case "jsoncolumnswithmetadata" -> new JsonColumnsEncoder(schema, settings, JsonColumnsKind.WITH_METADATA);
+            case "jsonobjecteachrow" -> new JsonObjectsEncoder(schema, settings);
+            case "template" -> new TemplateEncoder(schema, settings);
             case "xml" -> new XmlEncoder(schema, settings);
             case "markdown", "md" -> new MarkdownEncoder(schema, settings);
             case "vertical" -> new VerticalEncoder(schema, settings);

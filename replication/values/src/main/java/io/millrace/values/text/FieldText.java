@@ -28,7 +28,7 @@ public final class FieldText {
         return delimiter;
     }
 
-    boolean isCsvQuote(byte c) {
+    public boolean isCsvQuote(byte c) {
         return c == '"' && doubleQuotes || c == '\'' && singleQuotes;
     }
 

@@ -1,0 +1,128 @@
+package io.millrace.formats.input;
+
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
+import com.google.re2j.PatternSyntaxException;
+import io.millrace.formats.layout.EscapingRule;
+import io.millrace.formats.layout.RuleScanner;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.text.ValueReader;
+import io.millrace.values.type.Schema;
+import java.util.Arrays;
+
+/** Regexp: each line is a row, each group a column. RE2 needs linear time, so no message can stall a consumer. */
+final class RegexpReader extends RowReader {
+    /** RE2/J has no limits of its own: it compiles by recursion, and copies what is repeated. */
+    private static final int MAX_LENGTH = 2000;
+    private static final int MAX_GROUP_REPEATS = 1000;
+    private static final int MAX_SIZE = 1_000_000;
+    private static final Pattern REPEAT = Pattern.compile("(\\))?\\{(?:\\d+,)?(\\d+),?\\}");
+
+    private final FieldReaders fields;
+    private final Matcher matcher;
+    private final EscapingRule rule;
+    private final boolean skipsUnmatched;
+
+    RegexpReader(Schema schema, FormatSettings settings) {
+        this.fields = new FieldReaders(schema, settings);
+        this.matcher = compile(settings.text(FormatSetting.FORMAT_REGEXP)).matcher(new byte[0]);
+        this.rule = EscapingRule.named(settings.text(FormatSetting.FORMAT_REGEXP_ESCAPING_RULE)).requireReadable();
+        this.skipsUnmatched = settings.isOn(FormatSetting.FORMAT_REGEXP_SKIP_UNMATCHED);
+        if (matcher.groupCount() != schema.size()) {
+            throw new UserException(ErrorCode.INCORRECT_DATA, "format_regexp has " + matcher.groupCount()
+                    + " groups, but there are " + schema.size() + " columns");
+        }
+    }
+
+    private static Pattern compile(String text) {
+        if (text.isEmpty()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "The format Regexp needs the setting format_regexp");
+        }
+        double groupRepeats = 1;
+        double size = text.length();
+        for (Matcher repeat = REPEAT.matcher(text); repeat.find();) {
+            double count = Math.max(1, Double.parseDouble(repeat.group(2)));
+            if (repeat.group(1) == null) {
+                size += count;
+            } else {
+                groupRepeats *= count;
+            }
+        }
+        if (text.length() > MAX_LENGTH || groupRepeats > MAX_GROUP_REPEATS || size * groupRepeats > MAX_SIZE) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "format_regexp is too large: it may have " + MAX_LENGTH
+                    + " characters and repeat groups " + MAX_GROUP_REPEATS + " times");
+        }
+        try {
+            return Pattern.compile(text);
+        } catch (PatternSyntaxException e) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Invalid format_regexp: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    void bind(BlockBuilder target) {
+        fields.bind(target);
+    }
+
+    @Override
+    int prefix(byte[] b, int p, int end) {
+        return ByteOrderMark.skip(b, p, end);
+    }
+
+    @Override
+    int row(byte[] b, int p, int end, long rowNumber) {
+        if (p >= end) {
+            at = p;
+            return NO_ROW;
+        }
+        int lineEnd = Lines.indexOfEnd(b, p, end);
+        if (lineEnd == end && mayContinue) {
+            return end;
+        }
+        int last = lineEnd > p && b[lineEnd - 1] == '\r' ? lineEnd - 1 : lineEnd;
+        if (matcher.reset(Arrays.copyOfRange(b, p, last)).matches()) {
+            for (int i = 0; i < fields.size(); i++) {
+                group(i, b, p);
+            }
+        } else if (!skipsUnmatched) {
+            throw new ParseFailure(ErrorCode.INCORRECT_DATA,
+                    "The line '" + ParseFailure.shown(b, p, last, 160) + "' does not match format_regexp", p);
+        }
+        return Math.min(end, lineEnd + 1);
+    }
+
+    private void group(int column, byte[] b, int lineStart) {
+        int from = lineStart + matcher.start(column + 1);
+        int end = lineStart + matcher.end(column + 1);
+        if (from < lineStart) {
+            fields.appendOmitted(column);
+            return;
+        }
+        ValueReader reader = fields.get(column);
+        if (from == end && !HeaderedReader.holdsText(fields.schema.field(column).type())) {
+            fields.appendOmitted(column);
+            return;
+        }
+        try {
+            int q = fields.byRule(column, rule, RuleScanner.Stop.NONE, b, from, end);
+            if (q < end && b[q] == '\t' && rule == EscapingRule.RAW) { // here a tab does not end the field
+                fields.forget(column);
+                reader.whole(b, from, end);
+            } else if (q < end) {
+                throw new ParseFailure(ErrorCode.UNEXPECTED_DATA_AFTER_PARSED_VALUE,
+                        "Cannot parse '" + ParseFailure.shown(b, from, end, 160) + "' as " + reader.typeName(), q);
+            }
+        } catch (ParseFailure e) {
+            throw fields.ofColumn(e, column);
+        }
+    }
+
+    @Override
+    int resync(byte[] b, int rowStart, int p, int end) {
+        return Lines.skip(b, rowStart, end, 1);
+    }
+}
