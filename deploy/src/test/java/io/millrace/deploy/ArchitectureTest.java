@@ -64,7 +64,7 @@ final class ArchitectureTest {
                     "folder merge transfer", "replica", "quorum", "merging", "partition recovery"),
             new MavenModule("kafka-ingest/formats", "values", "layout avro proto tagged", "protobuf", "input output"),
             new MavenModule("kafka-ingest/ingest", "coordination values storage formats", "fetch settings",
-                    "source block", "consume produce"),
+                    "source block", "seek", "consume produce"),
             new MavenModule("node/sql", "values formats", "grammar syntax json time value", "parser settings",
                     "function",
                     "aggregate expression table", "plan", "operator", "analysis", "execution"),

@@ -11,7 +11,7 @@ public record LedgerKey(String cluster, String group, String topic, int topicPar
     /** The parent of all groups, of whatever cluster had their names first. */
     static final String ROOT = "/kafka";
     /** The parent of all clusters that came second. */
-    private static final String CLUSTERS = "/kafka-clusters";
+    static final String CLUSTERS = "/kafka-clusters";
 
     public LedgerKey {
         if (group.isEmpty() || topic.isEmpty() || topicPartition < 0) {
@@ -42,8 +42,12 @@ public record LedgerKey(String cluster, String group, String topic, int topicPar
 
     /** The znode of the topic in its group. */
     String parentPath() {
-        return (cluster.isEmpty() ? ROOT : CLUSTERS + "/" + ZnodeName.escape(cluster)) + below(group, topic);
-    }
+        return groupPath(cluster, group) + "/" + ZnodeName.escape(topic);
+}
+
+static String groupPath(String cluster, String group) {
+return (cluster.isEmpty() ? ROOT : CLUSTERS + "/" + ZnodeName.escape(cluster)) + "/" + ZnodeName.escape(group);
+}
 
     static String topicPath(String group, String topic) {
         return ROOT + below(group, topic);

@@ -6,6 +6,7 @@ import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.Gap;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.znode.Versioned;
+import io.millrace.ingest.seek.TableSeek;
 import io.millrace.ingest.source.RecordSource;
 import io.millrace.ingest.source.TopicIds;
 import java.util.ArrayList;
@@ -91,8 +92,8 @@ final class Acquisition {
     }
 
     private void acquire(OwnedPartition partition, String cluster, String topicId,
-            @Nullable OffsetAndMetadata committed) {
-        TopicPartition tp = partition.topicPartition();
+            @Nullable OffsetAndMetadata ofGroup) {
+TopicPartition tp = partition.topicPartition();
         LedgerState found = setup.ledgers().read(partition.key()).map(Versioned::value).orElse(null);
         if (found != null && LostTopicId.isLost(found)) {
             found = identity.restore(partition, take(partition, topicId, 0)).value();
@@ -102,14 +103,20 @@ final class Acquisition {
             found = null;
         }
         if (found == null) {
-            found = clusterLedger.create(partition.key(), topicId, () -> firstOffset(tp, committed)).orElse(null);
+            found = clusterLedger.create(partition.key(), topicId, () -> firstOffset(tp, ofGroup)).orElse(null);
         }
-        Versioned<LedgerState> held;
-        switch (StartPosition.decide(found, committed, topicId)) {
+        OffsetAndMetadata committed = ofGroup;
+if (found != null && TableSeek.isWaiting(found)) {
+// The seek wins over the group's offset. Once the ledger is taken, a foreign offset would look like a reset.
+committed = new OffsetAndMetadata(found.nextOffset(), StartPosition.metadata(found.epoch()));
+source.commitSync(Map.of(tp, committed), setup.tuning().brokerTimeout());
+}
+Versioned<LedgerState> held;
+switch (StartPosition.decide(found, committed, topicId)) {
             case StartPosition.Ledger start -> held = take(partition, topicId, start.offset());
             case StartPosition.Group start -> held = take(partition, topicId, start.offset());
             case StartPosition.ByPolicy none -> {
-                if (setup.resetPolicy() == ResetPolicy.FAIL) {
+if (!setup.positions().canStart()) {
                     lost(partition,
                             "the group has no committed offset and auto_offset_reset does not allow choosing one");
                     return;
@@ -121,11 +128,11 @@ final class Acquisition {
                 held = follow(partition, held, reset);
             }
             case StartPosition.TopicRecreated recreated -> {
-                if (setup.resetPolicy() == ResetPolicy.FAIL) {
+                if (setup.positions().atGap() == ResetPolicy.FAIL) {
                     lost(partition,
                             "TOPIC_RECREATED: the ledger belongs to topic id " + recreated.oldTopicId() + " at offset "
                                     + recreated.oldOffset() + ", the topic's id is " + topicId
-                                    + ", and auto_offset_reset does not allow continuing");
+                                    + ", and " + setup.positions().gapSetting() + " does not allow continuing");
                     return;
                 }
                 held = take(partition, topicId, 0);
@@ -169,7 +176,7 @@ final class Acquisition {
         if (committed != null) {
             return OptionalLong.of(committed.offset());
         }
-        return setup.resetPolicy() == ResetPolicy.FAIL ? OptionalLong.empty() : OptionalLong.of(byPolicy(tp));
+        return setup.positions().canStart() ? OptionalLong.of(byPolicy(tp)) : OptionalLong.empty();
     }
 
     private Versioned<LedgerState> take(OwnedPartition partition, String topicId, long initialOffset) {
@@ -177,14 +184,7 @@ final class Acquisition {
     }
 
     private long byPolicy(TopicPartition tp) {
-        Map<TopicPartition, Long> offsets = setup.resetPolicy() == ResetPolicy.LATEST
-                ? source.endOffsets(List.of(tp), setup.tuning().brokerTimeout())
-                : source.beginningOffsets(List.of(tp), setup.tuning().brokerTimeout());
-        Long offset = offsets.get(tp);
-        if (offset == null) {
-            throw new RetriableException("no offsets of " + tp);
-        }
-        return offset;
+        return setup.positions().startOffset(source, tp, setup.tuning().brokerTimeout());
     }
 
     private Versioned<LedgerState> follow(OwnedPartition partition, Versioned<LedgerState> held,
@@ -207,7 +207,7 @@ final class Acquisition {
         }
         requireStill(partition.topicPartition().topic(), topicId);
         long next = clusterLedger.countedInShared(partition.key(), topicId)
-                .orElseGet(() -> byPolicy(partition.topicPartition()));
+                .orElseGet(() -> setup.positions().offsetInRecreatedTopic(source, partition.topicPartition(), setup.tuning().brokerTimeout()));
         String why = new TopicChange(state.topicId(), state.nextOffset(), topicId, cluster).reason();
         log.record(partition.key() + ": " + why);
         return setup.ledgers()
@@ -302,12 +302,12 @@ final class Acquisition {
         long divergent = partition.divergentOffset();
         if (at < begin) {
             String why = "OFFSET_GAP: offsets [" + at + ", " + begin + ") are gone from the topic";
-            pass(partition, held, setup.resetPolicy() == ResetPolicy.LATEST ? end : begin, why);
+            pass(partition, held, setup.positions().atGap() == ResetPolicy.LATEST ? end : begin, why);
         } else if (at > end || divergent >= 0 && divergent < at) {
             long to = divergent >= 0 && divergent < at ? divergent : end;
             String why = "LOG_TRUNCATED: offsets [" + to + ", " + at
                     + ") were consumed and have been lost by the broker";
-            pass(partition, held, setup.resetPolicy() == ResetPolicy.LATEST ? Math.max(to, end) : to, why);
+            pass(partition, held, setup.positions().atGap() == ResetPolicy.LATEST ? Math.max(to, end) : to, why);
         } else if (partition.retries(at, setup.ticker().nanoTime()) || held.value().leaderEpoch() < 0) {
             run(partition, "the offset is in the topic again");
         } else {
@@ -320,8 +320,8 @@ final class Acquisition {
 
     private void pass(OwnedPartition partition, Versioned<LedgerState> held, long to, String why) {
         log.record(partition.key() + ": " + why);
-        if (setup.resetPolicy() == ResetPolicy.FAIL) {
-            lost(partition, why + ", and auto_offset_reset does not allow skipping it");
+        if (setup.positions().atGap() == ResetPolicy.FAIL) {
+            lost(partition, why + ", and " + setup.positions().gapSetting() + " does not allow skipping it");
         } else {
             moveTo(partition, held, to, why);
         }

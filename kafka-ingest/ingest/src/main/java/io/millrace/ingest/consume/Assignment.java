@@ -106,7 +106,7 @@ final class Assignment {
         for (OwnedPartition partition : owned.values()) {
             TopicPartition tp = partition.topicPartition();
             boolean waits = everythingWaits || partition.phase() != PartitionPhase.RUNNING
-                    || setup.pauses().isPaused(tp);
+                    || setup.pauses().isPausedAlone(tp);
             if (waits && paused.add(tp)) {
                 toPause.add(tp);
             } else if (!waits && paused.remove(tp)) {
@@ -145,7 +145,7 @@ final class Assignment {
         if (isAsked && log.isPresent() && p.heldLedger().value().nextOffset() >= log.get().endOffsetExclusive()) {
             p.committedUntil(nowMs);
         }
-        return new ConsumerStatus.Standing(log, p.upToDateMs(), retentionMs,
+        return new ConsumerStatus.Standing(log, p.ledger().map(held -> held.value().nextOffset()).orElse(-1L), p.upToDateMs(), retentionMs,
                 p.ledger().map(held -> held.value().counters()).orElse(Counters.ZERO));
     }
 }

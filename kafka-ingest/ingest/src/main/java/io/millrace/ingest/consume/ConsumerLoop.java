@@ -42,7 +42,8 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     private final LedgerIdentity identity;
     private final Acquisition acquisition;
     private final BlockFiller filler;
-    private final StateDisplay display;
+    private final Steering steering;
+private final StateDisplay display;
     private final Retry blockBackoff;
     private long backOffUntilNs;
     private boolean backingOff;
@@ -60,12 +61,14 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         this.identity = new LedgerIdentity(setup, log);
         this.acquisition = new Acquisition(setup, source, assignment, log, identity, owner);
         this.filler = new BlockFiller(setup, assignment, log);
-        this.display = new StateDisplay(setup, source, assignment, topicWatch, log);
+        this.steering = new Steering(setup, assignment, acquisition, filler, log, seeks);
+this.display = new StateDisplay(setup, source, assignment, topicWatch, log);
         this.blockBackoff = setup.newBackoff();
     }
 
     void start() {
-        source.subscribe(setup.topics(), this);
+        steering.start();
+source.subscribe(setup.topics(), this);
     }
 
     /**
@@ -82,7 +85,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
             filler.fill(); // the rest of what was polled begins the next block
         }
         boolean isFull = filler.open().isFull() || !filler.polled().isEmpty();
-        assignment.applyPauses(isFull || backingOff || !pendingSeeks().isEmpty());
+        assignment.applyPauses(isFull || backingOff || steering.forbidsFetching());
         display.show(backingOff, isFull && pipeline.isBusy(), pipeline.obstacle(), nowNs);
         try {
             filler.polled().add(source.poll(isFull ? Duration.ZERO : pollTimeout(nowNs)));
@@ -117,6 +120,11 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
             topicWatch.takeRecreated(assignment, identity).forEach(this::recreated);
         }
         topicWatch.look(assignment);
+List<TopicPartition> moved = steering.findMoved(nowNs);
+if (!moved.isEmpty()) { // as if they were lost and assigned again
+forget(moved);
+assignment.add(moved);
+}
         if (backingOff && nowNs - backOffUntilNs >= 0) {
             backingOff = false;
         }
@@ -138,42 +146,20 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
             setup.failpoints().reach(ConsumerFailpoints.AFTER_ACQUIRE);
         }
         acquisition.resolveGaps(nowNs);
-        seek();
-    }
-
-    private Map<TopicPartition, Long> pendingSeeks() {
-        if (seeks.isEmpty()) {
-            return Map.of();
-        }
-        Map<TopicPartition, Long> mine = new HashMap<>(seeks.pending());
-        mine.keySet().removeIf(partition -> {
-            OwnedPartition owned = assignment.get(partition);
-            return owned == null || owned.phase() == PartitionPhase.ACQUIRING || owned.phase() == PartitionPhase.FENCED;
-        });
-        return mine;
-    }
-
-    private void seek() {
-        pendingSeeks().forEach((partition, offset) -> {
-            OwnedPartition owned = assignment.get(partition);
-            if (owned != null && !owned.hasUncommitted()) {
-                seeks.done(partition, offset);
-                filler.polled().drop(Set.of(partition));
-                acquisition.seek(owned, offset);
-            }
-        });
-    }
+        steering.follow(pipeline.unsettled().isPresent());
+}
 
     /** Hands the open block over if it is to be cut. True if something was handed over. */
     private boolean handOver(long nowNs) {
         OpenBlock open = filler.open();
-        boolean isCut = open.isFull() || open.isDue(nowNs) || !pendingSeeks().isEmpty() || hasGap();
+        boolean isCut = open.isFull() || open.isDue(nowNs) || steering.wantsCut() || hasGap();
         if (!isCut) {
             return false;
         }
         if (!open.hasProgress()) {
             if (open.isDue(nowNs)) {
                 filler.renewEmpty();
+steering.blockEnded();
             }
             return false;
         }
@@ -190,6 +176,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         }
         setup.failpoints().reach(ConsumerFailpoints.BEFORE_HAND_OVER);
         pipeline.submit(filler.cut()); // step 5
+steering.blockEnded();
         return true;
     }
 
@@ -391,6 +378,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
             flush(deadlineNs);
         } finally {
             isClosing = true;
+steering.close();
             long leftNs = Math.max(Duration.ofMillis(500).toNanos(), deadlineNs - setup.ticker().nanoTime());
             source.close(Duration.ofNanos(leftNs), departure);
             log.show(List.of());

@@ -28,7 +28,7 @@ import java.util.random.RandomGenerator;
  */
 record ConsumerSetup(String database, String table, String owner, String group, List<String> topics, Schema schema,
         ErrorMode errorMode, long skipBroken, BlockLimits limits, Duration pollTimeout, Duration firstPause,
-        ResetPolicy resetPolicy, Tuning tuning, Supplier<RecordDecoder> decoders, BlockSink sink, Ledgers ledgers,
+        PositionPolicy positions, Tuning tuning, Supplier<RecordDecoder> decoders, BlockSink sink, Ledgers ledgers,
         TopicIds topicIds, Threads threads, Ticker ticker, InstantSource clock, RandomGenerator random,
         Failpoints failpoints,
         PauseSwitch pauses) {

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.apache.kafka.common.TopicPartition;
@@ -34,13 +35,15 @@ import org.apache.kafka.common.TopicPartition;
  * any thread.
  */
 public final class KafkaTableConsumer implements AutoCloseable {
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration LAG_INTERVAL = Duration.ofSeconds(5);
+private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final ConsumerSetup setup;
     private final RecordSources connection;
     private final SeekRequests seeks = new SeekRequests();
     private final List<Slot> slots = new ArrayList<>();
     private final Bell watchStop;
+private final Optional<LagWatch> lag;
     private boolean isStarted;
     private volatile boolean isStopped;
 
@@ -88,7 +91,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
      */
     public KafkaTableConsumer(Identity identity, KafkaTableSettings settings, KafkaClientConfig client, BlockSink sink,
             Environment environment) {
-        this(identity, settings, resetPolicy(client), sink, environment,
+        this(identity, settings, ResetPolicy.named(client.autoOffsetReset()), sink, environment,
                 connection(identity, settings, client, environment.tuning()));
     }
 
@@ -115,7 +118,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
                 settings.errorMode(), settings.skipBrokenMessages(),
                 new BlockLimits(settings.maxBlockRows(), environment.tuning().maxBlockBytes(),
                         settings.flushInterval()),
-                settings.pollTimeout(), settings.reschedule(), resetPolicy, environment.tuning(), decoders,
+                settings.pollTimeout(), settings.reschedule(), PositionPolicy.of(resetPolicy, settings.positions()), environment.tuning(), decoders,
                 sink,
                 environment.ledgers(), topicIds, environment.threads(), environment.ticker(), environment.clock(),
                 environment.random(),
@@ -126,7 +129,8 @@ public final class KafkaTableConsumer implements AutoCloseable {
                     environment.clock(), meters);
             slots.add(new Slot(log, i, new ConsumerThread(setup, connection, log, seeks, i, 0)));
         }
-        this.watchStop = environment.threads().newBell();
+        this.lag = connection.newProbe().map(probe -> new LagWatch(probe, topicIds, environment.clock(), settings.flushInterval().plus(LAG_INTERVAL.multipliedBy(2))));
+this.watchStop = environment.threads().newBell();
     }
 
     static Supplier<RecordDecoder> decoders(Schema schema, KafkaTableSettings settings, FormatSettings base) {
@@ -135,15 +139,6 @@ public final class KafkaTableConsumer implements AutoCloseable {
                 .with(FormatSetting.INPUT_FORMAT_TSV_DETECT_HEADER, "0")
                 .with(settings.formatSettings());
         return () -> new RecordDecoder(InputFormats.decoder(settings.format(), schema, format), settings.skipBytes());
-    }
-
-    private static ResetPolicy resetPolicy(KafkaClientConfig client) {
-        return switch (client.autoOffsetReset()) {
-            case "earliest" -> ResetPolicy.EARLIEST;
-            case "latest" -> ResetPolicy.LATEST;
-            case "none" -> ResetPolicy.FAIL;
-            case String other -> throw new IllegalStateException(other);
-        };
     }
 
     /** Starts the threads. Does not wait for a broker. */
@@ -157,16 +152,30 @@ public final class KafkaTableConsumer implements AutoCloseable {
     }
 
     private void watch() {
-        Duration interval = Duration.ofMillis(Math.max(10, setup.tuning().hangTimeout().toMillis() / 4));
+        Duration interval = Duration.ofMillis(Math.clamp(setup.tuning().hangTimeout().toMillis() / 4, 10, LAG_INTERVAL.toMillis()));
         try {
             while (!isStopped) {
                 watchStop.awaitBeyond(0, interval);
                 replaceHanging();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
+if (!isStopped) {
+lag.ifPresent(this::measureLag);
+}
+}
+} catch (InterruptedException e) {
+Thread.currentThread().interrupt();
+} finally {
+lag.ifPresent(LagWatch::close);
+}
+}
+
+private void measureLag(LagWatch watch) {
+try {
+watch.look(slots.stream().map(slot -> slot.log.status()).toList());
+} catch (RuntimeException e) {
+// One text, so that it does not push the cause of an outage out of the list.
+slots.getFirst().log.record("the lag cannot be measured: " + e.getClass().getSimpleName());
+}
+}
 
     private synchronized void replaceHanging() {
         for (Slot slot : slots) {
@@ -184,8 +193,18 @@ public final class KafkaTableConsumer implements AutoCloseable {
 
     /** One entry per consumer, in order. Never waits for anyone. */
     public List<ConsumerStatus> status() {
-        return slots.stream().map(slot -> slot.log.status()).toList();
-    }
+        return slots.stream().map(slot -> slot.log.status()).map(status -> lag.map(watch -> watch.complete(status)).orElse(status)).toList();
+}
+
+    /** Returns at once; each consumer follows after its present poll. */
+public void give(ConsumerCommand command) {
+setup.pauses().give(command);
+}
+
+    /** Whether a block may still be committed after STOP or PAUSE. */
+public boolean isHalting() {
+return setup.pauses().isHalting();
+}
 
     /** Stops fetching; what was read is still committed. The membership stays. */
     public void pause() {

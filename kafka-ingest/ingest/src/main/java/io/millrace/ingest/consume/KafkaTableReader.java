@@ -16,6 +16,7 @@ import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.ingest.source.KafkaConnection;
+import io.millrace.ingest.source.KafkaLogProbe;
 import io.millrace.ingest.source.ViewDeserializer;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
@@ -163,10 +164,11 @@ public final class KafkaTableReader implements AutoCloseable {
         ends.putAll(client.endOffsets(partitions, timeout));
         Map<TopicPartition, OffsetAndMetadata> committed = settings.group().isEmpty() ? Map.of()
                 : client.committed(Set.copyOf(partitions), timeout);
-        for (TopicPartition partition : partitions) {
-            long begin = begins.getOrDefault(partition, 0L);
+        Map<TopicPartition, Long> byTime = settings.positions().startTime().map(time -> KafkaLogProbe.offsetsAt(client, partitions, time, timeout)).orElse(Map.of());
+for (TopicPartition partition : partitions) {
+long begin = begins.getOrDefault(partition, 0L);
             long end = ends.getOrDefault(partition, begin);
-            long from = config.autoOffsetReset().equals("latest") ? end : begin;
+            long from = byTime.getOrDefault(partition, config.autoOffsetReset().equals("latest") ? end : begin);
             OffsetAndMetadata told = committed.get(partition);
             if (told != null) {
                 from = told.offset();

@@ -153,8 +153,11 @@ final class OwnedPartition {
     void acquired(Versioned<LedgerState> state) {
         this.ledger = state;
         this.readOffset = state.value().nextOffset();
-        this.dispatchedOffset = readOffset;
-        this.readLeaderEpoch = state.value().leaderEpoch();
+        this.upToDateMs = -1;
+this.readMs = -1;
+this.dispatchedMs = -1;
+this.dispatchedOffset = readOffset;
+this.readLeaderEpoch = state.value().leaderEpoch();
     }
 
     /** A write of ours to the ledger succeeded. */

@@ -7,11 +7,50 @@ import org.apache.kafka.common.TopicPartition;
 /** What an operator has paused; shared by a table's consumers. For any thread; a consumer looks at each of its rounds. */
 final class PauseSwitch {
     private final Set<TopicPartition> partitions = ConcurrentHashMap.newKeySet();
-    private volatile boolean everything;
+    private final Set<Steering> consumers = ConcurrentHashMap.newKeySet();
+private volatile Commands commands = new Commands(0, 0, false, false);
 
-    void pauseAll(boolean isPaused) {
-        everything = isPaused;
-    }
+    /**
+     * The commands so far, numbered from 1.
+     *
+     * @param lastDrop  the last one that drops the open block
+     * @param isRefresh whether the last one is REFRESH
+     */
+record Commands(long count, long lastDrop, boolean isHalted, boolean isRefresh) {}
+
+synchronized void give(ConsumerCommand command) {
+Commands old = commands;
+long number = old.count() + 1;
+commands = switch (command) {
+case STOP -> new Commands(number, number, true, false);
+case PAUSE -> new Commands(number, old.lastDrop(), true, false);
+case START -> new Commands(number, old.lastDrop(), false, false);
+case CANCEL -> new Commands(number, number, old.isHalted(), false);
+case REFRESH -> new Commands(number, old.lastDrop(), old.isHalted(), true);
+};
+}
+
+Commands commands() {
+return commands;
+}
+
+void add(Steering consumer) {
+consumers.add(consumer);
+}
+
+void remove(Steering consumer) {
+consumers.remove(consumer);
+}
+
+    /** Whether a consumer may still commit although the table is halted. */
+boolean isHalting() {
+Commands now = commands;
+return now.isHalted() && !consumers.stream().allMatch(consumer -> consumer.isQuietSince(now.count()));
+}
+
+void pauseAll(boolean isPaused) {
+give(isPaused ? ConsumerCommand.PAUSE : ConsumerCommand.START);
+}
 
     void pause(TopicPartition partition, boolean isPaused) {
         if (isPaused) {
@@ -22,15 +61,19 @@ final class PauseSwitch {
     }
 
     boolean isEverythingPaused() {
-        return everything;
+        return commands.isHalted();
     }
 
     boolean isPaused(TopicPartition partition) {
-        return everything || partitions.contains(partition);
+        return isEverythingPaused() || isPausedAlone(partition);
+}
+
+boolean isPausedAlone(TopicPartition partition) {
+return partitions.contains(partition);
     }
 
     void copyFrom(PauseSwitch other) {
-        everything = other.everything;
+        pauseAll(other.isEverythingPaused());
         partitions.addAll(other.partitions);
     }
 }

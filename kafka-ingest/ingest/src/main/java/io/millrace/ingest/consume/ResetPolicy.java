@@ -4,5 +4,14 @@ package io.millrace.ingest.consume;
 public enum ResetPolicy {
     EARLIEST, LATEST,
     /** Stand still and say so. */
-    FAIL
+    FAIL;
+
+static ResetPolicy named(String name) {
+return switch (name) {
+case "earliest" -> EARLIEST;
+case "latest" -> LATEST;
+case "none" -> FAIL;
+default -> throw new IllegalArgumentException(name);
+};
+}
 }

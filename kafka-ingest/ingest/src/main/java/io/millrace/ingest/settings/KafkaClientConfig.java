@@ -118,14 +118,9 @@ public final class KafkaClientConfig {
 
     /** {@code earliest}, {@code latest} or {@code none}. */
     public String autoOffsetReset() {
-        String value = consumer.getOrDefault("auto.offset.reset", "earliest");
-        return switch (value.toLowerCase(Locale.ROOT)) {
-            case "smallest", "earliest", "beginning" -> "earliest";
-            case "largest", "latest", "end" -> "latest";
-            case "error", "none" -> "none";
-            default ->
-                throw invalid("auto.offset.reset", "cannot be '" + value + "': expected earliest, latest or error");
-        };
+        String own = table.positions().autoOffsetReset();
+String value = own.isEmpty() ? consumer.getOrDefault("auto.offset.reset", "earliest") : own;
+return PositionSettings.policyNamed(value).orElseThrow(() -> invalid("auto.offset.reset", "cannot be '" + value + "': expected earliest, latest or error"));
     }
 
     /** {@code classic} unless {@code consumer} is given. */

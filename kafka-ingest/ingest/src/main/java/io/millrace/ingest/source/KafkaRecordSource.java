@@ -6,6 +6,7 @@ import io.millrace.ingest.fetch.MessageRun;
 import io.millrace.ingest.settings.TopicPattern;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -173,7 +174,12 @@ final class KafkaRecordSource implements RecordSource {
     }
 
     @Override
-    public OptionalLong lag(TopicPartition partition) {
+    public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, Instant time, Duration timeout) {
+return KafkaLogProbe.offsetsAt(client, partitions, time, timeout);
+}
+
+@Override
+public OptionalLong lag(TopicPartition partition) {
         return fetcher.lag(partition);
     }
 

@@ -3,6 +3,7 @@ package io.millrace.ingest.source;
 import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.ingest.fetch.MessageRun;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,9 @@ public interface RecordSource {
     Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions, Duration timeout);
 
     Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions, Duration timeout);
+
+    /** The offset of the first message at or after the time, or else the end. */
+Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, Instant time, Duration timeout);
 
     /** Messages behind the end as last seen, without asking the broker. */
     OptionalLong lag(TopicPartition partition);

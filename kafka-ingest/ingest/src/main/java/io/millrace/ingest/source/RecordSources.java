@@ -1,5 +1,7 @@
 package io.millrace.ingest.source;
 
+import java.util.Optional;
+
 /** Opens Kafka consumers. Safe for use by many threads. */
 public interface RecordSources extends AutoCloseable {
     /** The client id of the consumer of this index. */
@@ -11,6 +13,11 @@ public interface RecordSources extends AutoCloseable {
      * @throws RuntimeException the brokers' names cannot be resolved, a certificate is missing, …; tried again later
      */
     RecordSource open(int consumerIndex);
+
+    /** A new probe, which the caller closes. Empty if the brokers can be reached only as a consumer. */
+default Optional<LogProbe> newProbe() {
+return Optional.empty();
+}
 
     /**
      * The brokers do not know what this consumer's client asked of them: those opened from now on make do with an older protocol. Clients

@@ -4,6 +4,7 @@ import io.millrace.ingest.fetch.MessageRun;
 import io.millrace.ingest.source.Departure;
 import io.millrace.ingest.source.RecordSource;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,12 @@ class DelegatingRecordSource implements RecordSource {
     }
 
     @Override
-    public OptionalLong lag(TopicPartition partition) {
+    public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, Instant time, Duration timeout) {
+return inner.offsetsAt(partitions, time, timeout);
+}
+
+@Override
+public OptionalLong lag(TopicPartition partition) {
         return inner.lag(partition);
     }
 

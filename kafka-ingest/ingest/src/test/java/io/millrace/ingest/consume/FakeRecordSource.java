@@ -6,6 +6,7 @@ import io.millrace.ingest.source.Departure;
 import io.millrace.ingest.source.RecordSource;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -165,7 +166,12 @@ final class FakeRecordSource implements RecordSource {
     }
 
     @Override
-    public OptionalLong lag(TopicPartition partition) {
+    public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, Instant time, Duration timeout) {
+return new FakeLogProbe(kafka).offsetsAt(partitions, time);
+}
+
+@Override
+public OptionalLong lag(TopicPartition partition) {
         Long position = positions.get(partition);
         return position == null ? OptionalLong.empty() : OptionalLong.of(kafka.end(partition) - position);
     }

@@ -13,6 +13,7 @@ import io.millrace.coordination.znode.Versioned;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.RecordDecoder;
 import io.millrace.ingest.settings.ErrorMode;
+import io.millrace.ingest.settings.PositionSettings;
 import io.millrace.ingest.source.TopicIds;
 import java.time.Duration;
 import java.time.Instant;
@@ -75,7 +76,7 @@ final class LoopFixture {
         this.sink = new StoreSink(world.store(),
                 new Committer(znodes, fence, Duration.ofSeconds(2), Failpoints.NONE));
         ConsumerSetup setup = new ConsumerSetup("db", "queue", node, "group", List.of(TOPIC), TestNode.SCHEMA, mode,
-                skipBroken, limits, Duration.ofMillis(500), Duration.ofMillis(500), policy, TUNING,
+                skipBroken, limits, Duration.ofMillis(500), Duration.ofMillis(500), PositionPolicy.of(policy, PositionSettings.NONE), TUNING,
                 () -> new RecordDecoder(decoder, 0), sink, ledgers,
                 topicIds, Threads.PLATFORM, world.ticker(), InstantSource.fixed(Instant.EPOCH), random,
                 Failpoints.NONE, pauses);

@@ -8,6 +8,7 @@ import io.millrace.ingest.source.Departure;
 import io.millrace.ingest.source.RecordSource;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -318,7 +319,12 @@ public final class SimulatedRecordSource implements RecordSource {
     }
 
     @Override
-    public OptionalLong lag(TopicPartition partition) {
+    public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, Instant time, Duration timeout) {
+throw new UnsupportedOperationException("the simulated brokers have no time index");
+}
+
+@Override
+public OptionalLong lag(TopicPartition partition) {
         synchronized (kafka) {
             return fetcher.lag(partition);
         }
