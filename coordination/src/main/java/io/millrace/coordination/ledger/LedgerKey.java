@@ -43,11 +43,11 @@ public record LedgerKey(String cluster, String group, String topic, int topicPar
     /** The znode of the topic in its group. */
     String parentPath() {
         return groupPath(cluster, group) + "/" + ZnodeName.escape(topic);
-}
+    }
 
-static String groupPath(String cluster, String group) {
-return (cluster.isEmpty() ? ROOT : CLUSTERS + "/" + ZnodeName.escape(cluster)) + "/" + ZnodeName.escape(group);
-}
+    static String groupPath(String cluster, String group) {
+        return (cluster.isEmpty() ? ROOT : CLUSTERS + "/" + ZnodeName.escape(cluster)) + "/" + ZnodeName.escape(group);
+    }
 
     static String topicPath(String group, String topic) {
         return ROOT + below(group, topic);

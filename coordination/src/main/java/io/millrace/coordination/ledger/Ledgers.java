@@ -79,30 +79,33 @@ public final class Ledgers {
     }
 
     /** Those of the ledgers that exist, in the order given. */
-public Map<LedgerKey, LedgerState> readAll(List<LedgerKey> keys) {
- List<Optional<Znode>> found = keys.isEmpty() ? List.of() : znodes.readAll(keys.stream().map(LedgerKey::path).toList());
- Map<LedgerKey, LedgerState> out = new LinkedHashMap<>();
- for (int i = 0; i < keys.size(); i++) {
-  LedgerKey key = keys.get(i);
-  found.get(i).ifPresent(znode -> out.put(key, LedgerState.decode(znode.text(), key.path())));
- }
- return out;
-}
+    public Map<LedgerKey, LedgerState> readAll(List<LedgerKey> keys) {
+        List<Optional<Znode>> found = keys.isEmpty() ? List.of()
+                : znodes.readAll(keys.stream().map(LedgerKey::path).toList());
+        Map<LedgerKey, LedgerState> out = new LinkedHashMap<>();
+        for (int i = 0; i < keys.size(); i++) {
+            LedgerKey key = keys.get(i);
+            found.get(i).ifPresent(znode -> out.put(key, LedgerState.decode(znode.text(), key.path())));
+        }
+        return out;
+    }
 
     /** The ledgers of a group in all Kafka clusters, by cluster, topic and topic partition. */
-public Map<LedgerKey, LedgerState> readGroup(String group, Predicate<String> isWantedTopic) {
- List<LedgerKey> keys = new ArrayList<>();
- for (String cluster : Stream.concat(Stream.of(""), namesBelow(LedgerKey.CLUSTERS)).toList()) {
-  for (String topic : namesBelow(LedgerKey.groupPath(cluster, group)).filter(isWantedTopic).toList()) {
-   namesBelow(new LedgerKey(cluster, group, topic, 0).parentPath()).map(Integer::valueOf).sorted().forEach(partition -> keys.add(new LedgerKey(cluster, group, topic, partition)));
-  }
- }
- return readAll(keys);
-}
+    public Map<LedgerKey, LedgerState> readGroup(String group, Predicate<String> isWantedTopic) {
+        List<LedgerKey> keys = new ArrayList<>();
+        for (String cluster : Stream.concat(Stream.of(""), namesBelow(LedgerKey.CLUSTERS)).toList()) {
+            for (String topic : namesBelow(LedgerKey.groupPath(cluster, group)).filter(isWantedTopic).toList()) {
+                namesBelow(new LedgerKey(cluster, group, topic, 0).parentPath()).map(Integer::valueOf)
+                        .sorted()
+                        .forEach(partition -> keys.add(new LedgerKey(cluster, group, topic, partition)));
+            }
+        }
+        return readAll(keys);
+    }
 
-private Stream<String> namesBelow(String path) {
- return znodes.children(path).stream().map(ZnodeName::unescape).sorted();
-}
+    private Stream<String> namesBelow(String path) {
+        return znodes.children(path).stream().map(ZnodeName::unescape).sorted();
+    }
 
     /** The topics that a group has ledgers for. */
     public List<String> topics(String group) {
@@ -218,36 +221,42 @@ private Stream<String> namesBelow(String path) {
      * @throws RetriableException      not done within the timeout
      * @throws UnknownOutcomeException perhaps done
      */
-public Optional<LedgerState> move(LedgerKey key, Function<Optional<LedgerState>, LedgerState> change, Predicate<LedgerState> isMoved) {
- String watched = LedgerKey.groupPath("", key.group());
- List<LedgerState> tried = new ArrayList<>();
- return Retry.every(PAUSE).call(Deadline.after(ticker, timeout), List.of(ZnodeConflictException.class, UnknownOutcomeException.class, RetriableException.class), () -> {
-  Optional<Versioned<LedgerState>> found = read(key);
-  Optional<LedgerState> before = found.map(Versioned::value);
-  if (before.filter(isMoved).isPresent()) {
-   return tried.reversed().stream().findFirst();
-  }
-  before.ifPresent(tried::add);
-  if (found.isEmpty() || !key.equals(key.shared())) {
-   znodes.ensurePath(key.parentPath());
-   znodes.ensurePath(watched);
-  }
-  String next = change.apply(before).encode();
-  List<String> _ = znodes.multi(List.of(found.isPresent() ? new ZnodeOp.SetData(key.path(), next, found.get().version()) : new ZnodeOp.Create(key.path(), next, CreateMode.PERSISTENT),
-    new ZnodeOp.SetData(watched, "", Znodes.ANY_VERSION)));
-  return before;
- }, notInTime("the move of ledger " + key + " was not confirmed"));
-}
+    public Optional<LedgerState> move(LedgerKey key, Function<Optional<LedgerState>, LedgerState> change,
+            Predicate<LedgerState> isMoved) {
+        String watched = LedgerKey.groupPath("", key.group());
+        List<LedgerState> tried = new ArrayList<>();
+        return Retry.every(PAUSE)
+                .call(Deadline.after(ticker, timeout),
+                        List.of(ZnodeConflictException.class, UnknownOutcomeException.class, RetriableException.class),
+                        () -> {
+                            Optional<Versioned<LedgerState>> found = read(key);
+                            Optional<LedgerState> before = found.map(Versioned::value);
+                            if (before.filter(isMoved).isPresent()) {
+                                return tried.reversed().stream().findFirst();
+                            }
+                            before.ifPresent(tried::add);
+                            if (found.isEmpty() || !key.equals(key.shared())) {
+                                znodes.ensurePath(key.parentPath());
+                                znodes.ensurePath(watched);
+                            }
+                            String next = change.apply(before).encode();
+                            List<String> _ = znodes.multi(List.of(
+                                    found.isPresent() ? new ZnodeOp.SetData(key.path(), next, found.get().version())
+                                            : new ZnodeOp.Create(key.path(), next, CreateMode.PERSISTENT),
+                                    new ZnodeOp.SetData(watched, "", Znodes.ANY_VERSION)));
+                            return before;
+                        }, notInTime("the move of ledger " + key + " was not confirmed"));
+    }
 
     /** Calls back after a {@link #move} in the group, by the rules of {@link Znodes#watch}. Commits do not call back. */
-public Watch watchMoves(String group, Runnable onChange) {
- return znodes.watch(LedgerKey.groupPath("", group), onChange);
-}
+    public Watch watchMoves(String group, Runnable onChange) {
+        return znodes.watch(LedgerKey.groupPath("", group), onChange);
+    }
 
     /** Nodes whose consumers do not watch for moves. */
-public List<NodeBehind> nodesThatMissMoves() {
- return level.behind(FormatLevel.FOURTH);
-}
+    public List<NodeBehind> nodesThatMissMoves() {
+        return level.behind(FormatLevel.FOURTH);
+    }
 
     /** A token for a write. */
     public String newToken() {

@@ -93,7 +93,7 @@ final class Acquisition {
 
     private void acquire(OwnedPartition partition, String cluster, String topicId,
             @Nullable OffsetAndMetadata ofGroup) {
-TopicPartition tp = partition.topicPartition();
+        TopicPartition tp = partition.topicPartition();
         LedgerState found = setup.ledgers().read(partition.key()).map(Versioned::value).orElse(null);
         if (found != null && LostTopicId.isLost(found)) {
             found = identity.restore(partition, take(partition, topicId, 0)).value();
@@ -106,17 +106,17 @@ TopicPartition tp = partition.topicPartition();
             found = clusterLedger.create(partition.key(), topicId, () -> firstOffset(tp, ofGroup)).orElse(null);
         }
         OffsetAndMetadata committed = ofGroup;
-if (found != null && TableSeek.isWaiting(found)) {
-// The seek wins over the group's offset. Once the ledger is taken, a foreign offset would look like a reset.
-committed = new OffsetAndMetadata(found.nextOffset(), StartPosition.metadata(found.epoch()));
-source.commitSync(Map.of(tp, committed), setup.tuning().brokerTimeout());
-}
-Versioned<LedgerState> held;
-switch (StartPosition.decide(found, committed, topicId)) {
+        if (found != null && TableSeek.isWaiting(found)) {
+            // The seek wins over the group's offset. Once the ledger is taken, a foreign offset would look like a reset.
+            committed = new OffsetAndMetadata(found.nextOffset(), StartPosition.metadata(found.epoch()));
+            source.commitSync(Map.of(tp, committed), setup.tuning().brokerTimeout());
+        }
+        Versioned<LedgerState> held;
+        switch (StartPosition.decide(found, committed, topicId)) {
             case StartPosition.Ledger start -> held = take(partition, topicId, start.offset());
             case StartPosition.Group start -> held = take(partition, topicId, start.offset());
             case StartPosition.ByPolicy none -> {
-if (!setup.positions().canStart()) {
+                if (!setup.positions().canStart()) {
                     lost(partition,
                             "the group has no committed offset and auto_offset_reset does not allow choosing one");
                     return;
@@ -207,7 +207,8 @@ if (!setup.positions().canStart()) {
         }
         requireStill(partition.topicPartition().topic(), topicId);
         long next = clusterLedger.countedInShared(partition.key(), topicId)
-                .orElseGet(() -> setup.positions().offsetInRecreatedTopic(source, partition.topicPartition(), setup.tuning().brokerTimeout()));
+                .orElseGet(() -> setup.positions()
+                        .offsetInRecreatedTopic(source, partition.topicPartition(), setup.tuning().brokerTimeout()));
         String why = new TopicChange(state.topicId(), state.nextOffset(), topicId, cluster).reason();
         log.record(partition.key() + ": " + why);
         return setup.ledgers()

@@ -145,7 +145,8 @@ final class Assignment {
         if (isAsked && log.isPresent() && p.heldLedger().value().nextOffset() >= log.get().endOffsetExclusive()) {
             p.committedUntil(nowMs);
         }
-        return new ConsumerStatus.Standing(log, p.ledger().map(held -> held.value().nextOffset()).orElse(-1L), p.upToDateMs(), retentionMs,
+        return new ConsumerStatus.Standing(log, p.ledger().map(held -> held.value().nextOffset()).orElse(-1L),
+                p.upToDateMs(), retentionMs,
                 p.ledger().map(held -> held.value().counters()).orElse(Counters.ZERO));
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.ingest.consume;
 
-
 /** What an operator tells the consumers of a table on one node. They stay in their group. */
 public enum ConsumerCommand {
     /** Drop the open block, and read no more. */

@@ -43,7 +43,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     private final Acquisition acquisition;
     private final BlockFiller filler;
     private final Steering steering;
-private final StateDisplay display;
+    private final StateDisplay display;
     private final Retry blockBackoff;
     private long backOffUntilNs;
     private boolean backingOff;
@@ -62,13 +62,13 @@ private final StateDisplay display;
         this.acquisition = new Acquisition(setup, source, assignment, log, identity, owner);
         this.filler = new BlockFiller(setup, assignment, log);
         this.steering = new Steering(setup, assignment, acquisition, filler, log, seeks);
-this.display = new StateDisplay(setup, source, assignment, topicWatch, log);
+        this.display = new StateDisplay(setup, source, assignment, topicWatch, log);
         this.blockBackoff = setup.newBackoff();
     }
 
     void start() {
         steering.start();
-source.subscribe(setup.topics(), this);
+        source.subscribe(setup.topics(), this);
     }
 
     /**
@@ -120,11 +120,11 @@ source.subscribe(setup.topics(), this);
             topicWatch.takeRecreated(assignment, identity).forEach(this::recreated);
         }
         topicWatch.look(assignment);
-List<TopicPartition> moved = steering.findMoved(nowNs);
-if (!moved.isEmpty()) { // as if they were lost and assigned again
-forget(moved);
-assignment.add(moved);
-}
+        List<TopicPartition> moved = steering.findMoved(nowNs);
+        if (!moved.isEmpty()) { // as if they were lost and assigned again
+            forget(moved);
+            assignment.add(moved);
+        }
         if (backingOff && nowNs - backOffUntilNs >= 0) {
             backingOff = false;
         }
@@ -147,7 +147,7 @@ assignment.add(moved);
         }
         acquisition.resolveGaps(nowNs);
         steering.follow(pipeline.unsettled().isPresent());
-}
+    }
 
     /** Hands the open block over if it is to be cut. True if something was handed over. */
     private boolean handOver(long nowNs) {
@@ -159,7 +159,7 @@ assignment.add(moved);
         if (!open.hasProgress()) {
             if (open.isDue(nowNs)) {
                 filler.renewEmpty();
-steering.blockEnded();
+                steering.blockEnded();
             }
             return false;
         }
@@ -176,7 +176,7 @@ steering.blockEnded();
         }
         setup.failpoints().reach(ConsumerFailpoints.BEFORE_HAND_OVER);
         pipeline.submit(filler.cut()); // step 5
-steering.blockEnded();
+        steering.blockEnded();
         return true;
     }
 
@@ -378,7 +378,7 @@ steering.blockEnded();
             flush(deadlineNs);
         } finally {
             isClosing = true;
-steering.close();
+            steering.close();
             long leftNs = Math.max(Duration.ofMillis(500).toNanos(), deadlineNs - setup.ticker().nanoTime());
             source.close(Duration.ofNanos(leftNs), departure);
             log.show(List.of());

@@ -23,11 +23,12 @@ public record ConsumerStatus(String database, String table, int index, String co
     public ConsumerStatus {
         assignments = List.copyOf(assignments);
         exceptions = List.copyOf(exceptions);
-}
+    }
 
-ConsumerStatus withAssignments(List<Assignment> others) {
-return new ConsumerStatus(database, table, index, consumerId, state, stateReason, others, exceptions, lastPollTime, lastCommitTime, lastRebalanceTime, lastUsed, counts);
-}
+    ConsumerStatus withAssignments(List<Assignment> others) {
+        return new ConsumerStatus(database, table, index, consumerId, state, stateReason, others, exceptions,
+                lastPollTime, lastCommitTime, lastRebalanceTime, lastUsed, counts);
+    }
 
     /**
      * A topic partition.
@@ -57,22 +58,27 @@ return new ConsumerStatus(database, table, index, consumerId, state, stateReason
      * @param retentionMs for how long the topic keeps a message; empty if for ever, or not known
      * @param counters    what became of the messages before, on whichever node
      */
-    public record Standing(Optional<LogBounds> log, long doneOffset, long upToDateMs, OptionalLong retentionMs, Counters counters) {
-        public static final Standing UNKNOWN = new Standing(Optional.empty(), -1, -1, OptionalLong.empty(), Counters.ZERO);
+    public record Standing(Optional<LogBounds> log, long doneOffset, long upToDateMs, OptionalLong retentionMs,
+            Counters counters) {
+        public static final Standing UNKNOWN = new Standing(Optional.empty(), -1, -1, OptionalLong.empty(),
+                Counters.ZERO);
 
         /** Offsets that wait to be committed. Those that retention has deleted do not count. */
-public Optional<Long> lagMessages() {
-return log.filter(_ -> doneOffset >= 0).map(bounds -> Math.max(0, bounds.endOffsetExclusive() - Math.max(doneOffset, bounds.startOffset())));
-}
+        public Optional<Long> lagMessages() {
+            return log.filter(_ -> doneOffset >= 0)
+                    .map(bounds -> Math.max(0,
+                            bounds.endOffsetExclusive() - Math.max(doneOffset, bounds.startOffset())));
+        }
 
-public Optional<Double> lagSeconds(long nowMs) {
-return upToDateMs < 0 ? Optional.empty() : Optional.of(Math.max(0, nowMs - upToDateMs) / 1000.0);
-}
+        public Optional<Double> lagSeconds(long nowMs) {
+            return upToDateMs < 0 ? Optional.empty() : Optional.of(Math.max(0, nowMs - upToDateMs) / 1000.0);
+        }
 
         /** Negative when the brokers may delete an unread message at any moment. */
-public Optional<Double> retentionLeftSeconds(long nowMs) {
-return retentionMs.isEmpty() ? Optional.empty() : lagSeconds(nowMs).map(lag -> retentionMs.getAsLong() / 1000.0 - lag);
-}
+        public Optional<Double> retentionLeftSeconds(long nowMs) {
+            return retentionMs.isEmpty() ? Optional.empty()
+                    : lagSeconds(nowMs).map(lag -> retentionMs.getAsLong() / 1000.0 - lag);
+        }
     }
 
     /** An exception and when it happened. */

@@ -36,14 +36,14 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class KafkaTableConsumer implements AutoCloseable {
     private static final Duration LAG_INTERVAL = Duration.ofSeconds(5);
-private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
     private final ConsumerSetup setup;
     private final RecordSources connection;
     private final SeekRequests seeks = new SeekRequests();
     private final List<Slot> slots = new ArrayList<>();
     private final Bell watchStop;
-private final Optional<LagWatch> lag;
+    private final Optional<LagWatch> lag;
     private boolean isStarted;
     private volatile boolean isStopped;
 
@@ -118,7 +118,8 @@ private final Optional<LagWatch> lag;
                 settings.errorMode(), settings.skipBrokenMessages(),
                 new BlockLimits(settings.maxBlockRows(), environment.tuning().maxBlockBytes(),
                         settings.flushInterval()),
-                settings.pollTimeout(), settings.reschedule(), PositionPolicy.of(resetPolicy, settings.positions()), environment.tuning(), decoders,
+                settings.pollTimeout(), settings.reschedule(), PositionPolicy.of(resetPolicy, settings.positions()),
+                environment.tuning(), decoders,
                 sink,
                 environment.ledgers(), topicIds, environment.threads(), environment.ticker(), environment.clock(),
                 environment.random(),
@@ -129,8 +130,10 @@ private final Optional<LagWatch> lag;
                     environment.clock(), meters);
             slots.add(new Slot(log, i, new ConsumerThread(setup, connection, log, seeks, i, 0)));
         }
-        this.lag = connection.newProbe().map(probe -> new LagWatch(probe, topicIds, environment.clock(), settings.flushInterval().plus(LAG_INTERVAL.multipliedBy(2))));
-this.watchStop = environment.threads().newBell();
+        this.lag = connection.newProbe()
+                .map(probe -> new LagWatch(probe, topicIds, environment.clock(),
+                        settings.flushInterval().plus(LAG_INTERVAL.multipliedBy(2))));
+        this.watchStop = environment.threads().newBell();
     }
 
     static Supplier<RecordDecoder> decoders(Schema schema, KafkaTableSettings settings, FormatSettings base) {
@@ -152,30 +155,31 @@ this.watchStop = environment.threads().newBell();
     }
 
     private void watch() {
-        Duration interval = Duration.ofMillis(Math.clamp(setup.tuning().hangTimeout().toMillis() / 4, 10, LAG_INTERVAL.toMillis()));
+        Duration interval = Duration
+                .ofMillis(Math.clamp(setup.tuning().hangTimeout().toMillis() / 4, 10, LAG_INTERVAL.toMillis()));
         try {
             while (!isStopped) {
                 watchStop.awaitBeyond(0, interval);
                 replaceHanging();
-if (!isStopped) {
-lag.ifPresent(this::measureLag);
-}
-}
-} catch (InterruptedException e) {
-Thread.currentThread().interrupt();
-} finally {
-lag.ifPresent(LagWatch::close);
-}
-}
+                if (!isStopped) {
+                    lag.ifPresent(this::measureLag);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            lag.ifPresent(LagWatch::close);
+        }
+    }
 
-private void measureLag(LagWatch watch) {
-try {
-watch.look(slots.stream().map(slot -> slot.log.status()).toList());
-} catch (RuntimeException e) {
-// One text, so that it does not push the cause of an outage out of the list.
-slots.getFirst().log.record("the lag cannot be measured: " + e.getClass().getSimpleName());
-}
-}
+    private void measureLag(LagWatch watch) {
+        try {
+            watch.look(slots.stream().map(slot -> slot.log.status()).toList());
+        } catch (RuntimeException e) {
+            // One text, so that it does not push the cause of an outage out of the list.
+            slots.getFirst().log.record("the lag cannot be measured: " + e.getClass().getSimpleName());
+        }
+    }
 
     private synchronized void replaceHanging() {
         for (Slot slot : slots) {
@@ -193,18 +197,21 @@ slots.getFirst().log.record("the lag cannot be measured: " + e.getClass().getSim
 
     /** One entry per consumer, in order. Never waits for anyone. */
     public List<ConsumerStatus> status() {
-        return slots.stream().map(slot -> slot.log.status()).map(status -> lag.map(watch -> watch.complete(status)).orElse(status)).toList();
-}
+        return slots.stream()
+                .map(slot -> slot.log.status())
+                .map(status -> lag.map(watch -> watch.complete(status)).orElse(status))
+                .toList();
+    }
 
     /** Returns at once; each consumer follows after its present poll. */
-public void give(ConsumerCommand command) {
-setup.pauses().give(command);
-}
+    public void give(ConsumerCommand command) {
+        setup.pauses().give(command);
+    }
 
     /** Whether a block may still be committed after STOP or PAUSE. */
-public boolean isHalting() {
-return setup.pauses().isHalting();
-}
+    public boolean isHalting() {
+        return setup.pauses().isHalting();
+    }
 
     /** Stops fetching; what was read is still committed. The membership stays. */
     public void pause() {

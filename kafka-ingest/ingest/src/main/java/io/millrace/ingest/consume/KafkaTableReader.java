@@ -164,9 +164,12 @@ public final class KafkaTableReader implements AutoCloseable {
         ends.putAll(client.endOffsets(partitions, timeout));
         Map<TopicPartition, OffsetAndMetadata> committed = settings.group().isEmpty() ? Map.of()
                 : client.committed(Set.copyOf(partitions), timeout);
-        Map<TopicPartition, Long> byTime = settings.positions().startTime().map(time -> KafkaLogProbe.offsetsAt(client, partitions, time, timeout)).orElse(Map.of());
-for (TopicPartition partition : partitions) {
-long begin = begins.getOrDefault(partition, 0L);
+        Map<TopicPartition, Long> byTime = settings.positions()
+                .startTime()
+                .map(time -> KafkaLogProbe.offsetsAt(client, partitions, time, timeout))
+                .orElse(Map.of());
+        for (TopicPartition partition : partitions) {
+            long begin = begins.getOrDefault(partition, 0L);
             long end = ends.getOrDefault(partition, begin);
             long from = byTime.getOrDefault(partition, config.autoOffsetReset().equals("latest") ? end : begin);
             OffsetAndMetadata told = committed.get(partition);

@@ -33,7 +33,8 @@ final class LagWatch implements AutoCloseable {
     /** Changes all the time while a consumer works, even if the topic is idle. */
     private record Progress(TopicPartition partition, long epoch, long committedOffset, long upToDateMs) {
         static Progress of(ConsumerStatus.Assignment shown) {
-            return new Progress(new TopicPartition(shown.topic(), shown.topicPartition()), shown.epoch(), shown.committedOffset().orElse(-1), shown.standing().upToDateMs());
+            return new Progress(new TopicPartition(shown.topic(), shown.topicPartition()), shown.epoch(),
+                    shown.committedOffset().orElse(-1), shown.standing().upToDateMs());
         }
     }
 
@@ -89,7 +90,8 @@ final class LagWatch implements AutoCloseable {
                 Progress progress = Progress.of(shown);
                 long sinceMs = unchangedSinceMs.getOrDefault(progress, nowMs);
                 since.put(progress, sinceMs);
-                boolean waits = shown.isPaused() || shown.phase() != PartitionPhase.RUNNING || nowMs - sinceMs > patience.toMillis();
+                boolean waits = shown.isPaused() || shown.phase() != PartitionPhase.RUNNING
+                        || nowMs - sinceMs > patience.toMillis();
                 if (waits && shown.committedOffset().isPresent()) {
                     still.add(progress);
                 }
@@ -106,7 +108,9 @@ final class LagWatch implements AutoCloseable {
         if (before != null && before.first().offset() >= log.startOffset()) {
             return new Measured(log, before.first(), before.isMessage(), retentionMs);
         }
-        return new Measured(log, new LogProbe.First(Math.max(progress.committedOffset(), log.startOffset()), progress.upToDateMs()), false, retentionMs);
+        return new Measured(log,
+                new LogProbe.First(Math.max(progress.committedOffset(), log.startOffset()), progress.upToDateMs()),
+                false, retentionMs);
     }
 
     private static Measured withFirst(Measured known, LogProbe.@Nullable First fetched, long nowMs) {
@@ -127,7 +131,8 @@ final class LagWatch implements AutoCloseable {
 
     /** Replaces what the consumer last knew by what was measured since. Any thread. */
     ConsumerStatus complete(ConsumerStatus consumer) {
-        return measured.isEmpty() ? consumer : consumer.withAssignments(consumer.assignments().stream().map(this::completePartition).toList());
+        return measured.isEmpty() ? consumer
+                : consumer.withAssignments(consumer.assignments().stream().map(this::completePartition).toList());
     }
 
     private ConsumerStatus.Assignment completePartition(ConsumerStatus.Assignment shown) {
@@ -135,9 +140,12 @@ final class LagWatch implements AutoCloseable {
         if (found == null) {
             return shown;
         }
-        return new ConsumerStatus.Assignment(shown.topic(), shown.topicPartition(), shown.phase(), shown.isPaused(), shown.nextOffset(), shown.committedOffset(),
-            OptionalLong.of(Math.max(0, found.log().endOffsetExclusive() - shown.nextOffset())), shown.epoch(), shown.ledger(),
-            new ConsumerStatus.Standing(Optional.of(found.log()), found.first().offset(), found.first().timestampMs(), found.retentionMs(), shown.standing().counters()));
+        return new ConsumerStatus.Assignment(shown.topic(), shown.topicPartition(), shown.phase(), shown.isPaused(),
+                shown.nextOffset(), shown.committedOffset(),
+                OptionalLong.of(Math.max(0, found.log().endOffsetExclusive() - shown.nextOffset())), shown.epoch(),
+                shown.ledger(),
+                new ConsumerStatus.Standing(Optional.of(found.log()), found.first().offset(),
+                        found.first().timestampMs(), found.retentionMs(), shown.standing().counters()));
     }
 
     @Override

@@ -33,6 +33,7 @@ final class OwnedPartition {
     private int readLeaderEpoch = -1;
     /** End of the block in flight here, or the ledger's next offset: where the open block begins. */
     private long dispatchedOffset;
+    private int dispatchedLeaderEpoch = -1;
     /** When to leave a waiting phase. */
     private long wakeAtNs;
     /** Where the broker's log was found to differ from what we read; -1 if it was not. */
@@ -154,10 +155,11 @@ final class OwnedPartition {
         this.ledger = state;
         this.readOffset = state.value().nextOffset();
         this.upToDateMs = -1;
-this.readMs = -1;
-this.dispatchedMs = -1;
-this.dispatchedOffset = readOffset;
-this.readLeaderEpoch = state.value().leaderEpoch();
+        this.readMs = -1;
+        this.dispatchedMs = -1;
+        this.dispatchedOffset = readOffset;
+        this.readLeaderEpoch = state.value().leaderEpoch();
+        this.dispatchedLeaderEpoch = readLeaderEpoch;
     }
 
     /** A write of ours to the ledger succeeded. */
@@ -196,6 +198,7 @@ this.readLeaderEpoch = state.value().leaderEpoch();
     /** The open block has been handed over. */
     void dispatched() {
         this.dispatchedOffset = readOffset;
+        this.dispatchedLeaderEpoch = readLeaderEpoch;
         this.dispatchedMs = readMs;
     }
 
@@ -203,9 +206,10 @@ this.readLeaderEpoch = state.value().leaderEpoch();
     void rewind(boolean alsoInFlight) {
         if (alsoInFlight) {
             dispatchedOffset = heldLedger().value().nextOffset();
+            dispatchedLeaderEpoch = heldLedger().value().leaderEpoch();
         }
         readOffset = dispatchedOffset;
-        readLeaderEpoch = heldLedger().value().leaderEpoch();
+        readLeaderEpoch = dispatchedLeaderEpoch;
     }
 
     /** Where the client must stand to deliver {@link #readOffset()} next. */

@@ -8,7 +8,7 @@ import org.apache.kafka.common.TopicPartition;
 final class PauseSwitch {
     private final Set<TopicPartition> partitions = ConcurrentHashMap.newKeySet();
     private final Set<Steering> consumers = ConcurrentHashMap.newKeySet();
-private volatile Commands commands = new Commands(0, 0, false, false);
+    private volatile Commands commands = new Commands(0, 0, false, false);
 
     /**
      * The commands so far, numbered from 1.
@@ -16,41 +16,41 @@ private volatile Commands commands = new Commands(0, 0, false, false);
      * @param lastDrop  the last one that drops the open block
      * @param isRefresh whether the last one is REFRESH
      */
-record Commands(long count, long lastDrop, boolean isHalted, boolean isRefresh) {}
+    record Commands(long count, long lastDrop, boolean isHalted, boolean isRefresh) {}
 
-synchronized void give(ConsumerCommand command) {
-Commands old = commands;
-long number = old.count() + 1;
-commands = switch (command) {
-case STOP -> new Commands(number, number, true, false);
-case PAUSE -> new Commands(number, old.lastDrop(), true, false);
-case START -> new Commands(number, old.lastDrop(), false, false);
-case CANCEL -> new Commands(number, number, old.isHalted(), false);
-case REFRESH -> new Commands(number, old.lastDrop(), old.isHalted(), true);
-};
-}
+    synchronized void give(ConsumerCommand command) {
+        Commands old = commands;
+        long number = old.count() + 1;
+        commands = switch (command) {
+            case STOP -> new Commands(number, number, true, false);
+            case PAUSE -> new Commands(number, old.lastDrop(), true, false);
+            case START -> new Commands(number, old.lastDrop(), false, false);
+            case CANCEL -> new Commands(number, number, old.isHalted(), false);
+            case REFRESH -> new Commands(number, old.lastDrop(), old.isHalted(), true);
+        };
+    }
 
-Commands commands() {
-return commands;
-}
+    Commands commands() {
+        return commands;
+    }
 
-void add(Steering consumer) {
-consumers.add(consumer);
-}
+    void add(Steering consumer) {
+        consumers.add(consumer);
+    }
 
-void remove(Steering consumer) {
-consumers.remove(consumer);
-}
+    void remove(Steering consumer) {
+        consumers.remove(consumer);
+    }
 
     /** Whether a consumer may still commit although the table is halted. */
-boolean isHalting() {
-Commands now = commands;
-return now.isHalted() && !consumers.stream().allMatch(consumer -> consumer.isQuietSince(now.count()));
-}
+    boolean isHalting() {
+        Commands now = commands;
+        return now.isHalted() && !consumers.stream().allMatch(consumer -> consumer.isQuietSince(now.count()));
+    }
 
-void pauseAll(boolean isPaused) {
-give(isPaused ? ConsumerCommand.PAUSE : ConsumerCommand.START);
-}
+    void pauseAll(boolean isPaused) {
+        give(isPaused ? ConsumerCommand.PAUSE : ConsumerCommand.START);
+    }
 
     void pause(TopicPartition partition, boolean isPaused) {
         if (isPaused) {
@@ -66,10 +66,10 @@ give(isPaused ? ConsumerCommand.PAUSE : ConsumerCommand.START);
 
     boolean isPaused(TopicPartition partition) {
         return isEverythingPaused() || isPausedAlone(partition);
-}
+    }
 
-boolean isPausedAlone(TopicPartition partition) {
-return partitions.contains(partition);
+    boolean isPausedAlone(TopicPartition partition) {
+        return partitions.contains(partition);
     }
 
     void copyFrom(PauseSwitch other) {

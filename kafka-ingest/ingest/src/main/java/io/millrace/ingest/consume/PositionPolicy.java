@@ -21,7 +21,8 @@ import org.apache.kafka.common.TopicPartition;
 record PositionPolicy(ResetPolicy atStart, Optional<Instant> startTime, ResetPolicy atGap, String gapSetting) {
     static PositionPolicy of(ResetPolicy reset, PositionSettings table) {
         return table.gapPolicy().isEmpty() ? new PositionPolicy(reset, table.startTime(), reset, "auto_offset_reset")
-            : new PositionPolicy(reset, table.startTime(), ResetPolicy.named(table.gapPolicy()), "kafka_gap_policy");
+                : new PositionPolicy(reset, table.startTime(), ResetPolicy.named(table.gapPolicy()),
+                        "kafka_gap_policy");
     }
 
     boolean canStart() {
@@ -30,7 +31,7 @@ record PositionPolicy(ResetPolicy atStart, Optional<Instant> startTime, ResetPol
 
     long startOffset(RecordSource source, TopicPartition partition, Duration timeout) {
         return startTime.isPresent() ? offset(source.offsetsAt(List.of(partition), startTime.get(), timeout), partition)
-            : edge(atStart, source, partition, timeout);
+                : edge(atStart, source, partition, timeout);
     }
 
     long offsetInRecreatedTopic(RecordSource source, TopicPartition partition, Duration timeout) {
@@ -38,7 +39,8 @@ record PositionPolicy(ResetPolicy atStart, Optional<Instant> startTime, ResetPol
     }
 
     private static long edge(ResetPolicy policy, RecordSource source, TopicPartition partition, Duration timeout) {
-        return offset(policy == ResetPolicy.LATEST ? source.endOffsets(List.of(partition), timeout) : source.beginningOffsets(List.of(partition), timeout), partition);
+        return offset(policy == ResetPolicy.LATEST ? source.endOffsets(List.of(partition), timeout)
+                : source.beginningOffsets(List.of(partition), timeout), partition);
     }
 
     private static long offset(Map<TopicPartition, Long> answer, TopicPartition partition) {

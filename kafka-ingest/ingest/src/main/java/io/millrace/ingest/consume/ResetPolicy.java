@@ -6,12 +6,12 @@ public enum ResetPolicy {
     /** Stand still and say so. */
     FAIL;
 
-static ResetPolicy named(String name) {
-return switch (name) {
-case "earliest" -> EARLIEST;
-case "latest" -> LATEST;
-case "none" -> FAIL;
-default -> throw new IllegalArgumentException(name);
-};
-}
+    static ResetPolicy named(String name) {
+        return switch (name) {
+            case "earliest" -> EARLIEST;
+            case "latest" -> LATEST;
+            case "none" -> FAIL;
+            default -> throw new IllegalArgumentException(name);
+        };
+    }
 }

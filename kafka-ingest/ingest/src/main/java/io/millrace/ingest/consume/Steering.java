@@ -36,7 +36,8 @@ final class Steering implements AutoCloseable {
     /** The last command after which nothing was left to commit. */
     private volatile long quietAt;
 
-    Steering(ConsumerSetup setup, Assignment assignment, Acquisition acquisition, BlockFiller filler, ConsumerLog log, SeekRequests seeks) {
+    Steering(ConsumerSetup setup, Assignment assignment, Acquisition acquisition, BlockFiller filler, ConsumerLog log,
+            SeekRequests seeks) {
         this.setup = setup;
         this.assignment = assignment;
         this.acquisition = acquisition;
@@ -123,11 +124,19 @@ final class Steering implements AutoCloseable {
             return List.of();
         }
         nextLookNs = setup.inNs(LOOK_ANYWAY);
-        List<OwnedPartition> held = assignment.all().stream().filter(each -> each.phase() != PartitionPhase.ACQUIRING).toList();
+        List<OwnedPartition> held = assignment.all()
+                .stream()
+                .filter(each -> each.phase() != PartitionPhase.ACQUIRING)
+                .toList();
         try {
-            Map<LedgerKey, LedgerState> ledgers = setup.ledgers().readAll(held.stream().map(OwnedPartition::key).toList());
-            return held.stream().filter(each -> Optional.ofNullable(ledgers.get(each.key())).filter(TableSeek::isWaiting).isPresent())
-                .map(OwnedPartition::topicPartition).toList();
+            Map<LedgerKey, LedgerState> ledgers = setup.ledgers()
+                    .readAll(held.stream().map(OwnedPartition::key).toList());
+            return held.stream()
+                    .filter(each -> Optional.ofNullable(ledgers.get(each.key()))
+                            .filter(TableSeek::isWaiting)
+                            .isPresent())
+                    .map(OwnedPartition::topicPartition)
+                    .toList();
         } catch (RetriableException | CorruptionException e) {
             log.failed("cannot check the ledgers for seeks", e);
             return List.of();

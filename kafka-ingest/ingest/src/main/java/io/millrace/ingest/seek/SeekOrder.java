@@ -12,6 +12,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public record SeekOrder(Optional<String> topic, OptionalInt topicPartition, SeekTarget target) {
     boolean covers(TopicPartition partition) {
-        return topic.orElse(partition.topic()).equals(partition.topic()) && topicPartition.orElse(partition.partition()) == partition.partition();
+        return topic.orElse(partition.topic()).equals(partition.topic())
+                && topicPartition.orElse(partition.partition()) == partition.partition();
     }
 }

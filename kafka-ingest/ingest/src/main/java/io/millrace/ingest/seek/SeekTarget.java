@@ -5,7 +5,9 @@ import java.time.Instant;
 /** Where a seek leads. */
 public sealed interface SeekTarget {
     /** An end of what the brokers have. */
-    enum Edge implements SeekTarget { EARLIEST, LATEST }
+    enum Edge implements SeekTarget {
+        EARLIEST, LATEST
+    }
 
     /** The next offset to read. */
     record At(long offset) implements SeekTarget {}

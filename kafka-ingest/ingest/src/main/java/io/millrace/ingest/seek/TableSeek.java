@@ -72,17 +72,19 @@ public final class TableSeek {
             }
             return moved;
         } catch (KafkaException e) {
-            throw new UserException(ErrorCode.NETWORK_ERROR, "The seek failed because Kafka cannot be read: " + e.getMessage() + done(moved), e);
+            throw new UserException(ErrorCode.NETWORK_ERROR,
+                    "The seek failed because Kafka cannot be read: " + e.getMessage() + done(moved), e);
         } catch (RetriableException | ConflictException e) {
             throw new UserException(ErrorCode.KEEPER_EXCEPTION, "The seek failed: " + e.getMessage() + done(moved), e);
         } catch (UnknownOutcomeException e) {
             throw new UserException(ErrorCode.KEEPER_EXCEPTION, "The outcome of the seek is unknown: " + e.getMessage()
-                + ". Check system.kafka_ledger before you repeat it", e);
+                    + ". Check system.kafka_ledger before you repeat it", e);
         }
     }
 
     private static String done(List<Moved> moved) {
-        return moved.isEmpty() ? ". Nothing was moved" : ". Already moved: " + moved.stream().map(each -> each.topic() + "-" + each.topicPartition()).toList();
+        return moved.isEmpty() ? ". Nothing was moved"
+                : ". Already moved: " + moved.stream().map(each -> each.topic() + "-" + each.topicPartition()).toList();
     }
 
     private List<TopicPartition> choose(List<String> topics, SeekOrder order) {
@@ -92,19 +94,23 @@ public final class TableSeek {
         List<TopicPartition> chosen = probe.partitions(topics).stream().filter(order::covers).toList();
         if (chosen.isEmpty()) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "There is no partition"
-                + (order.topicPartition().isPresent() ? " " + order.topicPartition().getAsInt() : "")
-                + order.topic().map(topic -> " of topic " + topic).orElse("") + " in the table's topics " + topics);
+                    + (order.topicPartition().isPresent() ? " " + order.topicPartition().getAsInt() : "")
+                    + order.topic().map(topic -> " of topic " + topic).orElse("") + " in the table's topics " + topics);
         }
         if (chosen.size() > 1 && order.target() instanceof SeekTarget.At) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "An offset belongs to one topic partition, but the seek covers "
-                + chosen.size() + ". Name the topic and the partition");
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "An offset belongs to one topic partition, but the seek covers "
+                            + chosen.size() + ". Name the topic and the partition");
         }
         return chosen;
     }
 
     private List<Move> plan(List<TopicPartition> partitions, SeekTarget target) {
         // The ids come before the offsets. If a topic is recreated in between, its consumer sees an old id and notices.
-        Map<String, String> ids = partitions.stream().map(TopicPartition::topic).distinct().collect(Collectors.toMap(topic -> topic, this::topicId));
+        Map<String, String> ids = partitions.stream()
+                .map(TopicPartition::topic)
+                .distinct()
+                .collect(Collectors.toMap(topic -> topic, this::topicId));
         Map<TopicPartition, Long> offsets = offsets(partitions, target);
         String cluster = topicIds.lookupCluster();
         List<Move> moves = new ArrayList<>();
@@ -130,8 +136,9 @@ public final class TableSeek {
             case SeekTarget.Edge.LATEST -> fromBounds(partitions, LogBounds::endOffsetExclusive);
             case SeekTarget.At(long offset) -> fromBounds(partitions, log -> {
                 if (offset < log.startOffset() || offset > log.endOffsetExclusive()) {
-                    throw new UserException(ErrorCode.BAD_ARGUMENTS, "Offset " + offset + " is not in " + partitions.getFirst()
-                        + ": it must be from " + log.startOffset() + " to " + log.endOffsetExclusive());
+                    throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                            "Offset " + offset + " is not in " + partitions.getFirst()
+                                    + ": it must be from " + log.startOffset() + " to " + log.endOffsetExclusive());
                 }
                 return offset;
             });
@@ -146,18 +153,24 @@ public final class TableSeek {
 
     /** Ledgers of an earlier release that may belong to another Kafka cluster are left for a consumer to sort out. */
     private LedgerKey locate(String cluster, TopicPartition partition, String topicId) {
-        return ledgers.names().claim(cluster, group, partition.topic(), partition.partition(), ledger -> !TopicIds.areOfTwo(ledger.topicId(), topicId), false)
-            .filter(key -> key.equals(key.shared()) || ledgers.read(key).isPresent()
-                || ledgers.read(key.shared()).filter(shared -> shared.value().topicId().equals(topicId)).isEmpty())
-            .orElseThrow(() -> new RetriableException("the ledger of " + partition + " may belong to another Kafka cluster; let the table"
-                + " consume first"));
+        return ledgers.names()
+                .claim(cluster, group, partition.topic(), partition.partition(),
+                        ledger -> !TopicIds.areOfTwo(ledger.topicId(), topicId), false)
+                .filter(key -> key.equals(key.shared()) || ledgers.read(key).isPresent()
+                        || ledgers.read(key.shared())
+                                .filter(shared -> shared.value().topicId().equals(topicId))
+                                .isEmpty())
+                .orElseThrow(() -> new RetriableException(
+                        "the ledger of " + partition + " may belong to another Kafka cluster; let the table"
+                                + " consume first"));
     }
 
     private Moved apply(Move move) {
         String token = ledgers.newToken();
         Optional<LedgerState> before = ledgers.move(move.key(), found -> after(found, move, token),
-            ledger -> ledger.gaps().stream().anyMatch(gap -> gap.reason().endsWith(mark(token))));
-        Moved moved = new Moved(move.key().topic(), move.key().topicPartition(), position(before, move), move.nextOffset());
+                ledger -> ledger.gaps().stream().anyMatch(gap -> gap.reason().endsWith(mark(token))));
+        Moved moved = new Moved(move.key().topic(), move.key().topicPartition(), position(before, move),
+                move.nextOffset());
         LOG.info("{}: a seek moved the ledger to offset {}", move.key(), move.nextOffset());
         return moved;
     }
@@ -167,14 +180,19 @@ public final class TableSeek {
     }
 
     private static OptionalLong position(Optional<LedgerState> ledger, Move move) {
-        return ledger.stream().filter(each -> !TopicIds.areOfTwo(each.topicId(), move.topicId())).mapToLong(LedgerState::nextOffset).findFirst();
+        return ledger.stream()
+                .filter(each -> !TopicIds.areOfTwo(each.topicId(), move.topicId()))
+                .mapToLong(LedgerState::nextOffset)
+                .findFirst();
     }
 
     private LedgerState after(Optional<LedgerState> found, Move move, String token) {
         long to = move.nextOffset();
         OptionalLong from = position(found, move);
         long missed = Math.max(0, to - from.orElse(to));
-        Gap gap = new Gap(to - missed, to, "SEEK: moved" + (from.isPresent() ? " from " + from.getAsLong() : "") + " to " + to + mark(token), clock.millis());
+        Gap gap = new Gap(to - missed, to,
+                "SEEK: moved" + (from.isPresent() ? " from " + from.getAsLong() : "") + " to " + to + mark(token),
+                clock.millis());
         if (found.isEmpty()) {
             return new LedgerState(move.topicId(), to, -1, OWNER, 1, Counters.ZERO, List.of(gap), token);
         }
@@ -186,7 +204,8 @@ public final class TableSeek {
             }
             former.add(old.topicId());
         }
-        return new LedgerState(move.topicId().equals(TopicIds.UNTOLD) ? old.topicId() : move.topicId(), to, -1, OWNER, old.epoch() + 1,
-            old.counters(), old.gaps(), token, former);
+        return new LedgerState(move.topicId().equals(TopicIds.UNTOLD) ? old.topicId() : move.topicId(), to, -1, OWNER,
+                old.epoch() + 1,
+                old.counters(), old.gaps(), token, former);
     }
 }

@@ -119,8 +119,10 @@ public final class KafkaClientConfig {
     /** {@code earliest}, {@code latest} or {@code none}. */
     public String autoOffsetReset() {
         String own = table.positions().autoOffsetReset();
-String value = own.isEmpty() ? consumer.getOrDefault("auto.offset.reset", "earliest") : own;
-return PositionSettings.policyNamed(value).orElseThrow(() -> invalid("auto.offset.reset", "cannot be '" + value + "': expected earliest, latest or error"));
+        String value = own.isEmpty() ? consumer.getOrDefault("auto.offset.reset", "earliest") : own;
+        return PositionSettings.policyNamed(value)
+                .orElseThrow(() -> invalid("auto.offset.reset",
+                        "cannot be '" + value + "': expected earliest, latest or error"));
     }
 
     /** {@code classic} unless {@code consumer} is given. */

@@ -39,14 +39,19 @@ public record KafkaTableSettings(String brokerList, List<String> topics, String 
     static final Duration DEFAULT_FLUSH = Duration.ofMillis(7500);
     static final Duration DEFAULT_POLL = Duration.ofMillis(500);
 
-/** Without position settings. */
-KafkaTableSettings(String brokerList, List<String> topics, String group, String format,
-        String formatSchema, String clientId, int consumerCount, long maxBlockRows, ErrorMode errorMode,
-        long skipBrokenMessages, int pollMaxBatch, Duration flushInterval, Duration pollTimeout, Duration reschedule,
-        int maxRowsPerMessage, int skipBytes, OutputSettings output,  ClientSettings client,
-        Map<String, String> formatSettings) { this(brokerList, topics, group, format, formatSchema, clientId, consumerCount, maxBlockRows, errorMode, skipBrokenMessages, pollMaxBatch, flushInterval, pollTimeout, reschedule, maxRowsPerMessage, skipBytes, output, PositionSettings.NONE, client, formatSettings); }
+    /** Without position settings. */
+    KafkaTableSettings(String brokerList, List<String> topics, String group, String format,
+            String formatSchema, String clientId, int consumerCount, long maxBlockRows, ErrorMode errorMode,
+            long skipBrokenMessages, int pollMaxBatch, Duration flushInterval, Duration pollTimeout,
+            Duration reschedule,
+            int maxRowsPerMessage, int skipBytes, OutputSettings output, ClientSettings client,
+            Map<String, String> formatSettings) {
+        this(brokerList, topics, group, format, formatSchema, clientId, consumerCount, maxBlockRows, errorMode,
+                skipBrokenMessages, pollMaxBatch, flushInterval, pollTimeout, reschedule, maxRowsPerMessage, skipBytes,
+                output, PositionSettings.NONE, client, formatSettings);
+    }
 
-public KafkaTableSettings {
+    public KafkaTableSettings {
         topics = List.copyOf(topics);
         formatSettings = Map.copyOf(formatSettings);
         if (consumerCount < 1 || maxBlockRows < 1 || maxRowsPerMessage < 1 || pollMaxBatch < 1 || skipBytes < 0

@@ -24,21 +24,26 @@ public record PositionSettings(String autoOffsetReset, String gapPolicy, Optiona
     public static final PositionSettings NONE = new PositionSettings("", "", Optional.empty());
 
     private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder().appendValue(ChronoField.YEAR, 4)
-        .appendPattern("-MM-dd[ ").append(DateTimeFormatter.ISO_LOCAL_TIME).appendPattern("[XXX]]")
-        .parseDefaulting(ChronoField.HOUR_OF_DAY, 0).parseDefaulting(ChronoField.OFFSET_SECONDS, 0)
-        .toFormatter(Locale.ROOT).withResolverStyle(ResolverStyle.STRICT);
+            .appendPattern("-MM-dd[ ")
+            .append(DateTimeFormatter.ISO_LOCAL_TIME)
+            .appendPattern("[XXX]]")
+            .parseDefaulting(ChronoField.HOUR_OF_DAY, 0)
+            .parseDefaulting(ChronoField.OFFSET_SECONDS, 0)
+            .toFormatter(Locale.ROOT)
+            .withResolverStyle(ResolverStyle.STRICT);
 
     /** {@code settings} gives the text of a setting, or an empty one. */
     static PositionSettings parse(UnaryOperator<String> settings) {
         String start = settings.apply("kafka_start_timestamp");
         return new PositionSettings(policy("kafka_auto_offset_reset", settings), policy("kafka_gap_policy", settings),
-            start.isEmpty() ? Optional.empty() : Optional.of(parseTime("kafka_start_timestamp", start)));
+                start.isEmpty() ? Optional.empty() : Optional.of(parseTime("kafka_start_timestamp", start)));
     }
 
     private static String policy(String name, UnaryOperator<String> settings) {
         String value = settings.apply(name);
-        return value.isEmpty() ? "" : policyNamed(value).orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
-            "Unknown " + name + " '" + value + "'. Must be one of ['earliest', 'latest', 'error']"));
+        return value.isEmpty() ? ""
+                : policyNamed(value).orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
+                        "Unknown " + name + " '" + value + "'. Must be one of ['earliest', 'latest', 'error']"));
     }
 
     /** Translates librdkafka's names. */
@@ -62,8 +67,10 @@ public record PositionSettings(String autoOffsetReset, String gapPolicy, Optiona
         try {
             time = OffsetDateTime.parse(text.replace('T', ' '), TIME).toInstant();
         } catch (DateTimeParseException e) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, what + " must be a time such as '2026-01-31 12:00:00' (UTC) or"
-                + " '2026-01-31 12:00:00.250+02:00', not '" + text + "'", e);
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    what + " must be a time such as '2026-01-31 12:00:00' (UTC) or"
+                            + " '2026-01-31 12:00:00.250+02:00', not '" + text + "'",
+                    e);
         }
         if (time.isBefore(Instant.EPOCH)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, what + " '" + text + "' is before 1970");

@@ -189,11 +189,11 @@ public final class KafkaConnection implements RecordSources, TopicIds {
 
     @Override
     public Optional<LogProbe> newProbe() {
-return Optional.of(new KafkaLogProbe(config, clientId + "-probe", timeout));
-}
+        return Optional.of(new KafkaLogProbe(config, clientId + "-probe", timeout));
+    }
 
-@Override
-public void fallBack(int consumerIndex) {
+    @Override
+    public void fallBack(int consumerIndex) {
         if (!protocol.equals(CLASSIC)) {
             LOG.warn("group {}: the brokers do not have the consumer protocol; using the classic one", group);
             protocol = CLASSIC;

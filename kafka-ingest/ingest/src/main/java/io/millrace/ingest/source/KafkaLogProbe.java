@@ -54,9 +54,14 @@ public final class KafkaLogProbe implements LogProbe {
     @Override
     public List<TopicPartition> partitions(List<String> topics) {
         Predicate<String> isRead = TopicPattern.of(topics).asMatchPredicate();
-        return client().listTopics(timeout).values().stream().flatMap(List::stream).filter(info -> isRead.test(info.topic()))
-            .map(info -> new TopicPartition(info.topic(), info.partition()))
-            .sorted(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition)).toList();
+        return client().listTopics(timeout)
+                .values()
+                .stream()
+                .flatMap(List::stream)
+                .filter(info -> isRead.test(info.topic()))
+                .map(info -> new TopicPartition(info.topic(), info.partition()))
+                .sorted(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition))
+                .toList();
     }
 
     @Override
@@ -65,7 +70,8 @@ public final class KafkaLogProbe implements LogProbe {
         Map<TopicPartition, Long> starts = client().beginningOffsets(partitions, timeout);
         Map<TopicPartition, LogBounds> bounds = new HashMap<>();
         client().endOffsets(partitions, timeout)
-            .forEach((partition, end) -> bounds.put(partition, new LogBounds(Math.min(end, starts.getOrDefault(partition, 0L)), end)));
+                .forEach((partition, end) -> bounds.put(partition,
+                        new LogBounds(Math.min(end, starts.getOrDefault(partition, 0L)), end)));
         return bounds;
     }
 
@@ -76,15 +82,17 @@ public final class KafkaLogProbe implements LogProbe {
     }
 
     /** The same with any client. */
-    public static Map<TopicPartition, Long> offsetsAt(Consumer<?, ?> client, Collection<TopicPartition> partitions, Instant time, Duration timeout) {
+    public static Map<TopicPartition, Long> offsetsAt(Consumer<?, ?> client, Collection<TopicPartition> partitions,
+            Instant time, Duration timeout) {
         // The ends come first, so that a message which arrives between the two questions is not skipped.
         Map<TopicPartition, Long> offsets = new HashMap<>(client.endOffsets(partitions, timeout));
-        client.offsetsForTimes(partitions.stream().collect(Collectors.toMap(each -> each, _ -> time.toEpochMilli())), timeout)
-            .forEach((partition, found) -> {
-                if (found != null) {
-                    offsets.put(partition, found.offset());
-                }
-            });
+        client.offsetsForTimes(partitions.stream().collect(Collectors.toMap(each -> each, _ -> time.toEpochMilli())),
+                timeout)
+                .forEach((partition, found) -> {
+                    if (found != null) {
+                        offsets.put(partition, found.offset());
+                    }
+                });
         return offsets;
     }
 
@@ -100,8 +108,12 @@ public final class KafkaLogProbe implements LogProbe {
             ConsumerRecords<ByteBuffer, ByteBuffer> polled = reader.poll(POLL);
             polled.nextOffsets().forEach((partition, next) -> {
                 long end = Objects.requireNonNull(ranges.get(partition)).endOffsetExclusive();
-                First first = polled.records(partition).stream().filter(message -> message.offset() < end).findFirst()
-                    .map(message -> new First(message.offset(), message.timestamp())).orElse(new First(end, -1));
+                First first = polled.records(partition)
+                        .stream()
+                        .filter(message -> message.offset() < end)
+                        .findFirst()
+                        .map(message -> new First(message.offset(), message.timestamp()))
+                        .orElse(new First(end, -1));
                 if (first.offset() < end || next.offset() >= end) {
                     found.put(partition, first);
                     reader.pause(List.of(partition));

@@ -175,11 +175,11 @@ final class KafkaRecordSource implements RecordSource {
 
     @Override
     public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, Instant time, Duration timeout) {
-return KafkaLogProbe.offsetsAt(client, partitions, time, timeout);
-}
+        return KafkaLogProbe.offsetsAt(client, partitions, time, timeout);
+    }
 
-@Override
-public OptionalLong lag(TopicPartition partition) {
+    @Override
+    public OptionalLong lag(TopicPartition partition) {
         return fetcher.lag(partition);
     }
 

@@ -42,7 +42,7 @@ public interface RecordSource {
     Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions, Duration timeout);
 
     /** The offset of the first message at or after the time, or else the end. */
-Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, Instant time, Duration timeout);
+    Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, Instant time, Duration timeout);
 
     /** Messages behind the end as last seen, without asking the broker. */
     OptionalLong lag(TopicPartition partition);

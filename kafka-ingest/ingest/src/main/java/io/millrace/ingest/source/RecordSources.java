@@ -15,9 +15,9 @@ public interface RecordSources extends AutoCloseable {
     RecordSource open(int consumerIndex);
 
     /** A new probe, which the caller closes. Empty if the brokers can be reached only as a consumer. */
-default Optional<LogProbe> newProbe() {
-return Optional.empty();
-}
+    default Optional<LogProbe> newProbe() {
+        return Optional.empty();
+    }
 
     /**
      * The brokers do not know what this consumer's client asked of them: those opened from now on make do with an older protocol. Clients

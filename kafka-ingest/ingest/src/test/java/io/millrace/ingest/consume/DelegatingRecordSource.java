@@ -64,11 +64,11 @@ class DelegatingRecordSource implements RecordSource {
 
     @Override
     public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, Instant time, Duration timeout) {
-return inner.offsetsAt(partitions, time, timeout);
-}
+        return inner.offsetsAt(partitions, time, timeout);
+    }
 
-@Override
-public OptionalLong lag(TopicPartition partition) {
+    @Override
+    public OptionalLong lag(TopicPartition partition) {
         return inner.lag(partition);
     }
 

@@ -34,16 +34,24 @@ final class FakeLogProbe implements LogProbe {
 
     @Override
     public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, Instant time) {
-        return partitions.stream().collect(Collectors.toMap(p -> p, p -> kafka.read(p, 0, Integer.MAX_VALUE).stream()
-            .filter(message -> message.timestamp() >= time.toEpochMilli()).map(ConsumerRecord::offset).findFirst().orElse(kafka.end(p))));
+        return partitions.stream()
+                .collect(Collectors.toMap(p -> p, p -> kafka.read(p, 0, Integer.MAX_VALUE)
+                        .stream()
+                        .filter(message -> message.timestamp() >= time.toEpochMilli())
+                        .map(ConsumerRecord::offset)
+                        .findFirst()
+                        .orElse(kafka.end(p))));
     }
 
     @Override
     public Map<TopicPartition, First> firstMessages(Map<TopicPartition, LogBounds> ranges) {
         fetches++;
         Map<TopicPartition, First> found = new HashMap<>();
-        ranges.forEach((p, range) -> found.put(p, kafka.read(p, range.startOffset(), 1).stream()
-            .map(message -> new First(message.offset(), message.timestamp())).findFirst().orElse(new First(range.endOffsetExclusive(), -1))));
+        ranges.forEach((p, range) -> found.put(p, kafka.read(p, range.startOffset(), 1)
+                .stream()
+                .map(message -> new First(message.offset(), message.timestamp()))
+                .findFirst()
+                .orElse(new First(range.endOffsetExclusive(), -1))));
         return found;
     }
 

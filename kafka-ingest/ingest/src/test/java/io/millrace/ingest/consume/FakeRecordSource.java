@@ -167,11 +167,11 @@ final class FakeRecordSource implements RecordSource {
 
     @Override
     public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, Instant time, Duration timeout) {
-return new FakeLogProbe(kafka).offsetsAt(partitions, time);
-}
+        return new FakeLogProbe(kafka).offsetsAt(partitions, time);
+    }
 
-@Override
-public OptionalLong lag(TopicPartition partition) {
+    @Override
+    public OptionalLong lag(TopicPartition partition) {
         Long position = positions.get(partition);
         return position == null ? OptionalLong.empty() : OptionalLong.of(kafka.end(partition) - position);
     }

@@ -17,7 +17,8 @@ final class LagWatchTest {
     private final LoopFixture f = LoopFixture.of(world, "node1");
     private final FakeLogProbe probe = new FakeLogProbe(world.kafka());
     private long nowMs = PRODUCED_MS;
-    private final LagWatch watch = new LagWatch(probe, world.kafka(), () -> Instant.ofEpochMilli(nowMs), Duration.ofSeconds(15));
+    private final LagWatch watch = new LagWatch(probe, world.kafka(), () -> Instant.ofEpochMilli(nowMs),
+            Duration.ofSeconds(15));
 
     @BeforeEach
     void assign() {

@@ -76,7 +76,8 @@ final class LoopFixture {
         this.sink = new StoreSink(world.store(),
                 new Committer(znodes, fence, Duration.ofSeconds(2), Failpoints.NONE));
         ConsumerSetup setup = new ConsumerSetup("db", "queue", node, "group", List.of(TOPIC), TestNode.SCHEMA, mode,
-                skipBroken, limits, Duration.ofMillis(500), Duration.ofMillis(500), PositionPolicy.of(policy, PositionSettings.NONE), TUNING,
+                skipBroken, limits, Duration.ofMillis(500), Duration.ofMillis(500),
+                PositionPolicy.of(policy, PositionSettings.NONE), TUNING,
                 () -> new RecordDecoder(decoder, 0), sink, ledgers,
                 topicIds, Threads.PLATFORM, world.ticker(), InstantSource.fixed(Instant.EPOCH), random,
                 Failpoints.NONE, pauses);

@@ -36,8 +36,9 @@ final class SteeringTest {
     private final LoopFixture other = LoopFixture.of(world, "node2");
 
     private List<TableSeek.Moved> seek(OptionalInt partition, SeekTarget target) {
-        return new TableSeek(other.ledgers, "group", world.kafka(), new FakeLogProbe(world.kafka()), InstantSource.fixed(Instant.EPOCH))
-            .run(List.of(LoopFixture.TOPIC), new SeekOrder(Optional.empty(), partition, target));
+        return new TableSeek(other.ledgers, "group", world.kafka(), new FakeLogProbe(world.kafka()),
+                InstantSource.fixed(Instant.EPOCH))
+                .run(List.of(LoopFixture.TOPIC), new SeekOrder(Optional.empty(), partition, target));
     }
 
     private TableSeek.Moved seekFirstTo(long offset) {
@@ -129,7 +130,8 @@ final class SteeringTest {
     void aSeekBeforeTheFirstConsumerWinsOverTheGroupsOffset() {
         f.produce(P0, 5);
         world.kafka().committed.put(P0, new OffsetAndMetadata(1));
-        assertThat(seek(OptionalInt.empty(), SeekTarget.Edge.LATEST)).extracting(TableSeek.Moved::nextOffset).containsExactly(5L, 0L);
+        assertThat(seek(OptionalInt.empty(), SeekTarget.Edge.LATEST)).extracting(TableSeek.Moved::nextOffset)
+                .containsExactly(5L, 0L);
         read(1);
         f.flush();
         assertThat(world.store().offsets()).containsOnlyKeys("events-0@5");
@@ -143,7 +145,8 @@ final class SteeringTest {
         assertThat(seekFirstTo(12).previousOffset()).isEmpty();
         assertThat(f.ledger(P0).counters().gap()).isZero();
         world.kafka().answers.add("id-1");
-        assertThatThrownBy(() -> seekFirstTo(0)).hasMessageContaining("outdated id").hasMessageContaining("Nothing was moved");
+        assertThatThrownBy(() -> seekFirstTo(0)).hasMessageContaining("outdated id")
+                .hasMessageContaining("Nothing was moved");
     }
 
     @Test
@@ -152,7 +155,8 @@ final class SteeringTest {
         LedgerState before = f.ledger(P0);
         assertThatThrownBy(() -> seekFirstTo(11)).hasMessageContaining("from 0 to 10");
         assertThatThrownBy(() -> seek(OptionalInt.empty(), new SeekTarget.At(0))).hasMessageContaining("covers 2");
-        assertThatThrownBy(() -> seek(OptionalInt.of(2), SeekTarget.Edge.LATEST)).hasMessageContaining("no partition 2");
+        assertThatThrownBy(() -> seek(OptionalInt.of(2), SeekTarget.Edge.LATEST))
+                .hasMessageContaining("no partition 2");
         assertThat(f.ledger(P0)).isEqualTo(before);
     }
 
@@ -161,10 +165,12 @@ final class SteeringTest {
     void theSeeksAloneDecideHowOftenAMessageIsStored(long seed) {
         Random random = new Random(seed);
         List<ConsumerCommand> commands = List.of(ConsumerCommand.values());
-List<MultiFault> faults = List.of(MultiFault.NOT_SENT, MultiFault.LOST_BEFORE_APPLY, MultiFault.LOST_AFTER_APPLY, MultiFault.DELAYED);
+        List<MultiFault> faults = List.of(MultiFault.NOT_SENT, MultiFault.LOST_BEFORE_APPLY,
+                MultiFault.LOST_AFTER_APPLY, MultiFault.DELAYED);
         read(1);
         for (LoopFixture node : List.of(f, other)) {
-            node.znodes.injectFaults(_ -> random.nextInt(5) == 0 ? faults.get(random.nextInt(faults.size())) : MultiFault.NONE);
+            node.znodes.injectFaults(
+                    _ -> random.nextInt(5) == 0 ? faults.get(random.nextInt(faults.size())) : MultiFault.NONE);
         }
         f.isByHand = true;
         Map<String, Integer> expected = new HashMap<>();
@@ -203,6 +209,7 @@ List<MultiFault> faults = List.of(MultiFault.NOT_SENT, MultiFault.LOST_BEFORE_AP
     }
 
     private static void expect(Map<String, Integer> expected, TopicPartition partition, long from, long endExclusive) {
-        LongStream.range(from, endExclusive).forEach(offset -> expected.merge(partition + "@" + offset, 1, Integer::sum));
+        LongStream.range(from, endExclusive)
+                .forEach(offset -> expected.merge(partition + "@" + offset, 1, Integer::sum));
     }
 }

@@ -320,11 +320,11 @@ public final class SimulatedRecordSource implements RecordSource {
 
     @Override
     public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, Instant time, Duration timeout) {
-throw new UnsupportedOperationException("the simulated brokers have no time index");
-}
+        throw new UnsupportedOperationException("the simulated brokers have no time index");
+    }
 
-@Override
-public OptionalLong lag(TopicPartition partition) {
+    @Override
+    public OptionalLong lag(TopicPartition partition) {
         synchronized (kafka) {
             return fetcher.lag(partition);
         }
