@@ -33,11 +33,6 @@ public record KeptMessage(String topic, int partition, Message content, int rowC
                 headers), rowCount);
     }
 
-    /** Without key, time and headers. */
-    public static KeptMessage of(String topic, int partition, long offset, byte[] value) {
-        return new KeptMessage(topic, partition, content(offset, -1, new byte[0], value, new RecordHeaders()), 0);
-    }
-
     static Message content(long offset, long timestampMs, byte[] key, byte[] value, RecordHeaders headers) {
         return Message.of(new ConsumerRecord<>("", 0, offset, timestampMs, TimestampType.CREATE_TIME, key.length,
                 value.length, ByteBuffer.wrap(key), ByteBuffer.wrap(value), headers, Optional.empty()));

@@ -219,9 +219,7 @@ final class KafkaSettingsParser {
         return switch (text("kafka_handle_error_mode")) {
             case "", "default" -> ErrorMode.DEFAULT;
             case "stream" -> ErrorMode.STREAM;
-            case "dead_letter_queue" -> throw new UserException(NOT_IMPLEMENTED,
-                    "kafka_handle_error_mode = 'dead_letter_queue' is not supported; use 'stream', which gives each broken"
-                            + " message a row with _error and _raw_message");
+            case "dead_letter_queue" -> ErrorMode.DEAD_LETTER_QUEUE;
             case String other -> throw bad("Unexpected value of StreamingHandleErrorMode: '" + other
                     + "'. Must be one of ['dead_letter_queue', 'stream', 'default']");
         };

@@ -113,7 +113,7 @@ final class KafkaTableSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"kafka_handle_error_mode,dead_letter_queue", "kafka_commit_every_batch,1", "kafka_commit_on_select,1",
+    @CsvSource({"kafka_commit_every_batch,1", "kafka_commit_on_select,1",
         "kafka_keeper_path,/x", "kafka_replica_name,r", "kafka_aws_region,x", "kafka_sasl_mechanism,AWS_MSK_IAM",
         "kafka_autodetect_client_rack,AWS_ZONE_ID",
         "kafka_consumer_acquire_timeout_ms,5"})

@@ -22,6 +22,7 @@ import io.millrace.server.catalog.Completion;
 import io.millrace.server.catalog.DroppedTable;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableNames;
+import io.millrace.server.letter.DeadLetterTables;
 import io.millrace.sql.analysis.CompositeSyntax;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
@@ -119,6 +120,9 @@ public final class DdlService {
         int formatLevel = Math.max(level.require(complete, types(columnsOf), syntax), level.require(step));
         StatementTerms terms = formatLevel >= FormatLevel.FOURTH ? StatementTerms.of(catalog, complete)
                 : optionalTerms(catalog, complete, step);
+        if (!DeadLetterTables.areIn(catalog) && host.needsDeadLetters(step)) {
+            DeadLetterTables.statements().forEach(create -> execute(create, database, timeout, columnsOf));
+        }
         // step 2
         Deadline deadline = Deadline.after(ticker, timeout);
         if (!(complete instanceof DdlStatement.Undrop)) {

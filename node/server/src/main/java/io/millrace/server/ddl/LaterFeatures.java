@@ -7,6 +7,7 @@ import static io.millrace.server.ddl.LaterFeature.third;
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.server.catalog.ColumnTypes;
 import io.millrace.server.catalog.ViewSources;
+import io.millrace.server.letter.ViewErrorMode;
 import io.millrace.sql.analysis.CompositeSyntax;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.AlterAction;
@@ -139,7 +140,8 @@ final class LaterFeatures {
     }
 
     private static Stream<LaterFeature> source(Query query) {
-        return second(ViewSources.isInWith(query), "a materialized view that reads from a WITH element");
+        return Stream.concat(second(ViewSources.isInWith(query), "a materialized view that reads from a WITH element"),
+                newest(ViewErrorMode.of(query).isPresent(), "the error mode of a materialized view"));
     }
 
     /** {@code DropColumn}: {@code DROP COLUMN}. */

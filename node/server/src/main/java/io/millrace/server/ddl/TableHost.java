@@ -34,4 +34,9 @@ public interface TableHost {
     default boolean sharePlace(TableEntry one, TableEntry other) {
         return one.uuid().equals(other.uuid());
     }
+
+    /** Whether a table or view of this checked step writes dead letters. Any thread. */
+    default boolean needsDeadLetters(CatalogStep step) {
+        return false;
+    }
 }

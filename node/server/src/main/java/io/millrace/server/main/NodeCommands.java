@@ -12,6 +12,8 @@ import io.millrace.server.statement.MergeStatements;
 import io.millrace.server.statement.ReplicaDrops;
 import io.millrace.server.statement.RetentionStatements;
 import io.millrace.server.statement.SystemCommands;
+import io.millrace.server.table.LiveTables;
+import io.millrace.server.table.insert.LetterReplay;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.replica.Replicas;
@@ -34,11 +36,13 @@ final class NodeCommands implements SystemCommands {
     private final MergeStatements merges;
     private final RetentionStatements retention;
     private final ReplicaDrops replicaDrops;
+    private final LiveTables tables;
     private final Ticker ticker;
 
     NodeCommands(ConfigInForce config, CatalogHolder catalog, Replicas replicas, MergeStatements merges,
             RetentionStatements retention,
-            ReplicaDrops replicaDrops, Ticker ticker) {
+            ReplicaDrops replicaDrops, LiveTables tables, Ticker ticker) {
+        this.tables = tables;
         this.replicaDrops = replicaDrops;
         this.config = config;
         this.catalog = catalog;
@@ -64,6 +68,7 @@ final class NodeCommands implements SystemCommands {
                 yield Answer.NONE;
             }
             case "DROP REPLICA" -> { replicaDrops.run(command, context.currentDatabase()); yield Answer.NONE; }
+            case "REPLAY DEAD LETTERS" -> replayLetters(command, context);
             case "RELOAD CONFIG", "RELOAD USERS" -> reload();
             // System tables are made when they are read, so nothing is ever waiting to be flushed.
             case "FLUSH LOGS" -> Answer.NONE;
@@ -76,6 +81,18 @@ final class NodeCommands implements SystemCommands {
             default ->
                 throw new UserException(ErrorCode.NOT_IMPLEMENTED, "SYSTEM " + command.command() + " is not supported");
         };
+    }
+
+    private Answer replayLetters(Statement.SystemCommand command, QueryContext context) {
+        if (command.target() == null || command.argument() != null || command.cluster() != null
+                || !command.modifiers().isEmpty()) {
+            throw new UserException(ErrorCode.SYNTAX_ERROR,
+                    "Syntax error: SYSTEM REPLAY DEAD LETTERS takes the name of a Kafka table and nothing else");
+        }
+        LetterReplay.Report report = tables.consumption()
+                .replayLetters(command.target().inDatabase(context.currentDatabase()), tables, context.allowance());
+        return new Answer(List.of("replayed", "remaining", "first_error"), List
+                .of(List.of(Long.toString(report.replayed()), Long.toString(report.remaining()), report.firstError())));
     }
 
     /** One row for each key that has changed, and when it holds. */

@@ -264,7 +264,8 @@ final class NodeParts {
                 new PartitionStatements(tables, merges, new Partitions(context), serverContexts()), members, ticker);
         StatementRunner statements = new StatementRunner(inForce, catalog, ddlService, tables,
                 new NodeCommands(inForce, catalog, replicas, mergeStatements, retentionStatements,
-                        new ReplicaDrops(catalog::catalog, replicas, new Macros(config.macros()), znodes), ticker),
+                        new ReplicaDrops(catalog::catalog, replicas, new Macros(config.macros()), znodes), tables,
+                        ticker),
                 mergeStatements, retentionStatements, memory, meters, schemas);
         FirstStart first = new FirstStart(config.nodeName(), znodes, new Leases(znodes, ephemerals), log,
                 () -> catalog.catalog().ddlIndex(), statements);

@@ -8,6 +8,7 @@ import io.millrace.formats.input.RowDecoder;
 import io.millrace.formats.input.StreamDecoder;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.ddl.CatalogHolder;
+import io.millrace.server.letter.ViewErrorMode;
 import io.millrace.server.query.EffectiveSettings;
 import io.millrace.server.query.QueryProgress;
 import io.millrace.server.query.QueryResult;
@@ -69,6 +70,7 @@ final class Inserts {
 
         TableWriter writer = tables.writer(table, options(insert.source(), settings));
         List<ColumnDefinition> columns = columns(insert, writer.definition(), table);
+        writer.setIgnoresViewErrors(text(settings, ViewErrorMode.IGNORE_ERRORS).equals("1"));
         writer.setKeeperMapStrict(text(settings, "keeper_map_strict_mode").equals("1"));
         switch (insert.source()) {
             case Statement.InsertSource.FromQuery q -> fromQuery(q.query(), columns, writer, settings, context);

@@ -3,6 +3,7 @@ package io.millrace.server.statement;
 import io.millrace.coordination.member.Members;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.ddl.CatalogHolder;
+import io.millrace.server.letter.DeadLetterTables;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.mergetree.DeduplicateRule;
@@ -99,7 +100,7 @@ public final class MergeStatements {
     }
 
     private MergeTreeSource find(QualifiedName name) {
-        if (!SystemTables.DATABASE.equals(name.database())) {
+        if (!SystemTables.DATABASE.equals(name.database()) || DeadLetterTables.includes(name)) {
             TableEntry entry = storing(catalog.catalog().require(name));
             if (tables.table(entry.database(), entry.name().name()).orElse(null) instanceof MergeTreeSource table) {
                 return table;

@@ -4,6 +4,7 @@ import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.ddl.CatalogHolder;
+import io.millrace.server.letter.DeadLetterTables;
 import io.millrace.server.query.EffectiveSettings;
 import io.millrace.server.system.ShownCodecs;
 import io.millrace.server.system.ShownStatements;
@@ -34,6 +35,7 @@ import io.millrace.values.type.Schema;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -64,8 +66,10 @@ final class Shows {
         }
         Predicate<String> filter = filter(s.filter());
         if (database.equals(SystemTables.DATABASE)) {
-            return texts(s.full() ? List.of("name", "engine") : List.of("name"), tables.systemTableDefinitions()
-                    .stream()
+            return texts(s.full() ? List.of("name", "engine") : List.of("name"), Stream.concat(
+                    tables.systemTableDefinitions().stream(),
+                    catalog.catalog().tables().filter(t -> DeadLetterTables.includes(t.name())).map(tables::definition))
+                    .sorted(Comparator.comparing(TableDefinition::name))
                     .filter(t -> filter.test(t.name()))
                     .limit(limit(s.filter()))
                     .map(t -> s.full() ? List.of(t.name(), t.engine()) : List.of(t.name()))
@@ -99,6 +103,7 @@ final class Shows {
         Predicate<String> filter = filter(s.filter());
         return texts(List.of("name"),
                 Stream.concat(catalog.catalog().databases().keySet().stream(), Stream.of(SystemTables.DATABASE))
+                        .distinct()
                         .filter(filter)
                         .sorted()
                         .limit(limit(s.filter()))

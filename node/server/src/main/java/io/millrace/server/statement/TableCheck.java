@@ -5,6 +5,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.letter.DeadLetterTables;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.mergetree.MergeTreeSource;
@@ -57,7 +58,7 @@ record TableCheck(Catalog catalog, LiveTables tables, QueryContext context) {
     }
 
     private MergeTreeSource find(QualifiedName name) {
-        if (!SystemTables.DATABASE.equals(name.database())) {
+        if (!SystemTables.DATABASE.equals(name.database()) || DeadLetterTables.includes(name)) {
             TableEntry entry = catalog.require(name);
             if (tables.table(entry.database(), entry.name().name()).orElse(null) instanceof MergeTreeSource table) {
                 return table;

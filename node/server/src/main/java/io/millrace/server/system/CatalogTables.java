@@ -32,7 +32,9 @@ final class CatalogTables {
                 comment String
                 """, (sink, scan) -> {
             for (DatabaseEntry d : node.catalog().databases().values()) {
-                sink.row(d.name(), "Replicated", "", "", d.uuid(), "Replicated", "");
+                if (!d.name().equals(SystemTables.DATABASE)) {
+                    sink.row(d.name(), "Replicated", "", "", d.uuid(), "Replicated", "");
+                }
             }
             sink.row(SystemTables.DATABASE, "Atomic", "", "", new java.util.UUID(0, 0), "Atomic", "");
         });

@@ -7,12 +7,18 @@ import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.source.Departure;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.catalog.TableKind;
+import io.millrace.server.letter.DeadLetterTables;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.engine.KafkaEngine;
 import io.millrace.server.table.engine.TableEngine;
 import io.millrace.server.table.insert.InsertPlan;
+import io.millrace.server.table.insert.LetterReplay;
 import io.millrace.server.table.insert.ViewSink;
 import io.millrace.server.table.kafka.KafkaSettingNames;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
@@ -42,6 +48,8 @@ public final class Consumption implements AutoCloseable {
     /** Consumers that were stopped for the statement in hand. */
     private final Map<UUID, KafkaTableConsumer> replaced = new HashMap<>();
 
+    private volatile Catalog catalog = Catalog.EMPTY;
+
     private record Running(TableEntry entry, String group, KafkaTableConsumer consumer) {}
 
     Consumption(TableServices services, Function<TableEntry, InsertPlan> plans) {
@@ -51,6 +59,7 @@ public final class Consumption implements AutoCloseable {
 
     /** Starts and stops consumers so that they fit the catalog. */
     void follow(Catalog next, Map<UUID, TableEngine> tables) {
+        catalog = next;
 
         for (Running r : List.copyOf(running.values())) {
             boolean isWanted = next.attached(r.entry().name()).filter(t -> t.equals(r.entry())).isPresent()
@@ -80,10 +89,7 @@ public final class Consumption implements AutoCloseable {
 
     private void start(KafkaEngine table) {
         KafkaTableConsumer consumer = table.newConsumer(
-                new ViewSink(table.entry().name().toString(), () -> planOf(table.entry()), services.inserter(),
-                        services.maxPartitions(),
-                        services.contexts(), services.ticker(),
-                        BlockStage.VIEWS.in(services.meters())));
+                sinkOf(table.entry()));
         if (!table.access().config().withoutEffect().isEmpty()) {
             LOG.warn(
                     "The Java client does not have these settings of the"
@@ -99,6 +105,28 @@ public final class Consumption implements AutoCloseable {
         consumer.start();
         LOG.info("Consuming {} from {} as group {}", table.entry().name(), table.settings().topics(),
                 table.settings().group());
+    }
+
+    ViewSink sinkOf(TableEntry table) {
+        return new ViewSink(table.name().toString(), () -> planOf(table), () -> planNamed(DeadLetterTables.LETTERS),
+                services.inserter(), services.maxPartitions(), services.contexts(), services.ticker(),
+                BlockStage.VIEWS.in(services.meters()));
+    }
+
+    private InsertPlan planNamed(QualifiedName table) {
+        return plans.apply(catalog.require(table));
+    }
+
+    /** SYSTEM REPLAY DEAD LETTERS. */
+    public LetterReplay.Report replayLetters(QualifiedName table, TableResolver resolver, Allowance allowance) {
+        if (catalog.require(table).kind() != TableKind.KAFKA
+                || !(planNamed(table).table() instanceof KafkaEngine kafka)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Table " + table + " has no dead letters: it is not a Kafka table");
+        }
+        return DeadLetterTables.areIn(catalog)
+                ? new LetterReplay(kafka, this::planNamed, resolver, services, allowance).run()
+                : new LetterReplay.Report(0, 0, "");
     }
 
     /** The plan of the newest catalog: a view may have come or gone since the consumer started. */

@@ -8,6 +8,7 @@ import io.millrace.server.catalog.CatalogStep.Effect;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.ddl.TableHost;
+import io.millrace.server.letter.DeadLetterTables;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.engine.KafkaEngine;
@@ -108,6 +109,11 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     @Override
     public void check(Catalog before, CatalogStep step) {
         new StepCheck(services, this).run(before, step);
+    }
+
+    @Override
+    public boolean needsDeadLetters(CatalogStep step) {
+        return new StepCheck(services, this).needsDeadLetters(step);
     }
 
     @Override
@@ -330,7 +336,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     @Override
     public Optional<TableSource> table(String database, String name) {
-        if (database.equals(SystemTables.DATABASE)) {
+        if (database.equals(SystemTables.DATABASE) && !DeadLetterTables.includes(QualifiedName.of(database, name))) {
             SystemTables system = systemTables;
             Optional<TableSource> own = system == null ? Optional.empty() : system.table(name);
             return own.isPresent() ? own : BuiltInTables.system(database, name);

@@ -1,5 +1,7 @@
 package io.millrace.server.table;
 
+import io.millrace.ingest.block.ErrorPolicy;
+import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.CatalogStep;
 import io.millrace.server.catalog.CatalogStep.Effect;
@@ -7,18 +9,24 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.catalog.TtlClauses;
 import io.millrace.server.catalog.ViewSources;
+import io.millrace.server.letter.DeadLetterTables;
+import io.millrace.server.letter.ViewErrorMode;
 import io.millrace.server.table.definition.Constraints;
 import io.millrace.server.table.definition.TableServices;
+import io.millrace.server.table.engine.KafkaEngine;
 import io.millrace.server.table.engine.TableEngine;
 import io.millrace.server.table.insert.InsertPlanner;
 import io.millrace.server.table.mergetree.MergeTreeDefinition;
 import io.millrace.server.table.ttl.TableTtl;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.util.Optional;
 
 /** Checks, before a statement is logged, that the tables which it creates or changes could run. */
 record StepCheck(TableServices services, LiveTables tables) {
     void run(Catalog before, CatalogStep step) {
         for (Effect effect : step.effects()) {
+            DeadLetterTables.check(effect);
             switch (effect) {
                 case Effect.Appeared e -> checkTable(e.table(), step.next(),
                         before.earlier(e.table()));
@@ -40,6 +48,20 @@ record StepCheck(TableServices services, LiveTables tables) {
         }
     }
 
+    boolean needsDeadLetters(CatalogStep step) {
+        return step.effects()
+                .stream()
+                .anyMatch(effect -> (effect instanceof Effect.Appeared appeared && writesLetters(appeared.table()))
+                        || (effect instanceof Effect.Altered altered && writesLetters(altered.after())));
+    }
+
+    private boolean writesLetters(TableEntry table) {
+        return engineOf(table) instanceof KafkaEngine kafka
+                ? kafka.settings().errorMode() == ErrorMode.DEAD_LETTER_QUEUE
+                : table.kind() == TableKind.MATERIALIZED_VIEW
+                        && table.query().flatMap(ViewErrorMode::of).equals(Optional.of(ErrorPolicy.DEAD_LETTER_QUEUE));
+    }
+
     private void checkTable(TableEntry entry, Catalog after, Optional<TableEntry> before) {
         engineOf(entry).check(after, before.isEmpty());
         new Constraints(entry, services.contexts());
@@ -47,6 +69,11 @@ record StepCheck(TableServices services, LiveTables tables) {
         if (entry.kind().has(TableKind.Feature.PARTS)
                 && before.map(TtlClauses::of).filter(TtlClauses.of(entry)::equals).isEmpty()) {
             new TableTtl(entry, MergeTreeDefinition.of(entry, services.macros()), services.contexts());
+        }
+        if (ViewSources.of(entry).filter(DeadLetterTables::includes).isPresent()
+                && entry.query().flatMap(ViewErrorMode::of).isPresent()) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "An error mode is not supported for a view that reads dead letters");
         }
         // A materialized view must fit its source and its target, which may be made by the same statement.
         ViewSources.of(entry)

@@ -8,11 +8,13 @@ import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.catalog.ViewSources;
+import io.millrace.server.letter.DeadLetterTables;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.engine.KafkaEngine;
 import io.millrace.server.table.engine.TableEngine;
 import io.millrace.server.table.insert.InsertPlanner;
 import io.millrace.server.table.insert.ReplayPlan;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.storage.recovery.NotRebuildableException;
 import io.millrace.storage.table.InsertRows;
@@ -24,10 +26,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -98,6 +102,11 @@ final class ViewReplay {
             for (TableEntry next : Stream.concat(views, table.target().flatMap(catalog::entry).stream()).toList()) {
                 leads |= leadsToTarget(next, path, detached);
             }
+            if (table.kind().has(TableKind.Feature.STREAM)) {
+                leads |= catalog.entry(DeadLetterTables.LETTERS)
+                        .filter(letters -> leadsToTarget(letters, path, detached))
+                        .isPresent();
+            }
             path.remove(table.uuid());
         }
         if (leads && table.isDetached()) {
@@ -114,16 +123,29 @@ final class ViewReplay {
                         .allMatch(TopicPattern.of(kafka.settings().topics()).asMatchPredicate())) {
             return false;
         }
-        Block messages = new RangeReader(kafka.settings(), source.name().name(), kafka.access().columns(),
+        RangeReader reader = new RangeReader(kafka.settings(), source.name().name(), kafka.access().columns(),
                 plan(source, committedAt).requiredColumns(),
-                services.formats(), BROKER_TIMEOUT)
-                .read(kafka.access().config(), "millrace-rebuild-" + services.node(), ranges);
-        return SECONDS_FROM_COMMIT.stream()
-                .anyMatch(seconds -> plan(source, committedAt.plusSeconds(seconds)).offer(messages, ranges, taker));
+                services.formats(), BROKER_TIMEOUT);
+        Block messages = reader.read(kafka.access().config(), "millrace-rebuild-" + services.node(), ranges);
+        Optional<UserException> obstacle = Optional.empty();
+        for (int seconds : SECONDS_FROM_COMMIT) {
+            ReplayPlan plan = plan(source, committedAt.plusSeconds(seconds));
+            if (plan.offer(messages, reader.trace(), ranges, taker)) {
+                return true;
+            }
+            obstacle = obstacle.or(plan::obstacle);
+        }
+        if (obstacle.isPresent()) {
+            throw obstacle.get();
+        }
+        return false;
     }
 
-    private ReplayPlan plan(TableEntry source, Instant now) {
-        return new ReplayPlan(new InsertPlanner(catalog, engines, resolver, services.zone(),
-                () -> services.contexts().get().withNow(now)).plan(source), target);
+    ReplayPlan plan(TableEntry source, Instant now) {
+        Supplier<QueryContext> contexts = () -> services.contexts().get().withNow(now);
+        InsertPlanner planner = new InsertPlanner(catalog, engines, resolver, services.zone(), contexts);
+        Optional<TableEntry> letters = catalog.entry(DeadLetterTables.LETTERS)
+                .filter(table -> leadsToTarget(table, new HashSet<>(), new ArrayList<>()));
+        return new ReplayPlan(planner.plan(source), letters.map(planner::plan), target, contexts.get());
     }
 }

@@ -77,6 +77,14 @@ final class LevelCheckTest {
                 .withFormatLevel(formatLevel));
     }
 
+    @Test
+    void theErrorModeOfAViewWaitsForLevelFour() {
+        register("n1", FormatLevel.THIRD);
+        assertThatThrownBy(() -> require(
+                "CREATE MATERIALIZED VIEW v TO t AS SELECT a FROM u SETTINGS materialized_view_error_mode = 'skip'"))
+                .hasMessageContaining("format level 3");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"('b', 't', 'g', Avro)", "SETTINGS kafka_format = 'Protobuf'", "(collection)",
         "SETTINGS kafka_handle_error_mode = 'dead_letter_queue'", "SETTINGS kafka_commit_on_select = true",

@@ -4,11 +4,13 @@ import io.millrace.sql.analysis.Analyzer;
 import io.millrace.sql.analysis.PlannedQuery;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Layout;
 import io.millrace.sql.operator.Operator;
 import io.millrace.sql.operator.Run;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.ScanNode;
+import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
@@ -17,6 +19,7 @@ import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.Field;
@@ -100,6 +103,46 @@ public final class CompiledView {
         return concatenated(blocks);
     }
 
+    /** The first column of the result that cannot be computed for these rows. Empty if there is none, or the query fails before its columns. */
+    public Optional<String> failingColumn(Block block) {
+        QueryContext context = contexts.get();
+        String column = null;
+        try {
+            PlannedQuery planned = plan(context, new BlockInFlight(source, block));
+            if (withoutErrorMode(planned.node()) instanceof ProjectNode project) {
+                drain(project.input(), context);
+                for (int i = 0; i < planned.outputs().size(); i++) {
+                    Bound.Slot output = planned.outputs().get(i);
+                    Bound expression = project.expressions().get(project.layout().positionOf(output.id()));
+                    if (!(expression instanceof Bound.Slot)) {
+                        column = planned.names().get(i);
+                        drain(new ProjectNode(project.input(), List.of(expression), new Layout(List.of(output))),
+                                context);
+                    }
+                }
+            }
+            return Optional.empty();
+        } catch (UserException e) {
+            return Optional.ofNullable(column); // the caller has the error already
+        }
+    }
+
+    private static void drain(PlanNode node, QueryContext context) {
+        try (Operator operator = Operator.open(node, new Run(context))) {
+            while (operator.next() != null) {
+                context.checkRunning();
+            }
+        }
+    }
+
+    /** The settings of a view's error mode do not change its rows. */
+    private static PlanNode withoutErrorMode(PlanNode node) {
+        return node instanceof SettingsNode clause
+                && clause.settings().keySet().stream().allMatch(name -> name.startsWith("materialized_view"))
+                        ? clause.input()
+                        : node;
+    }
+
     private Block concatenated(List<Block> blocks) {
         if (blocks.size() == 1) {
             return new Block(schema, blocks.getFirst().columns(), blocks.getFirst().rowCount());
@@ -160,8 +203,9 @@ public final class CompiledView {
 
     /** The source column of each result column when the plan is a projection of plain columns over the scan. */
     private static List<String> picks(PlannedQuery planned) {
-        if (!(planned.node() instanceof ProjectNode project && project.input() instanceof ScanNode scan && scan
-                .table() instanceof BlockInFlight)) {
+        if (!(withoutErrorMode(planned.node()) instanceof ProjectNode project
+                && project.input() instanceof ScanNode scan && scan
+                        .table() instanceof BlockInFlight)) {
             return List.of();
         }
         List<String> names = new ArrayList<>();

@@ -65,7 +65,15 @@ public final class TargetColumns {
     private record Program(BlockCast cast, List<Computed> computed) {}
 
     /** A column with an expression, which reads only columns that are complete before it. */
-    private record Computed(String name, DataType type, CompiledExpressions expression) {}
+    private record Computed(String name, DataType type, CompiledExpressions expression) {
+        Column apply(Block rows) {
+            try {
+                return expression.apply(rows).getFirst();
+            } catch (UserException e) {
+                throw new UserException(e.code(), e.getMessage() + ": while computing column " + name, e);
+            }
+        }
+    }
 
     /**
      * The stored columns of the rows.
@@ -91,7 +99,7 @@ public final class TargetColumns {
             Column kept = columns.get(c.name());
             int at = given.schema().indexOf(c.name());
             if (kept == null || omitted != null && omitted.hasOmitted(at)) {
-                Column computed = c.expression().apply(block(columns, given.rowCount())).getFirst();
+                Column computed = c.apply(block(columns, given.rowCount()));
                 columns.put(c.name(), kept == null || omitted == null ? computed
                         : merged(c.type(), kept, computed, omitted, at));
             }

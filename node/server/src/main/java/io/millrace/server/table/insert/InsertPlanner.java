@@ -5,6 +5,7 @@ import io.millrace.server.catalog.TableArguments;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.catalog.ViewSources;
+import io.millrace.server.letter.ViewErrorMode;
 import io.millrace.server.table.definition.Constraints;
 import io.millrace.server.table.definition.TargetColumns;
 import io.millrace.server.table.engine.TableEngine;
@@ -47,7 +48,7 @@ public final class InsertPlanner {
         this.live = live;
         this.resolver = resolver;
         this.zone = zone;
-        this.contexts = contexts;
+        this.contexts = () -> BlockTime.applyTo(contexts.get());
     }
 
     /** @throws UserException when a view does not fit its source or target, or a target does not exist */
@@ -106,7 +107,7 @@ public final class InsertPlanner {
         return new InsertPlan.View(table.name().toString(), table.uuid().toString(), table.schemaVersion(),
                 CompiledView.compile(SmallRows.select(shared, FromItem.Table.of(table.name()), null), source.describe(),
                         resolver, contexts),
-                target);
+                target, Optional.empty());
     }
 
     private InsertPlan.View view(TableEntry view, TableEngine source, int depth) {
@@ -125,6 +126,6 @@ public final class InsertPlanner {
             }
         }
         return new InsertPlan.View(view.name().toString(), view.uuid().toString(), view.schemaVersion(), program,
-                target);
+                target, view.query().flatMap(ViewErrorMode::of));
     }
 }

@@ -5,6 +5,7 @@ import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.ingest.block.PreparedInsert;
+import io.millrace.ingest.block.Rejection;
 import io.millrace.server.table.engine.TableWrite;
 import io.millrace.server.table.mergetree.InsertLimits;
 import io.millrace.storage.quorum.QuorumInsert;
@@ -46,6 +47,7 @@ final class PreparedWrites implements PreparedInsert {
     private final List<Runnable> beforeCommit;
     private final KeeperWrites keeper;
     private boolean isSent;
+    private List<Rejection> rejections = List.of();
 
     private PreparedWrites(KeeperWrites keeper, PreparedParts parts, List<Runnable> afterCommit,
             List<Runnable> beforeCommit, Function<PreparedParts, QuorumInsert> quorumOf) {
@@ -137,6 +139,17 @@ final class PreparedWrites implements PreparedInsert {
         return missing.isEmpty() ? Optional.empty()
                 : Optional.of(new PreparedWrites(new KeeperWrites(),
                         inserter.prepare(UUID.randomUUID().toString(), missing), List.of(), List.of(), quorumOf));
+    }
+
+    /** Notes the messages that views went without. */
+    PreparedWrites without(List<Rejection> rejected) {
+        rejections = rejected;
+        return this;
+    }
+
+    @Override
+    public List<Rejection> rejections() {
+        return rejections;
     }
 
     KeeperWrites keeper() {

@@ -25,12 +25,15 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The blocks of one INSERT. Each block is committed by itself: into the table and all targets of its views, or nowhere. Owned by
  * the inserting thread.
  */
 public final class TableWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(TableWriter.class);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
     private static final Duration LAST_PAUSE = Duration.ofSeconds(2);
 
@@ -42,6 +45,7 @@ public final class TableWriter {
     private long rows;
     private long bytes;
     private boolean isKeeperMapStrict;
+    private boolean ignoresViewErrors;
 
     /**
      * How to insert.
@@ -85,6 +89,11 @@ public final class TableWriter {
         List<InsertPlan.Routed> routed = new ArrayList<>();
         if (plan.table().entry().kind().has(TableKind.Feature.STREAM)) {
             routed.add(new InsertPlan.Routed(plan.table(), block, "", 0));
+        } else if (ignoresViewErrors) {
+            List<ViewFailure> failures = new ArrayList<>();
+            plan.insert(block, omitted, each -> routed.add(each.checked(options.optimize())), failures);
+            failures.forEach(failure -> LOG.warn("View {} goes without a block of {} rows: {}",
+                    failure.path().getLast().name(), failure.input().rowCount(), failure.cause().describe()));
         } else {
             plan.insert(block, omitted, routed::add);
         }
@@ -178,6 +187,11 @@ public final class TableWriter {
     /** {@code keeper_map_strict_mode}: a key that exists fails the block. */
     public void setKeeperMapStrict(boolean isStrict) {
         isKeeperMapStrict = isStrict;
+    }
+
+    /** {@code materialized_views_ignore_errors}: a view that fails on a value goes without the block. */
+    public void setIgnoresViewErrors(boolean ignores) {
+        ignoresViewErrors = ignores;
     }
 
     public long writtenRows() {
