@@ -7,6 +7,7 @@ import io.millrace.jmh.measure.JsonObject;
 import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
+import io.millrace.jmh.workload.EncodedEvents;
 import io.millrace.server.terminal.CommandLine;
 import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
@@ -38,13 +39,15 @@ public final class EndToEnd {
         if (against != null) {
             return Pairwise.run(options, against);
         }
-        double decodeAlone = DecodeAlone.rowsPerCpuSecond(options.workload());
-        note(String.format(Locale.ROOT, "decode alone, warm, one thread: %,.0f rows per CPU-second", decodeAlone));
+        double decodeAlone;
         List<TopicResult> results;
         try (Teardown teardown = new Teardown()) {
-            Scratch scratch = teardown.add(Scratch.of(options.directory()));
+            EncodedEvents events = options.format().open(options.workload(), teardown::add);
+decodeAlone = DecodeAlone.rowsPerCpuSecond(events);
+note(String.format(Locale.ROOT, "decode alone, warm, one thread: %,.0f rows per CPU-second", decodeAlone));
+Scratch scratch = teardown.add(Scratch.of(options.directory()));
             LocalCluster cluster = teardown.add(cluster(options, scratch.directory()));
-            results = new EndToEndRun(options, cluster, EndToEnd::note).run();
+            results = new EndToEndRun(options, events, cluster, EndToEnd::note).run();
         }
         table(results, decodeAlone).lines().forEach(System.out::println);
         if (options.showsThreads()) {
@@ -115,10 +118,10 @@ public final class EndToEnd {
     private static String json(EndToEndOptions options, List<TopicResult> results, double decodeAlone) {
         return String.format(Locale.ROOT,
                 "{\"events\": \"%s\", \"topic_partitions\": %d, \"consumers\": %d, \"node_heap_mb\": %d, \"compression\": \"%s\", "
-                        + "\"settings\": \"%s\", \"processors\": %d, \"java\": \"%s\", "
+                        + "\"format\": \"%s\", \"settings\": \"%s\", \"processors\": %d, \"java\": \"%s\", "
                         + "\"decode_alone_rows_per_cpu_second\": %.0f, \"runs\": [%s]}",
                 options.workload().eventName(), options.partitions(), options.consumers(), options.heap().megabytes(),
-                options.compression(), String.join(", ", options.queueSettings()).replace("\"", "\\\""),
+                options.compression(), options.format().option(), String.join(", ", options.queueSettings()).replace("\"", "\\\""),
                 Runtime.getRuntime().availableProcessors(), Runtime.version(), decodeAlone,
                 results.stream().map(TopicResult::json).collect(Collectors.joining(", ")));
     }

@@ -2,6 +2,7 @@ package io.millrace.jmh;
 
 import io.millrace.jmh.measure.Distribution;
 import io.millrace.jmh.measure.HeapSize;
+import io.millrace.jmh.workload.MessageFormat;
 import io.millrace.jmh.workload.Workload;
 import io.millrace.server.terminal.CommandLine;
 import io.millrace.server.terminal.UsageException;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * @param bound
  *            CPU time of this build by that of the other, above which the comparison fails
  */
-record EndToEndOptions(Workload workload, long eventCount, int topicCount, int partitions, int consumers,
+record EndToEndOptions(Workload workload, MessageFormat format, long eventCount, int topicCount, int partitions, int consumers,
         HeapSize heap,
         String compression, List<String> queueSettings, List<String> jvmOptions, boolean showsThreads,
         @Nullable Path recording,
@@ -53,7 +54,7 @@ record EndToEndOptions(Workload workload, long eventCount, int topicCount, int p
         @Nullable Path directory, Distribution distribution, @Nullable Distribution against, int rounds, double bound,
         Duration deadline) {
     static final Set<String> FLAGS = Set.of("threads");
-    static final Set<String> VALUED = Set.of("events", "count", "topics", "partitions", "consumers", "heap",
+    static final Set<String> VALUED = Set.of("events", "format", "count", "topics", "partitions", "consumers", "heap",
             "compression", "set", "jvm", "jfr", "json", "keep", "distribution", "deadline", "against", "rounds",
             "bound");
     private static final String FLUSH = "kafka_flush_interval_ms";
@@ -91,7 +92,7 @@ record EndToEndOptions(Workload workload, long eventCount, int topicCount, int p
         } else {
             line.demandAbsent("is for one build; leave it out, or --against", "threads", "jfr");
         }
-        return new EndToEndOptions(workload, line.number("count", 1_000_000, 1, 1_000_000_000),
+        return new EndToEndOptions(workload, MessageFormat.of(line), line.number("count", 1_000_000, 1, 1_000_000_000),
                 line.integer("topics", 3, 1, 20), line.integer("partitions", 4, 1, 1000), consumers,
                 Objects.requireNonNullElse(HeapSize.of(line), HeapSize.SCRIPT_DEFAULT), line.text("compression", "lz4"),
                 settings, line.all("jvm"),

@@ -10,6 +10,7 @@ import io.millrace.jmh.measure.NodeSql;
 import io.millrace.jmh.measure.ProcessUsage;
 import io.millrace.jmh.measure.ThreadUsage;
 import io.millrace.jmh.measure.TopicReading;
+import io.millrace.jmh.workload.EncodedEvents;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,11 +27,13 @@ final class EndToEndRun {
     private static final String DATABASE = "bench";
 
     private final EndToEndOptions options;
+private final EncodedEvents events;
     private final LocalCluster cluster;
     private final Consumer<String> progress;
 
-    EndToEndRun(EndToEndOptions options, LocalCluster cluster, Consumer<String> progress) {
+    EndToEndRun(EndToEndOptions options, EncodedEvents events, LocalCluster cluster, Consumer<String> progress) {
         this.options = options;
+this.events = events;
         this.cluster = cluster;
         this.progress = progress;
     }
@@ -58,13 +61,13 @@ final class EndToEndRun {
 
     /** All hold the same events. */
     private FilledTopic topic(int number) {
-        return new FilledTopic(options.workload(), options.workload().eventName() + "_" + number, options.partitions(),
+        return new FilledTopic(events, options.workload().eventName() + "_" + number, options.partitions(),
                 options.eventCount(), options.compression());
     }
 
     private TopicResult read(int number, long payloadBytes, LocalNode node, NodeSql sql)
             throws IOException, InterruptedException {
-        TopicReading reading = TopicReading.of(options.workload(), DATABASE, topic(number).topic(),
+        TopicReading reading = TopicReading.of(events, DATABASE, topic(number).topic(),
                 cluster.bootstrap(), topic(number).topic(), options.queueSettings(), options.eventCount(),
                 options.deadline());
         reading.prepare(sql);

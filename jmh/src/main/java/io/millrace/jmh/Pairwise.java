@@ -14,6 +14,7 @@ import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Spread;
 import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.measure.TopicReading;
+import io.millrace.jmh.workload.EncodedEvents;
 import io.millrace.jmh.workload.Workload;
 import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
@@ -51,12 +52,14 @@ final class Pairwise {
     }
 
     private final EndToEndOptions options;
+private final EncodedEvents events;
     private final LocalCluster services;
     private final Scratch scratch;
     private final Teardown teardown;
 
-    private Pairwise(EndToEndOptions options, LocalCluster services, Scratch scratch, Teardown teardown) {
-        this.options = options;
+    private Pairwise(EndToEndOptions options, LocalCluster services, Scratch scratch, Teardown teardown) throws IOException {
+this.options = options;
+this.events = options.format().open(options.workload(), teardown::add);
         this.services = services;
         this.scratch = scratch;
         this.teardown = teardown;
@@ -156,7 +159,7 @@ final class Pairwise {
     }
 
     private FilledTopic topic() {
-        return new FilledTopic(options.workload(), options.workload().eventName() + "_events", options.partitions(),
+        return new FilledTopic(events, options.workload().eventName() + "_events", options.partitions(),
                 options.eventCount(), options.compression());
     }
 
@@ -194,7 +197,7 @@ final class Pairwise {
     private TopicReading reading(String table) {
         return new TopicReading(DATABASE, table, options.workload().createTarget("$target"),
                 Workload.createQueue("$queue", options.workload().columns(),
-                        services.bootstrap(), topic().topic(), table, "JSONEachRow", options.queueSettings()),
+                        services.bootstrap(), topic().topic(), table, events.format(), events.queueSettings(options.queueSettings())),
                 options.eventCount(), options.deadline());
     }
 }

@@ -1,9 +1,9 @@
 package io.millrace.deploy.events;
 
 /**
- * A deterministic function from an event's index to its message body. Immutable: may be shared by threads.
+ * A deterministic function from an event's index to its message body. May be shared by threads.
  */
-public sealed interface EventSource permits GithubEvents, UserEvents {
+public interface EventSource {
 
     /** The name by which command lines know this source. */
     String name();
@@ -12,7 +12,7 @@ public sealed interface EventSource permits GithubEvents, UserEvents {
     int maxBytes();
 
     /**
-     * Writes event {@code index} into {@code into} from position {@code at}. Allocates nothing.
+     * Writes event {@code index} into {@code into} from position {@code at}. The named sources allocate nothing.
      *
      * @return the position after the last byte written
      * @throws IllegalArgumentException

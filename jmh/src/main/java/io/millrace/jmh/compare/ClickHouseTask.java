@@ -2,6 +2,7 @@ package io.millrace.jmh.compare;
 
 import io.millrace.jmh.measure.JsonObject;
 import io.millrace.jmh.measure.TopicReading;
+import io.millrace.jmh.workload.EncodedEvents;
 import io.millrace.jmh.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,14 +29,15 @@ record ClickHouseTask(List<String> setup, String start, long rows) {
     /** Where the messages are. */
     record Source(String bootstrap, String topic, String group, Path file) {}
 
-    static ClickHouseTask of(Engine engine, Workload workload, Source source, List<String> settings, long rows) {
-        String target = workload.createTarget(TARGET);
+    static ClickHouseTask of(Engine engine, EncodedEvents events, Source source, List<String> settings, long rows) {
+        Workload workload = events.workload();
+String target = workload.createTarget(TARGET);
         return switch (engine) {
             case TUTORIAL -> new ClickHouseTask(
-                    List.of(target, queue(workload.columns(), "JSONEachRow", source, settings)),
+                    List.of(target, queue(workload.columns(), events.format(), source, events.queueSettings(settings))),
                     Workload.createView("view", TARGET, QUEUE), rows);
             case STRING -> new ClickHouseTask(
-                    List.of(target, queue(strings(workload.columns()), "JSONEachRow", source, settings)),
+                    List.of(target, queue(strings(workload.columns()), events.format(), source, events.queueSettings(settings))),
                     Workload.createView("view", TARGET, QUEUE), rows);
             case EXPERT -> new ClickHouseTask(
                     List.of(target, queue(List.of("message String"), "JSONAsString", source, settings)),

@@ -7,6 +7,7 @@ import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Spread;
 import io.millrace.jmh.measure.Teardown;
+import io.millrace.jmh.workload.MessageFormat;
 import io.millrace.jmh.workload.Workload;
 import io.millrace.server.terminal.CommandLine;
 import io.millrace.server.terminal.TextTable;
@@ -56,7 +57,7 @@ public final class Compare {
                 List<Measured> results = rounds.run();
                 version = rounds.clickHouseVersion();
                 add(engines, workload, results);
-                for (Target each : Target.of(workload, results)) {
+                for (Target each : options.format() == MessageFormat.JSON ? Target.of(workload, results) : Target.ofBinaryFormat(workload, results)) {
                     add(targets, each);
                     targetsJson.add(each.json());
                 }
@@ -67,7 +68,8 @@ public final class Compare {
         System.out.println();
         targets.lines().forEach(System.out::println);
         String json = new JsonObject().text("clickhouse", version)
-                .text("java", Runtime.version().toString())
+                .text("format", options.format().option())
+.text("java", Runtime.version().toString())
                 .number("processors", Runtime.getRuntime().availableProcessors())
                 .number("rounds", options.rounds())
                 .number("rows", options.count())

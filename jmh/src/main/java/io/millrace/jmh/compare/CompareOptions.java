@@ -3,6 +3,7 @@ package io.millrace.jmh.compare;
 import io.millrace.jmh.measure.Distribution;
 import io.millrace.jmh.measure.FreshNode;
 import io.millrace.jmh.measure.HeapSize;
+import io.millrace.jmh.workload.MessageFormat;
 import io.millrace.jmh.workload.Workload;
 import io.millrace.server.terminal.CommandLine;
 import io.millrace.server.terminal.UsageException;
@@ -37,11 +38,11 @@ import org.jspecify.annotations.Nullable;
  * @param keep
  *            where data of all processes is kept, if it is to be kept
  */
-record CompareOptions(List<Workload> workloads, long count, int rounds, int partitions, int consumers,
+record CompareOptions(List<Workload> workloads, MessageFormat format, long count, int rounds, int partitions, int consumers,
         int clickHouseConsumers, Set<Engine> engines, int flushIntervalMs, FreshNode.Options node, @Nullable Path json,
         @Nullable Path keep, Duration deadline) {
     static final Set<String> FLAGS = Set.of();
-    static final Set<String> VALUED = Set.of("events", "count", "rounds", "partitions", "consumers",
+    static final Set<String> VALUED = Set.of("events", "format", "count", "rounds", "partitions", "consumers",
             "clickhouse-consumers", "engines", "flush", "heap", "jvm", "json", "keep", "distribution", "deadline");
 
     CompareOptions {
@@ -52,12 +53,19 @@ record CompareOptions(List<Workload> workloads, long count, int rounds, int part
     static CompareOptions of(CommandLine line) {
         List<Workload> workloads = workloads(line.text("events", "all"));
         Set<Engine> engines = engines(line.text("engines", "all"), workloads);
-        if (engines.stream().noneMatch(Engine::isKafkaEngine)) {
+        MessageFormat format = MessageFormat.of(line);
+if (format != MessageFormat.JSON) {
+boolean hadOthers = engines.retainAll(EnumSet.of(Engine.MILLRACE, Engine.TUTORIAL, Engine.STRING));
+if (hadOthers && !line.text("engines", "all").equals("all")) {
+throw new UsageException("--engines: only tutorial and string read " + format.option());
+}
+}
+if (engines.stream().noneMatch(Engine::isKafkaEngine)) {
             line.demandAbsent(
                     "is for ClickHouse's Kafka engine; leave it out, or add tutorial, string or expert to --engines",
                     "clickhouse-consumers");
         }
-        return new CompareOptions(workloads,
+        return new CompareOptions(workloads, format,
                 line.number("count", 5_000_000, 1, 1_000_000_000),
                 line.integer("rounds", 3, 1, 100), line.integer("partitions", 4, 1, 1000),
                 line.integer("consumers", 1, 1, 64), line.integer("clickhouse-consumers", 2, 1, 16),

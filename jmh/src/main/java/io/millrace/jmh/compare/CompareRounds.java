@@ -5,6 +5,7 @@ import io.millrace.jmh.measure.FilledTopic;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.measure.TopicReading;
+import io.millrace.jmh.workload.EncodedEvents;
 import io.millrace.jmh.workload.Workload;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -25,6 +26,7 @@ final class CompareRounds {
 
     private final CompareOptions options;
     private final Workload workload;
+private final EncodedEvents encoded;
     private final @Nullable ClickHouse clickHouse;
     private final String bootstrap;
     private final Scratch scratch;
@@ -35,9 +37,10 @@ final class CompareRounds {
     private String clickHouseVersion = "";
 
     CompareRounds(CompareOptions options, Workload workload, @Nullable ClickHouse clickHouse, String bootstrap,
-            Scratch scratch, Teardown teardown, Consumer<String> progress) {
+            Scratch scratch, Teardown teardown, Consumer<String> progress) throws IOException {
         this.options = options;
         this.workload = workload;
+this.encoded = options.format().open(workload, teardown::add);
         this.clickHouse = clickHouse;
         this.bootstrap = bootstrap;
         this.scratch = scratch;
@@ -47,7 +50,7 @@ final class CompareRounds {
 
     /** Fills the topic and runs all rounds. */
     List<Measured> run() throws IOException, InterruptedException {
-        new FilledTopic(workload, topic(), options.partitions(), options.count(), COMPRESSION).fill(bootstrap,
+        new FilledTopic(encoded, topic(), options.partitions(), options.count(), COMPRESSION).fill(bootstrap,
                 options.deadline(), progress);
         List<Engine> engines = new ArrayList<>(
                 Engine.of(workload).stream().filter(options.engines()::contains).toList());
@@ -96,14 +99,14 @@ final class CompareRounds {
 
     private Measured run(Engine engine, int round, Path directory, Path file) throws IOException, InterruptedException {
         return switch (engine) {
-            case MILLRACE -> MillraceEngine.run(options.node(), TopicReading.of(workload, "bench", topic(), bootstrap,
+            case MILLRACE -> MillraceEngine.run(options.node(), TopicReading.of(encoded, "bench", topic(), bootstrap,
                     group(engine, round), options.queueSettings(options.consumers()), options.count(),
                     options.deadline()), directory,
                     teardown);
             case TUTORIAL, STRING, EXPERT, FILE -> {
                 ClickHouseTask.Source source = new ClickHouseTask.Source(bootstrap, topic(),
                         group(engine, round), file);
-                ClickHouseTask task = ClickHouseTask.of(engine, workload, source,
+                ClickHouseTask task = ClickHouseTask.of(engine, encoded, source,
                         options.queueSettings(options.clickHouseConsumers()), options.count());
                 ClickHouse.Result result = Objects.requireNonNull(clickHouse)
                         .run(engine, task, directory, options.deadline(), teardown);

@@ -1,6 +1,7 @@
 package io.millrace.jmh.measure;
 
 import io.millrace.deploy.cli.CommandException;
+import io.millrace.jmh.workload.EncodedEvents;
 import io.millrace.jmh.workload.Workload;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,10 +37,11 @@ public record TopicReading(String database, String table, String createTarget, S
     public record Stored(long partCount, long sizeBytes) {}
 
     /** A topic of events into their table, by a consumer group that has not read it before. */
-    public static TopicReading of(Workload workload, String database, String topic, String bootstrap, String group,
+    public static TopicReading of(EncodedEvents events, String database, String topic, String bootstrap, String group,
             List<String> settings, long rows, Duration deadline) {
-        return new TopicReading(database, topic, workload.createTarget("$target"),
-                Workload.createQueue("$queue", workload.columns(), bootstrap, topic, group, "JSONEachRow", settings),
+        Workload workload = events.workload();
+return new TopicReading(database, topic, workload.createTarget("$target"),
+                Workload.createQueue("$queue", workload.columns(), bootstrap, topic, group, events.format(), events.queueSettings(settings)),
                 rows, deadline);
     }
 

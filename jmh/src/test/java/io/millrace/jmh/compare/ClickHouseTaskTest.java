@@ -2,6 +2,7 @@ package io.millrace.jmh.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.jmh.workload.EncodedEvents;
 import io.millrace.jmh.workload.Workload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +14,7 @@ final class ClickHouseTaskTest {
             Path.of("/tmp/it's.jsonl"));
 
     private static ClickHouseTask task(Engine engine) {
-        return ClickHouseTask.of(engine, Workload.GITHUB, SOURCE, List.of("kafka_num_consumers = 2"), 100);
+        return ClickHouseTask.of(engine, EncodedEvents.json(Workload.GITHUB), SOURCE, List.of("kafka_num_consumers = 2"), 100);
     }
 
     @Test

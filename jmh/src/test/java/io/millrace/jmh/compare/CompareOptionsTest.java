@@ -25,7 +25,13 @@ final class CompareOptionsTest {
     }
 
     @Test
-    void alwaysRunsMillrace() {
+void runsOnlyEnginesThatReadTheFormat() {
+assertThat(options("--format", "avro").engines()).containsExactlyInAnyOrder(Engine.MILLRACE, Engine.TUTORIAL, Engine.STRING);
+assertThatThrownBy(() -> options("--format", "avro", "--engines", "jackson")).hasMessageContaining("only tutorial and string");
+}
+
+@Test
+void alwaysRunsMillrace() {
         assertThat(options("--engines", "expert,jackson-kafka").engines())
                 .containsExactlyInAnyOrder(Engine.MILLRACE, Engine.EXPERT, Engine.JACKSON_KAFKA);
     }
