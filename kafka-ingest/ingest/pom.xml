@@ -64,6 +64,7 @@
               <skip>false</skip>
               <includes>
                 <include>**/memory/**</include>
+                <include>**/mock/**</include>
               </includes>
             </configuration>
           </execution>

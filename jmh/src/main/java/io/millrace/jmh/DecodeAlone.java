@@ -17,26 +17,28 @@ import java.util.stream.LongStream;
 final class DecodeAlone {
     private static final double WARM_UP_CPU_SECONDS = 3;
     private static final double MEASURED_CPU_SECONDS = 3;
-private static final int BLOCKS = 4;
+    private static final int BLOCKS = 4;
 
     private DecodeAlone() {}
 
     /** Rows per CPU-second of the calling thread. */
     static double rowsPerCpuSecond(EncodedEvents events) {
-List<Messages> blocks = LongStream.range(0, BLOCKS).mapToObj(i -> Messages.of(events.messages(), i * Stages.BLOCK_ROWS, Stages.BLOCK_ROWS)).toList();
-Schema schema = events.workload().schema();
-RowDecoder decoder = InputFormats.decoder(events.format(), schema, events.formatSettings());
-IntSupplier pass = () -> {
-int rows = 0;
-for (Messages messages : blocks) {
-BlockBuilder block = new BlockBuilder(schema, messages.count());
-for (int i = 0; i < messages.count(); i++) {
-decoder.decode(messages.bytes(), messages.start(i), messages.length(i), block);
-}
-rows += block.build().rowCount();
-}
-return rows;
-};
+        List<Messages> blocks = LongStream.range(0, BLOCKS)
+                .mapToObj(i -> Messages.of(events.messages(), i * Stages.BLOCK_ROWS, Stages.BLOCK_ROWS))
+                .toList();
+        Schema schema = events.workload().schema();
+        RowDecoder decoder = InputFormats.decoder(events.format(), schema, events.formatSettings());
+        IntSupplier pass = () -> {
+            int rows = 0;
+            for (Messages messages : blocks) {
+                BlockBuilder block = new BlockBuilder(schema, messages.count());
+                for (int i = 0; i < messages.count(); i++) {
+                    decoder.decode(messages.bytes(), messages.start(i), messages.length(i), block);
+                }
+                rows += block.build().rowCount();
+            }
+            return rows;
+        };
         decode(pass, WARM_UP_CPU_SECONDS);
         return decode(pass, MEASURED_CPU_SECONDS);
     }

@@ -43,9 +43,9 @@ public final class EndToEnd {
         List<TopicResult> results;
         try (Teardown teardown = new Teardown()) {
             EncodedEvents events = options.format().open(options.workload(), teardown::add);
-decodeAlone = DecodeAlone.rowsPerCpuSecond(events);
-note(String.format(Locale.ROOT, "decode alone, warm, one thread: %,.0f rows per CPU-second", decodeAlone));
-Scratch scratch = teardown.add(Scratch.of(options.directory()));
+            decodeAlone = DecodeAlone.rowsPerCpuSecond(events);
+            note(String.format(Locale.ROOT, "decode alone, warm, one thread: %,.0f rows per CPU-second", decodeAlone));
+            Scratch scratch = teardown.add(Scratch.of(options.directory()));
             LocalCluster cluster = teardown.add(cluster(options, scratch.directory()));
             results = new EndToEndRun(options, events, cluster, EndToEnd::note).run();
         }
@@ -121,7 +121,8 @@ Scratch scratch = teardown.add(Scratch.of(options.directory()));
                         + "\"format\": \"%s\", \"settings\": \"%s\", \"processors\": %d, \"java\": \"%s\", "
                         + "\"decode_alone_rows_per_cpu_second\": %.0f, \"runs\": [%s]}",
                 options.workload().eventName(), options.partitions(), options.consumers(), options.heap().megabytes(),
-                options.compression(), options.format().option(), String.join(", ", options.queueSettings()).replace("\"", "\\\""),
+                options.compression(), options.format().option(),
+                String.join(", ", options.queueSettings()).replace("\"", "\\\""),
                 Runtime.getRuntime().availableProcessors(), Runtime.version(), decodeAlone,
                 results.stream().map(TopicResult::json).collect(Collectors.joining(", ")));
     }

@@ -46,7 +46,8 @@ import org.jspecify.annotations.Nullable;
  * @param bound
  *            CPU time of this build by that of the other, above which the comparison fails
  */
-record EndToEndOptions(Workload workload, MessageFormat format, long eventCount, int topicCount, int partitions, int consumers,
+record EndToEndOptions(Workload workload, MessageFormat format, long eventCount, int topicCount, int partitions,
+        int consumers,
         HeapSize heap,
         String compression, List<String> queueSettings, List<String> jvmOptions, boolean showsThreads,
         @Nullable Path recording,

@@ -27,13 +27,13 @@ final class EndToEndRun {
     private static final String DATABASE = "bench";
 
     private final EndToEndOptions options;
-private final EncodedEvents events;
+    private final EncodedEvents events;
     private final LocalCluster cluster;
     private final Consumer<String> progress;
 
     EndToEndRun(EndToEndOptions options, EncodedEvents events, LocalCluster cluster, Consumer<String> progress) {
         this.options = options;
-this.events = events;
+        this.events = events;
         this.cluster = cluster;
         this.progress = progress;
     }

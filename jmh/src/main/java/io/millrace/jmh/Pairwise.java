@@ -52,14 +52,15 @@ final class Pairwise {
     }
 
     private final EndToEndOptions options;
-private final EncodedEvents events;
+    private final EncodedEvents events;
     private final LocalCluster services;
     private final Scratch scratch;
     private final Teardown teardown;
 
-    private Pairwise(EndToEndOptions options, LocalCluster services, Scratch scratch, Teardown teardown) throws IOException {
-this.options = options;
-this.events = options.format().open(options.workload(), teardown::add);
+    private Pairwise(EndToEndOptions options, LocalCluster services, Scratch scratch, Teardown teardown)
+            throws IOException {
+        this.options = options;
+        this.events = options.format().open(options.workload(), teardown::add);
         this.services = services;
         this.scratch = scratch;
         this.teardown = teardown;
@@ -197,7 +198,8 @@ this.events = options.format().open(options.workload(), teardown::add);
     private TopicReading reading(String table) {
         return new TopicReading(DATABASE, table, options.workload().createTarget("$target"),
                 Workload.createQueue("$queue", options.workload().columns(),
-                        services.bootstrap(), topic().topic(), table, events.format(), events.queueSettings(options.queueSettings())),
+                        services.bootstrap(), topic().topic(), table, events.format(),
+                        events.queueSettings(options.queueSettings())),
                 options.eventCount(), options.deadline());
     }
 }

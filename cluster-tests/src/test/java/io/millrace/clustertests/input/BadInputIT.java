@@ -9,6 +9,8 @@ import io.millrace.clustertests.process.Cluster;
 import io.millrace.clustertests.process.ClusterFixture;
 import io.millrace.clustertests.process.Node;
 import io.millrace.clustertests.sql.SqlClient;
+import io.millrace.mock.MockRegistry;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -121,6 +123,64 @@ class BadInputIT {
         for (Node node : nodes) {
             assertThat(node.sql().rows("SELECT id, length(name) FROM large ORDER BY id")).as("lengths on %s", node)
                     .containsExactly(List.of("1", "6"), List.of("2", Integer.toString(16 << 20)), List.of("3", "5"));
+        }
+    }
+
+    /** {@code -Dregistry.awaySeconds=60} makes the outage long. */
+    @Test
+    @Timeout(900)
+    void aRegistryThatIsAwayDelaysMessagesAndBreaksNone() throws Exception {
+        Topics.create(cluster.bootstrap(), "avro", PARTITIONS);
+        try (MockRegistry registry = new MockRegistry();
+                Messages messages = new Messages(cluster.bootstrap(), "avro")) {
+            String schema = "{\"type\":\"record\",\"name\":\"r\",\"fields\":[{\"name\":\"id\",\"type\":\"long\"}%s]}";
+            byte old = (byte) registry.add("old", "AVRO", schema.formatted(""));
+            byte next = (byte) registry.add("next", "AVRO",
+                    schema.formatted(",{\"name\":\"name\",\"type\":\"string\"}"));
+            createTarget("avro");
+            // In this mode, a message that was taken for broken would become a row at once.
+            sql.run("CREATE TABLE avro_queue (id UInt64, name String) ENGINE = Kafka('" + cluster.bootstrap()
+                    + "', 'avro', 'avro', 'AvroConfluent')"
+                    + " SETTINGS kafka_flush_interval_ms = 300, kafka_handle_error_mode = 'stream', input_format_avro_allow_missing_fields = 1,"
+                    + " output_format_avro_confluent_subject = 'avro-value', format_avro_schema_registry_url = '"
+                    + registry.url() + "'");
+            createView("avro");
+            byte[] first = {0, 0, 0, 0, old, 2};
+            for (Node node : nodes) {
+                // Now each node knows the old schema, whichever topic partitions it gets.
+                node.sql()
+                        .insert("INSERT INTO avro (id) SETTINGS insert_deduplicate = 0, format_avro_schema_registry_url = '"
+                                + registry.url() + "' FORMAT AvroConfluent", new ByteArrayInputStream(first));
+            }
+
+            registry.failWith(MockRegistry.HANG_UP);
+            messages.send(1, first);
+            messages.send(1, new byte[] {0, 0, 0, 0, next, 4, 2, 'b'});
+            messages.send(1, new byte[] {0, 0, 0, 0, old, 6});
+            messages.flush();
+            Await.until("the message waits", TIMEOUT,
+                    () -> exceptions("avro_queue").contains("partition: 1, offset: 1) waits"));
+            registry.failWith(401);
+            Await.until("the refusal is shown", TIMEOUT, () -> exceptions("avro_queue").contains("HTTP 401"));
+            assertThat(exceptions("avro_queue")).doesNotContain(MockRegistry.PASSWORD);
+            registry.failWith(MockRegistry.SILENCE);
+            long endNs = System.nanoTime() + Duration.ofSeconds(Long.getLong("registry.awaySeconds", 0)).toNanos();
+            int sent = 0;
+            do {
+                messages.send(0, first);
+                messages.send(2, first);
+                messages.flush();
+                sent++;
+                awaitCounts("avro",
+                        List.of(List.of("0", "" + (nodes.size() + sent)), List.of("1", "1"), List.of("2", "" + sent)));
+            } while (System.nanoTime() < endNs);
+
+            registry.failWith(0);
+            sql.run("INSERT INTO avro_queue VALUES (4, 'written')");
+            String query = "SELECT id, name FROM avro WHERE id != 1 ORDER BY id";
+            Await.until("the rest arrives", TIMEOUT, () -> sql.rows(query).size() >= 3);
+            assertThat(sql.rows(query)).containsExactly(List.of("2", "b"), List.of("3", ""), List.of("4", "written"));
+            assertThat(registry.requests()).contains("/subjects/avro-value/versions");
         }
     }
 

@@ -31,13 +31,15 @@ record ClickHouseTask(List<String> setup, String start, long rows) {
 
     static ClickHouseTask of(Engine engine, EncodedEvents events, Source source, List<String> settings, long rows) {
         Workload workload = events.workload();
-String target = workload.createTarget(TARGET);
+        String target = workload.createTarget(TARGET);
         return switch (engine) {
             case TUTORIAL -> new ClickHouseTask(
                     List.of(target, queue(workload.columns(), events.format(), source, events.queueSettings(settings))),
                     Workload.createView("view", TARGET, QUEUE), rows);
             case STRING -> new ClickHouseTask(
-                    List.of(target, queue(strings(workload.columns()), events.format(), source, events.queueSettings(settings))),
+                    List.of(target,
+                            queue(strings(workload.columns()), events.format(), source,
+                                    events.queueSettings(settings))),
                     Workload.createView("view", TARGET, QUEUE), rows);
             case EXPERT -> new ClickHouseTask(
                     List.of(target, queue(List.of("message String"), "JSONAsString", source, settings)),

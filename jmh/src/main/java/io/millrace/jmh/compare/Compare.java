@@ -57,7 +57,8 @@ public final class Compare {
                 List<Measured> results = rounds.run();
                 version = rounds.clickHouseVersion();
                 add(engines, workload, results);
-                for (Target each : options.format() == MessageFormat.JSON ? Target.of(workload, results) : Target.ofBinaryFormat(workload, results)) {
+                for (Target each : options.format() == MessageFormat.JSON ? Target.of(workload, results)
+                        : Target.ofBinaryFormat(workload, results)) {
                     add(targets, each);
                     targetsJson.add(each.json());
                 }
@@ -69,7 +70,7 @@ public final class Compare {
         targets.lines().forEach(System.out::println);
         String json = new JsonObject().text("clickhouse", version)
                 .text("format", options.format().option())
-.text("java", Runtime.version().toString())
+                .text("java", Runtime.version().toString())
                 .number("processors", Runtime.getRuntime().availableProcessors())
                 .number("rounds", options.rounds())
                 .number("rows", options.count())

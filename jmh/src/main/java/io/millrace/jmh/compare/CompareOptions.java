@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
  * @param keep
  *            where data of all processes is kept, if it is to be kept
  */
-record CompareOptions(List<Workload> workloads, MessageFormat format, long count, int rounds, int partitions, int consumers,
+record CompareOptions(List<Workload> workloads, MessageFormat format, long count, int rounds, int partitions,
+        int consumers,
         int clickHouseConsumers, Set<Engine> engines, int flushIntervalMs, FreshNode.Options node, @Nullable Path json,
         @Nullable Path keep, Duration deadline) {
     static final Set<String> FLAGS = Set.of();
@@ -54,13 +55,13 @@ record CompareOptions(List<Workload> workloads, MessageFormat format, long count
         List<Workload> workloads = workloads(line.text("events", "all"));
         Set<Engine> engines = engines(line.text("engines", "all"), workloads);
         MessageFormat format = MessageFormat.of(line);
-if (format != MessageFormat.JSON) {
-boolean hadOthers = engines.retainAll(EnumSet.of(Engine.MILLRACE, Engine.TUTORIAL, Engine.STRING));
-if (hadOthers && !line.text("engines", "all").equals("all")) {
-throw new UsageException("--engines: only tutorial and string read " + format.option());
-}
-}
-if (engines.stream().noneMatch(Engine::isKafkaEngine)) {
+        if (format != MessageFormat.JSON) {
+            boolean hadOthers = engines.retainAll(EnumSet.of(Engine.MILLRACE, Engine.TUTORIAL, Engine.STRING));
+            if (hadOthers && !line.text("engines", "all").equals("all")) {
+                throw new UsageException("--engines: only tutorial and string read " + format.option());
+            }
+        }
+        if (engines.stream().noneMatch(Engine::isKafkaEngine)) {
             line.demandAbsent(
                     "is for ClickHouse's Kafka engine; leave it out, or add tutorial, string or expert to --engines",
                     "clickhouse-consumers");

@@ -26,7 +26,7 @@ final class CompareRounds {
 
     private final CompareOptions options;
     private final Workload workload;
-private final EncodedEvents encoded;
+    private final EncodedEvents encoded;
     private final @Nullable ClickHouse clickHouse;
     private final String bootstrap;
     private final Scratch scratch;
@@ -40,7 +40,7 @@ private final EncodedEvents encoded;
             Scratch scratch, Teardown teardown, Consumer<String> progress) throws IOException {
         this.options = options;
         this.workload = workload;
-this.encoded = options.format().open(workload, teardown::add);
+        this.encoded = options.format().open(workload, teardown::add);
         this.clickHouse = clickHouse;
         this.bootstrap = bootstrap;
         this.scratch = scratch;

@@ -66,12 +66,12 @@ record Target(Workload workload, String what, double wanted, boolean isAtMost, S
     }
 
     /** The same for messages that are not JSON. */
-static List<Target> ofBinaryFormat(Workload workload, List<Measured> results) {
-Lines lines = new Lines(workload, results);
-lines.ratio("rows/CPU-s, ", Engine.TUTORIAL, 5, Measured::rowsPerCpuSecond);
-lines.peak();
-return lines.made;
-}
+    static List<Target> ofBinaryFormat(Workload workload, List<Measured> results) {
+        Lines lines = new Lines(workload, results);
+        lines.ratio("rows/CPU-s, ", Engine.TUTORIAL, 5, Measured::rowsPerCpuSecond);
+        lines.peak();
+        return lines.made;
+    }
 
     /** Lines in the making. */
     private static final class Lines {

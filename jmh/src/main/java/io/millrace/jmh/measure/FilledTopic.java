@@ -19,10 +19,10 @@ import java.util.function.Consumer;
  *            of the producer: none, lz4, zstd, snappy, gzip
  */
 public record FilledTopic(EncodedEvents encoded, String topic, int partitions, long rows, String compression) {
-/** With JSON. */
-public FilledTopic(Workload workload, String topic, int partitions, long rows, String compression) {
-this(EncodedEvents.json(workload), topic, partitions, rows, compression);
-}
+    /** With JSON. */
+    public FilledTopic(Workload workload, String topic, int partitions, long rows, String compression) {
+        this(EncodedEvents.json(workload), topic, partitions, rows, compression);
+    }
 
     /** Creates the topic and sends the events. */
     public void fill(String bootstrap, Duration deadline, Consumer<String> progress)

@@ -40,8 +40,9 @@ public record TopicReading(String database, String table, String createTarget, S
     public static TopicReading of(EncodedEvents events, String database, String topic, String bootstrap, String group,
             List<String> settings, long rows, Duration deadline) {
         Workload workload = events.workload();
-return new TopicReading(database, topic, workload.createTarget("$target"),
-                Workload.createQueue("$queue", workload.columns(), bootstrap, topic, group, events.format(), events.queueSettings(settings)),
+        return new TopicReading(database, topic, workload.createTarget("$target"),
+                Workload.createQueue("$queue", workload.columns(), bootstrap, topic, group, events.format(),
+                        events.queueSettings(settings)),
                 rows, deadline);
     }
 

@@ -37,6 +37,9 @@ public record EncodedEvents(Workload workload, String format, Map<String, String
 
     /** {@code others} and the format's settings, each as {@code name = value}. */
     public List<String> queueSettings(List<String> others) {
-        return Stream.concat(others.stream(), settings.entrySet().stream().map(s -> s.getKey() + " = " + TextEscapes.quote(s.getValue()))).toList();
+        return Stream
+                .concat(others.stream(),
+                        settings.entrySet().stream().map(s -> s.getKey() + " = " + TextEscapes.quote(s.getValue())))
+                .toList();
     }
 }

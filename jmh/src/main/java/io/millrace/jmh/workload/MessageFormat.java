@@ -15,7 +15,9 @@ public enum MessageFormat {
 
     public static MessageFormat of(CommandLine line) {
         String name = line.text("format", JSON.option());
-        return Stream.of(values()).filter(format -> format.option().equalsIgnoreCase(name)).findFirst()
+        return Stream.of(values())
+                .filter(format -> format.option().equalsIgnoreCase(name))
+                .findFirst()
                 .orElseThrow(() -> new UsageException("--format: there is no '" + name + "', only "
                         + Stream.of(values()).map(MessageFormat::option).collect(Collectors.joining(", "))));
     }
@@ -31,8 +33,10 @@ public enum MessageFormat {
             case AVRO -> {
                 OneSchemaRegistry registry = new OneSchemaRegistry();
                 keep.accept(registry);
-                yield new EncodedEvents(workload, "AvroConfluent", Map.of("format_avro_schema_registry_url", registry.url(),
-                        "output_format_avro_confluent_subject", "events-value"), registry);
+                yield new EncodedEvents(workload, "AvroConfluent",
+                        Map.of("format_avro_schema_registry_url", registry.url(),
+                                "output_format_avro_confluent_subject", "events-value"),
+                        registry);
             }
         };
     }

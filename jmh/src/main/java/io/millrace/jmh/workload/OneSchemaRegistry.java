@@ -25,7 +25,8 @@ final class OneSchemaRegistry implements ExternalSchemas, ExternalSchemas.Regist
         server.createContext("/schemas/ids/" + ID, exchange -> {
             try (exchange) {
                 String text = new String(JsonStringEncoder.getInstance().quoteAsString(fetch(ID).text()));
-                byte[] body = ("{\"schemaType\":\"" + fetch(ID).type() + "\",\"schema\":\"" + text + "\"}").getBytes(StandardCharsets.UTF_8);
+                byte[] body = ("{\"schemaType\":\"" + fetch(ID).type() + "\",\"schema\":\"" + text + "\"}")
+                        .getBytes(StandardCharsets.UTF_8);
                 exchange.sendResponseHeaders(200, body.length);
                 exchange.getResponseBody().write(body);
             }

@@ -14,7 +14,8 @@ final class ClickHouseTaskTest {
             Path.of("/tmp/it's.jsonl"));
 
     private static ClickHouseTask task(Engine engine) {
-        return ClickHouseTask.of(engine, EncodedEvents.json(Workload.GITHUB), SOURCE, List.of("kafka_num_consumers = 2"), 100);
+        return ClickHouseTask.of(engine, EncodedEvents.json(Workload.GITHUB), SOURCE,
+                List.of("kafka_num_consumers = 2"), 100);
     }
 
     @Test

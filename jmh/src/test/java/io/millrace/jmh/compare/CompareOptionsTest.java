@@ -25,13 +25,15 @@ final class CompareOptionsTest {
     }
 
     @Test
-void runsOnlyEnginesThatReadTheFormat() {
-assertThat(options("--format", "avro").engines()).containsExactlyInAnyOrder(Engine.MILLRACE, Engine.TUTORIAL, Engine.STRING);
-assertThatThrownBy(() -> options("--format", "avro", "--engines", "jackson")).hasMessageContaining("only tutorial and string");
-}
+    void runsOnlyEnginesThatReadTheFormat() {
+        assertThat(options("--format", "avro").engines()).containsExactlyInAnyOrder(Engine.MILLRACE, Engine.TUTORIAL,
+                Engine.STRING);
+        assertThatThrownBy(() -> options("--format", "avro", "--engines", "jackson"))
+                .hasMessageContaining("only tutorial and string");
+    }
 
-@Test
-void alwaysRunsMillrace() {
+    @Test
+    void alwaysRunsMillrace() {
         assertThat(options("--engines", "expert,jackson-kafka").engines())
                 .containsExactlyInAnyOrder(Engine.MILLRACE, Engine.EXPERT, Engine.JACKSON_KAFKA);
     }

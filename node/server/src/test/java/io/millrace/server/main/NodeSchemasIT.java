@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.tls.TlsFiles;
 import io.millrace.formats.input.DecoderUnavailableException;
-import io.millrace.ingest.memory.MockRegistry;
+import io.millrace.mock.MockRegistry;
 import io.millrace.server.config.ConfigFiles;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.NodeConfigParser;

@@ -3,7 +3,7 @@ package io.millrace.server.main;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
-import io.millrace.ingest.memory.MockRegistry;
+import io.millrace.mock.MockRegistry;
 import io.millrace.server.access.Credentials;
 import io.millrace.server.admin.AdminCli;
 import java.io.ByteArrayOutputStream;

@@ -1,4 +1,4 @@
-package io.millrace.ingest.memory;
+package io.millrace.mock;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
