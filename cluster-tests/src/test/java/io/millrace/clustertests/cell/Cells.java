@@ -23,6 +23,7 @@ final class Cells {
         all.addAll(DataCells.all());
         all.addAll(AlterCells.all());
         all.addAll(QuorumCells.all());
+        all.addAll(OutboxCells.all());
         all.addAll(TtlCells.all());
         all.addAll(LossCells.all());
         return all;

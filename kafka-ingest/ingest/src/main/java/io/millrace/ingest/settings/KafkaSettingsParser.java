@@ -41,7 +41,8 @@ final class KafkaSettingsParser {
             "kafka_consumers_pool_ttl_ms", "kafka_compression_codec", "kafka_compression_level",
             "kafka_security_protocol", "kafka_sasl_mechanism", "kafka_sasl_username", "kafka_sasl_password",
             "kafka_aws_region", "kafka_schema_registry_skip_bytes", "kafka_autodetect_client_rack",
-            "kafka_map_virtual_columns_on_write", "kafka_consumer_acquire_timeout_ms", "kafka_keeper_path",
+            "kafka_map_virtual_columns_on_write", "kafka_view_delivery", "kafka_consumer_acquire_timeout_ms",
+            "kafka_keeper_path",
             "kafka_replica_name");
 
     private static final Set<String> CODECS = Set.of("", "none", "gzip", "snappy", "lz4", "zstd");
@@ -86,7 +87,9 @@ final class KafkaSettingsParser {
                 Duration.ofMillis(unsigned("kafka_consumer_reschedule_ms", 500)),
                 (int) Math.max(1, Math.min(Integer.MAX_VALUE, unsigned("kafka_max_rows_per_message", 1))),
                 (int) unsigned("kafka_schema_registry_skip_bytes", 0),
-                new OutputSettings(bool("kafka_map_virtual_columns_on_write")), client(), formatSettings);
+                new OutputSettings(bool("kafka_map_virtual_columns_on_write"),
+                        ViewDelivery.parse(text("kafka_view_delivery"))),
+                client(), formatSettings);
     }
 
     private Map<String, String> readNamed() {

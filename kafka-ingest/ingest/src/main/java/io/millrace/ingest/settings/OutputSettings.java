@@ -5,6 +5,6 @@ package io.millrace.ingest.settings;
  *
  * @param mapsVirtualColumns {@code kafka_map_virtual_columns_on_write}
  */
-public record OutputSettings(boolean mapsVirtualColumns) {
-    public static final OutputSettings DEFAULT = new OutputSettings(false);
+public record OutputSettings(boolean mapsVirtualColumns, ViewDelivery viewDelivery) {
+    public static final OutputSettings DEFAULT = new OutputSettings(false, ViewDelivery.AUTO);
 }

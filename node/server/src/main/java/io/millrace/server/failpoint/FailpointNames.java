@@ -5,6 +5,7 @@ import io.millrace.coordination.fence.FenceFailpoints;
 import io.millrace.ingest.consume.ConsumerFailpoints;
 import io.millrace.server.ddl.DdlFailpoints;
 import io.millrace.server.table.kafka.ProduceFailpoints;
+import io.millrace.server.table.outbox.OutboxFailpoints;
 import io.millrace.storage.merging.MergeFailpoints;
 import io.millrace.storage.merging.MutationFailpoints;
 import io.millrace.storage.partition.HandoverFailpoints;
@@ -28,7 +29,7 @@ public final class FailpointNames {
             PrepareFailpoints.class, OpenFailpoints.class, StoreFailpoints.class, ReplicaFailpoints.class,
             MergeFailpoints.class, HandoverFailpoints.class, QuorumFailpoints.class, RecoveryFailpoints.class,
             MutationFailpoints.class,
-            ConsumerFailpoints.class, DdlFailpoints.class, ProduceFailpoints.class,
+            ConsumerFailpoints.class, DdlFailpoints.class, ProduceFailpoints.class, OutboxFailpoints.class,
             StartFailpoints.class);
 
     private static final SortedSet<String> ALL = find();

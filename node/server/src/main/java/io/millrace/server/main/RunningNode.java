@@ -11,7 +11,10 @@ import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.system.DictionaryStatus;
 import io.millrace.server.system.NodeFacts;
+import io.millrace.server.system.OutboxStatus;
 import io.millrace.server.table.LiveTables;
+import io.millrace.server.table.engine.KafkaEngine;
+import io.millrace.server.table.outbox.Outbox;
 import io.millrace.server.table.small.DictionaryRows;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.TableDefinition;
@@ -76,6 +79,11 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
     @Override
     public Optional<TableReplica> replica(UUID tableId) {
         return replicas.find(tableId);
+    }
+
+    @Override
+    public Optional<OutboxStatus> outbox(TableEntry table) {
+        return tables.engine(table.uuid()).flatMap(KafkaEngine::outboxOf).flatMap(Outbox::status);
     }
 
     @Override

@@ -4,7 +4,9 @@ import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.table.LiveTables;
+import io.millrace.server.table.engine.KafkaEngine;
 import io.millrace.server.table.mergetree.MergeTreeSource;
+import io.millrace.server.table.outbox.Outbox;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.values.error.ErrorCode;
@@ -30,6 +32,7 @@ record DropLimits(LiveTables tables, Map<String, String> settings) {
     }
 
     void checkTable(TableEntry table) {
+        tables.engine(table.uuid()).flatMap(KafkaEngine::outboxOf).ifPresent(Outbox::requireSent);
         checkSize(table, Optional.empty(), "max_table_size_to_drop");
     }
 

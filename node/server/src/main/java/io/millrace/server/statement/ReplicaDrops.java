@@ -10,6 +10,7 @@ import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.Macros;
 import io.millrace.server.table.mergetree.MergeTreeDefinition;
+import io.millrace.server.table.outbox.Outbox;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.storage.replica.Replicas;
@@ -106,7 +107,10 @@ public final class ReplicaDrops {
 
     /** A detached table has no open replica. */
     private Optional<TablePath> pathOf(TableEntry table) {
-        return replicas.find(table.uuid()).map(TableReplica::path).or(() -> MergeTreeDefinition.path(table, macros));
+        return replicas.find(table.uuid())
+                .or(() -> replicas.find(Outbox.idOf(table.uuid())))
+                .map(TableReplica::path)
+                .or(() -> MergeTreeDefinition.path(table, macros));
     }
 
     private TablePath tableAt(String text) {

@@ -48,6 +48,9 @@ public interface NodeFacts {
     /** Empty unless the table is an open dictionary. */
     Optional<DictionaryStatus> dictionary(TableEntry table);
 
+    /** Empty unless views write to the table, and it is an open Kafka table. */
+    Optional<OutboxStatus> outbox(TableEntry table);
+
     /** Live nodes as ZooKeeper lists them; this one alone when it cannot be asked. */
     List<NodeInfo> members();
 

@@ -103,6 +103,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
                 LOG.error("Table {} cannot be opened", table.name(), e);
             }
         });
+        KafkaEngine.startOutboxes(catalog, tables);
         consumption.follow(initial, tables);
     }
 
@@ -155,6 +156,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         }
         catalog = step.next();
         plans = new ConcurrentHashMap<>();
+        KafkaEngine.startOutboxes(catalog, tables);
         consumption.follow(catalog, tables);
         for (Effect effect : step.effects()) { // last, because it may fail without ZooKeeper
             if (effect instanceof Effect.Dropped dropped) {
@@ -174,7 +176,9 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
                     if (kafka.access().isOutdated()) {
                         KafkaEngine next = kafka.checkedCopy();
                         consumption.stop(kafka.entry().uuid(), Departure.RETURN);
+                        next.takeOutboxOf(kafka);
                         tables.put(kafka.entry().uuid(), next);
+                        plans = new ConcurrentHashMap<>();
                         kafka.close();
                         LOG.info("{} reconnects to Kafka with the new configuration", kafka.entry().name());
                     }
@@ -202,6 +206,9 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         try {
             TableEngine table = engineOf(entry);
             table.open(null);
+            if (table instanceof KafkaEngine kafka) {
+                kafka.outbox().resume();
+            }
             tables.put(entry.uuid(), table);
         } catch (UserException e) {
             failures.put(entry.uuid(), e);

@@ -14,6 +14,7 @@ import io.millrace.server.table.engine.KafkaEngine;
 import io.millrace.server.table.engine.TableEngine;
 import io.millrace.server.table.insert.InsertPlanner;
 import io.millrace.server.table.insert.ReplayPlan;
+import io.millrace.server.table.outbox.Outbox;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.storage.recovery.NotRebuildableException;
@@ -95,7 +96,7 @@ final class ViewReplay {
 
     /** Detached tables and views count too. Those on the way are added to {@code detached}. */
     private boolean leadsToTarget(TableEntry table, Set<UUID> path, List<TableEntry> detached) {
-        boolean leads = table.uuid().equals(target);
+        boolean leads = table.uuid().equals(target) || Outbox.idOf(table.uuid()).equals(target);
         if (!leads && path.add(table.uuid())) {
             Stream<TableEntry> views = catalog.tables()
                     .filter(view -> ViewSources.of(view).filter(table.name()::equals).isPresent());

@@ -28,6 +28,7 @@ public final class KafkaGauges {
 
     /** Shows them in {@code meters}, for as long as the node runs. */
     public static void showIn(Meters meters, NodeFacts node, InstantSource clock) {
+        OutboxGauges.showIn(meters, node);
         KafkaGauges gauges = new KafkaGauges(node, clock);
         meters.gauges("millrace_kafka_lag_messages",
                 "Messages in the topic partition that are not committed yet, as far as its consumer on this node knows.",

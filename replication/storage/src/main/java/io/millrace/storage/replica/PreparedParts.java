@@ -185,14 +185,15 @@ public final class PreparedParts implements AutoCloseable {
     }
 
     /** What a commit did with the parts of one target. */
-    public record Placed(TableReplica table, List<PartId> parts, TargetResult result) {}
+    public record Placed(TableReplica table, String viewPath, List<PartId> parts, TargetResult result) {}
 
     /** Empty unless the rows are known to be in their tables. */
     public List<Placed> placed(CommitOutcome outcome) {
         List<? extends TargetResult> results = resultsOf(outcome);
         List<OfTarget> wanted = targets.stream().filter(t -> !t.parts().isEmpty()).toList();
         return IntStream.range(0, results.size())
-                .mapToObj(i -> new Placed(wanted.get(i).target().table(), wanted.get(i).ids(), results.get(i)))
+                .mapToObj(i -> new Placed(wanted.get(i).target().table(), wanted.get(i).target().viewPath(),
+                        wanted.get(i).ids(), results.get(i)))
                 .toList();
     }
 

@@ -11,12 +11,14 @@ import io.millrace.ingest.consume.Tuning;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.TableArguments;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.Definitions;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.kafka.KafkaAccess;
 import io.millrace.server.table.kafka.KafkaDefinition;
 import io.millrace.server.table.kafka.KafkaSettingNames;
+import io.millrace.server.table.outbox.Outbox;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;
@@ -30,8 +32,11 @@ import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +46,7 @@ public final class KafkaEngine implements TableEngine {
     private final TableEntry entry;
     private final TableServices services;
     private volatile @Nullable KafkaAccess access;
+    private volatile @Nullable Outbox outbox;
 
     KafkaEngine(TableEntry entry, TableServices services) {
         this.entry = entry;
@@ -122,6 +128,40 @@ public final class KafkaEngine implements TableEngine {
                 .map(c -> new Field(c.name(), c.declaredType()))
                 .toList());
         access = new KafkaAccess(entry, settings(), columns, services);
+        if (previous instanceof KafkaEngine before) {
+            takeOutboxOf(before);
+        } else {
+            outbox = new Outbox(entry.uuid(), access(), services);
+        }
+    }
+
+    public Outbox outbox() {
+        return Objects.requireNonNull(outbox, "not open");
+    }
+
+    /** Starts the outboxes of the open Kafka tables that views or forwarding tables write to. */
+    public static void startOutboxes(Catalog catalog, Map<UUID, TableEngine> tables) {
+        catalog.tables()
+                .flatMap(table -> table.target()
+                        .or(() -> TableArguments.destination(table))
+                        .flatMap(catalog::attached)
+                        .stream())
+                .forEach(target -> {
+                    if (tables.get(target.uuid()) instanceof KafkaEngine kafka) {
+                        kafka.outbox().start();
+                    }
+                });
+    }
+
+    /** Empty for other engines. */
+    public static Optional<Outbox> outboxOf(TableEngine open) {
+        return open instanceof KafkaEngine kafka ? Optional.of(kafka.outbox()) : Optional.empty();
+    }
+
+    /** Call it before the other engine is closed. */
+    public void takeOutboxOf(KafkaEngine before) {
+        outbox = before.outbox();
+        outbox().use(access());
     }
 
     @Override
@@ -148,13 +188,33 @@ public final class KafkaEngine implements TableEngine {
 
     @Override
     public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
-        return new TableWrite.BeforeCommit(() -> access().produce(rows));
+        return new TableWrite.Messages(access(), outbox());
+    }
+
+    @Override
+    public void clear() {
+        if (!outbox().truncate()) {
+            TableEngine.super.clear();
+        }
+    }
+
+    @Override
+    public void detach() {
+        Optional.ofNullable(outbox).ifPresent(Outbox::detach);
+        close();
+    }
+
+    @Override
+    public void drop() {
+        detach();
+        Outbox.drop(entry, services);
     }
 
     @Override
     public void close() {
         KafkaAccess open = access;
         if (open != null) {
+            outbox().release(open);
             open.close();
         }
     }

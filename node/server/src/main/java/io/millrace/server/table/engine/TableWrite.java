@@ -1,6 +1,8 @@
 package io.millrace.server.table.engine;
 
+import io.millrace.server.table.kafka.KafkaAccess;
 import io.millrace.server.table.mergetree.InsertGate;
+import io.millrace.server.table.outbox.Outbox;
 import io.millrace.server.table.small.KeeperPut;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.InsertRows;
@@ -20,8 +22,8 @@ public sealed interface TableWrite {
     /** The rows become znodes, in the same commit. */
     record Keys(KeeperPut put) implements TableWrite {}
 
-    /** The rows are copied to another system before the commit: at least once. */
-    record BeforeCommit(Runnable send) implements TableWrite {}
+    /** The rows become messages: in the outbox, with the same commit; or sent before the commit, at least once. */
+    record Messages(KafkaAccess topic, Outbox outbox) implements TableWrite {}
 
     /** The table keeps the block itself once the commit has succeeded: at most once. */
     record AfterCommit(Runnable keep) implements TableWrite {}

@@ -7,7 +7,9 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.Rejection;
 import io.millrace.server.table.engine.TableWrite;
+import io.millrace.server.table.kafka.KafkaAccess;
 import io.millrace.server.table.mergetree.InsertLimits;
+import io.millrace.server.table.outbox.Outbox;
 import io.millrace.storage.quorum.QuorumInsert;
 import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.replica.BlockInserter;
@@ -46,12 +48,14 @@ final class PreparedWrites implements PreparedInsert {
     private final List<Runnable> afterCommit;
     private final List<Runnable> beforeCommit;
     private final KeeperWrites keeper;
+    private final OutboxWrites outboxes;
     private boolean isSent;
     private List<Rejection> rejections = List.of();
 
-    private PreparedWrites(KeeperWrites keeper, PreparedParts parts, List<Runnable> afterCommit,
+    private PreparedWrites(KeeperWrites keeper, OutboxWrites outboxes, PreparedParts parts, List<Runnable> afterCommit,
             List<Runnable> beforeCommit, Function<PreparedParts, QuorumInsert> quorumOf) {
         this.keeper = keeper;
+        this.outboxes = outboxes;
         this.parts = parts;
         this.quorumOf = quorumOf;
         this.quorum = quorumOf.apply(parts);
@@ -62,14 +66,15 @@ final class PreparedWrites implements PreparedInsert {
     /**
      * Writes the parts.
      *
-     * @param hashes what deduplicates rows that came by a view path; empty for none
+     * @param hashes what deduplicates rows that came by a view path, given whether their table deduplicates; empty for none
      */
     static PreparedWrites prepare(String token, List<InsertPlan.Routed> routed, List<SourceRange> ranges,
-            BiFunction<String, TableWrite.Parts, Optional<BlockHash>> hashes, Rules rules, BlockInserter inserter) {
+            BiFunction<String, Boolean, Optional<BlockHash>> hashes, Rules rules, BlockInserter inserter) {
         InsertLimits limits = rules.limits().get();
         List<TableQuorum> tables = new ArrayList<>();
         List<InsertTarget> targets = new ArrayList<>();
         KeeperWrites keeper = new KeeperWrites();
+        OutboxWrites outboxes = new OutboxWrites();
         List<Runnable> afterCommit = new ArrayList<>();
         List<Runnable> beforeCommit = new ArrayList<>();
         for (InsertPlan.Routed r : routed) {
@@ -79,17 +84,23 @@ final class PreparedWrites implements PreparedInsert {
                     tables.add(write.gate().quorum());
                     targets.add(new InsertTarget(write.replica(),
                             rules.optimize() ? write.merge().apply(write.rows()) : write.rows(), r.viewPath(),
-                            r.viewVersion(), hashes.apply(r.viewPath(), write)));
+                            r.viewVersion(), hashes.apply(r.viewPath(), write.isDeduplicating())));
                 }
                 case TableWrite.Keys write -> keeper.add(write.put());
-                case TableWrite.BeforeCommit write -> beforeCommit.add(write.send());
+                case TableWrite.Messages(KafkaAccess topic, Outbox outbox) -> {
+                    Optional<Outbox.Admitted> admitted = r.viewPath().isEmpty() ? Optional.empty()
+                            : outbox.admit(topic, r.block(), ranges);
+                    admitted.ifPresentOrElse(
+                            messages -> targets.add(outboxes.add(outbox, messages, r, targets, hashes)),
+                            () -> beforeCommit.add(() -> topic.produce(r.block())));
+                }
                 case TableWrite.AfterCommit write -> afterCommit.add(write.keep());
                 case TableWrite.None write -> {
                     // Only its views see the rows.
                 }
             }
         }
-        return new PreparedWrites(keeper, inserter.prepare(token, targets), afterCommit, beforeCommit,
+        return new PreparedWrites(keeper, outboxes, inserter.prepare(token, targets), afterCommit, beforeCommit,
                 parts -> new QuorumInsert(parts,
                         () -> Stream.concat(tables.stream(), rules.passed().get()).distinct().toList(),
                         () -> rules.limits().get().quorum()));
@@ -135,9 +146,11 @@ final class PreparedWrites implements PreparedInsert {
 
     /** Writes the rows that the commit left out as duplicates although they were dropped since; empty if there are none. */
     Optional<PreparedWrites> prepareDropped(CommitOutcome outcome, BlockInserter inserter) {
-        List<InsertTarget> missing = parts.droppedDuplicates(outcome);
+        OutboxWrites missed = outboxes.missed(parts.placed(outcome));
+        List<InsertTarget> missing = Stream.concat(parts.droppedDuplicates(outcome).stream(), missed.targets().stream())
+                .toList();
         return missing.isEmpty() ? Optional.empty()
-                : Optional.of(new PreparedWrites(new KeeperWrites(),
+                : Optional.of(new PreparedWrites(new KeeperWrites(), missed,
                         inserter.prepare(UUID.randomUUID().toString(), missing), List.of(), List.of(), quorumOf));
     }
 
@@ -150,6 +163,11 @@ final class PreparedWrites implements PreparedInsert {
     @Override
     public List<Rejection> rejections() {
         return rejections;
+    }
+
+    /** Waits until the block's messages have left their outboxes. A consumer does not wait. */
+    void awaitSent(CommitOutcome outcome) {
+        outboxes.awaitSent(parts.placed(outcome));
     }
 
     KeeperWrites keeper() {

@@ -6,8 +6,10 @@ import io.millrace.ingest.block.ErrorPolicy;
 import io.millrace.ingest.block.PoisonException;
 import io.millrace.ingest.block.PoisonSearch;
 import io.millrace.ingest.block.Rejection;
+import io.millrace.server.table.engine.KafkaEngine;
 import io.millrace.server.table.engine.TableEngine;
 import io.millrace.server.table.engine.TableWrite;
+import io.millrace.server.table.outbox.Outbox;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.table.InsertRows;
 import io.millrace.values.error.UserException;
@@ -21,7 +23,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The views of a Kafka table that lead to one MergeTree table. Used by one thread. */
+/** The views of a Kafka table that lead to one MergeTree table or outbox. Used by one thread. */
 public final class ReplayPlan {
     private final UUID target;
     private final InsertPlan plan;
@@ -52,7 +54,7 @@ public final class ReplayPlan {
     }
 
     private boolean isTarget(TableEngine table) {
-        return table.entry().uuid().equals(target);
+        return table.entry().uuid().equals(target) || Outbox.idOf(table.entry().uuid()).equals(target);
     }
 
     public Set<String> requiredColumns() {
@@ -104,6 +106,10 @@ public final class ReplayPlan {
     /** Without and with {@code optimize_on_insert}. */
     private boolean offer(List<InsertPlan.Routed> routed, List<SourceRange> ranges, Predicate<InsertRows> taker) {
         for (InsertPlan.Routed each : routed) {
+            if (isTarget(each.table()) && each.table() instanceof KafkaEngine kafka
+                    && taker.test(Outbox.pack(kafka.access(), each.block(), ranges))) {
+                return true;
+            }
             if (isTarget(each.table()) && each.table().write(each.block(), ranges, 0) instanceof TableWrite.Parts parts
                     && (taker.test(parts.rows()) || taker.test(parts.merge().apply(parts.rows())))) {
                 return true;

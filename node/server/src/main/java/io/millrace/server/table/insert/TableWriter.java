@@ -98,14 +98,16 @@ public final class TableWriter {
             plan.insert(block, omitted, routed::add);
         }
         try (PreparedWrites insert = PreparedWrites.prepare(UUID.randomUUID().toString(), routed, List.of(),
-                (viewPath, write) -> hash(viewPath, write.isDeduplicating(), source, number),
+                (viewPath, isDeduplicating) -> hash(viewPath, isDeduplicating, source, number),
                 new PreparedWrites.Rules(options.maxPartitions(), options.optimize(), options::limits, Stream::empty),
                 inserter)) {
-            insert.prepareDropped(commit(insert), inserter).ifPresent(dropped -> {
+            CommitOutcome outcome = commit(insert);
+            insert.prepareDropped(outcome, inserter).ifPresent(dropped -> {
                 try (dropped) {
-                    commit(dropped);
+                    dropped.awaitSent(commit(dropped));
                 }
             });
+            insert.awaitSent(outcome);
         }
         blockNumber++;
         rows += block.rowCount();

@@ -3,10 +3,13 @@ package io.millrace.server.table.kafka;
 import io.millrace.ingest.consume.KafkaTableReader;
 import io.millrace.ingest.produce.KafkaInsert;
 import io.millrace.ingest.produce.KafkaTableProducer;
+import io.millrace.ingest.produce.TopicTransactions;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.ingest.settings.ViewDelivery;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.TableServices;
+import io.millrace.server.table.outbox.OutboxTopic;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
@@ -19,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * What statements do with the topic of one Kafka table: write rows to it, read from it without moving the group. The producer's
  * client is made at the first INSERT. Any thread; closed with the table.
  */
-public final class KafkaAccess implements AutoCloseable {
+public final class KafkaAccess implements OutboxTopic, AutoCloseable {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
     private final String table;
@@ -77,6 +81,36 @@ public final class KafkaAccess implements AutoCloseable {
     /** The columns that messages have. */
     public Schema columns() {
         return columns;
+    }
+
+    @Override
+    public String table() {
+        return table;
+    }
+
+    @Override
+    public ViewDelivery delivery() {
+        return settings.output().viewDelivery();
+    }
+
+    @Override
+    public Block pack(Block rows) {
+        return producer.pack(rows);
+    }
+
+    @Override
+    public void requireSendable(Block packed) {
+        producer.requireSendable(packed, services.ticker());
+    }
+
+    @Override
+    public Optional<String> probeTransactions(String id) {
+        return producer.probeTransactions(id);
+    }
+
+    @Override
+    public TopicTransactions openTransactions(String id, int largestBytes) {
+        return producer.openTransactions(id, largestBytes);
     }
 
     /** Returns when the brokers have all rows. @throws io.millrace.values.error.UserException when they do not take them */

@@ -1,0 +1,35 @@
+package io.millrace.server.system;
+
+import io.millrace.server.catalog.TableEntry;
+
+/**
+ * How views write into one Kafka table, as this node sees it.
+ *
+ * @param delivery {@code exactly_once}, {@code at_least_once}, or {@code unknown} before the first rows
+ * @param reason   why messages wait, or why delivery is not exactly once
+ */
+public record OutboxStatus(String delivery, boolean isSender, int unsentBlocks, long unsentMessages, long unsentBytes,
+        long delaySeconds, String reason) {
+    static RowTable table(NodeFacts node) {
+        return new RowTable("kafka_outboxes", """
+                database String
+                table String
+                delivery String
+                is_sender UInt8
+                unsent_blocks UInt64
+                unsent_messages UInt64
+                unsent_bytes UInt64
+                delay_seconds UInt64
+                reason String
+                """,
+                (sink, scan) -> node.catalog()
+                        .tables()
+                        .forEach(entry -> node.outbox(entry).ifPresent(status -> status.write(entry, sink))));
+    }
+
+    private void write(TableEntry entry, RowSink sink) {
+        sink.row(entry.database(), entry.name().name(), delivery, isSender ? 1 : 0, unsentBlocks, unsentMessages,
+                unsentBytes,
+                delaySeconds, reason);
+    }
+}
