@@ -1,8 +1,13 @@
 package io.millrace.jmh.workload;
 
+import io.millrace.formats.protobuf.ProtobufFraming;
+import io.millrace.formats.protobuf.RowMessage;
 import io.millrace.server.terminal.CommandLine;
 import io.millrace.server.terminal.UsageException;
+import io.millrace.values.text.ExternalSchemas;
+import io.millrace.values.text.FormatSettings;
 import java.io.IOException;
+import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -11,7 +16,7 @@ import java.util.stream.Stream;
 
 /** The values of {@code --format}. */
 public enum MessageFormat {
-    JSON, AVRO;
+    JSON, AVRO, PROTOBUF;
 
     public static MessageFormat of(CommandLine line) {
         String name = line.text("format", JSON.option());
@@ -30,7 +35,12 @@ public enum MessageFormat {
     public EncodedEvents open(Workload workload, Consumer<AutoCloseable> keep) throws IOException {
         return switch (this) {
             case JSON -> EncodedEvents.json(workload);
-            case AVRO -> {
+            case PROTOBUF -> {
+// Spelled out, so that engines with other column types read the same schema.
+RowMessage message = RowMessage.of(workload.schema(), FormatSettings.defaults(ZoneOffset.UTC), ProtobufFraming.SINGLE);
+yield new EncodedEvents(workload, "ProtobufSingle", Map.of("format_schema_source", "string", "format_schema", message.file().text().replaceAll("\\s+", " "), "format_schema_message_name", message.type().fullName()), ExternalSchemas.NONE);
+}
+case AVRO -> {
                 OneSchemaRegistry registry = new OneSchemaRegistry();
                 keep.accept(registry);
                 yield new EncodedEvents(workload, "AvroConfluent",
