@@ -36,11 +36,16 @@ public enum MessageFormat {
         return switch (this) {
             case JSON -> EncodedEvents.json(workload);
             case PROTOBUF -> {
-// Spelled out, so that engines with other column types read the same schema.
-RowMessage message = RowMessage.of(workload.schema(), FormatSettings.defaults(ZoneOffset.UTC), ProtobufFraming.SINGLE);
-yield new EncodedEvents(workload, "ProtobufSingle", Map.of("format_schema_source", "string", "format_schema", message.file().text().replaceAll("\\s+", " "), "format_schema_message_name", message.type().fullName()), ExternalSchemas.NONE);
-}
-case AVRO -> {
+                // Spelled out, so that engines with other column types read the same schema.
+                RowMessage message = RowMessage.of(workload.schema(), FormatSettings.defaults(ZoneOffset.UTC),
+                        ProtobufFraming.SINGLE);
+                yield new EncodedEvents(workload, "ProtobufSingle",
+                        Map.of("format_schema_source", "string", "format_schema",
+                                message.file().text().replaceAll("\\s+", " "), "format_schema_message_name",
+                                message.type().fullName()),
+                        ExternalSchemas.NONE);
+            }
+            case AVRO -> {
                 OneSchemaRegistry registry = new OneSchemaRegistry();
                 keep.accept(registry);
                 yield new EncodedEvents(workload, "AvroConfluent",

@@ -19,22 +19,35 @@ final class ProtobufEncoder implements BlockEncoder {
 
     private final FormatSettings settings;
     private final ProtobufFraming framing;
-    private final RowMessage message;
-    private final ProtobufRowOutput rows;
+    private final Schema schema;
     /** The rows of ProtobufList wait here, because their total length comes first. */
     private final ByteSink list = new ByteSink(16);
     private byte @Nullable [] registryHeader;
+    private long generation;
+    private RowMessage message;
+    private ProtobufRowOutput rows;
     private boolean hasRow;
 
     ProtobufEncoder(Schema schema, FormatSettings settings, ProtobufFraming framing) {
         this.settings = settings;
         this.framing = framing;
-        this.message = RowMessage.of(schema, settings, framing);
-        this.rows = new ProtobufRowOutput(schema, message, settings);
+        this.schema = schema;
+        load();
+    }
+
+    private void load() {
+        long current = settings.schemas().generation();
+        message = RowMessage.of(schema, settings, framing);
+        rows = new ProtobufRowOutput(schema, message, settings);
+        registryHeader = null;
+        generation = current;
     }
 
     @Override
     public void begin(ByteSink out) {
+        if (generation != settings.schemas().generation()) {
+            load();
+        }
         list.clear();
         hasRow = false;
     }

@@ -1,6 +1,8 @@
 package io.millrace.ingest.settings;
 
+import io.millrace.values.text.FormatSetting;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -53,6 +55,10 @@ public record KafkaTableSettings(String brokerList, List<String> topics, String 
 
     public KafkaTableSettings {
         topics = List.copyOf(topics);
+        if (!formatSchema.isEmpty()) {
+            formatSettings = new HashMap<>(formatSettings);
+            formatSettings.put(FormatSetting.FORMAT_SCHEMA.settingName(), formatSchema);
+        }
         formatSettings = Map.copyOf(formatSettings);
         if (consumerCount < 1 || maxBlockRows < 1 || maxRowsPerMessage < 1 || pollMaxBatch < 1 || skipBytes < 0
                 || skipBytes > 255) {

@@ -8,6 +8,7 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.ddl.CatalogHolder;
+import io.millrace.server.schema.NodeSchemas;
 import io.millrace.server.statement.MergeStatements;
 import io.millrace.server.statement.ReplicaDrops;
 import io.millrace.server.statement.RetentionStatements;
@@ -31,6 +32,7 @@ final class NodeCommands implements SystemCommands {
     private static final Duration SYNC_PAUSE = Duration.ofMillis(20);
 
     private final ConfigInForce config;
+    private final NodeSchemas schemas;
     private final CatalogHolder catalog;
     private final Replicas replicas;
     private final MergeStatements merges;
@@ -39,12 +41,14 @@ final class NodeCommands implements SystemCommands {
     private final LiveTables tables;
     private final Ticker ticker;
 
-    NodeCommands(ConfigInForce config, CatalogHolder catalog, Replicas replicas, MergeStatements merges,
+    NodeCommands(ConfigInForce config, NodeSchemas schemas, CatalogHolder catalog, Replicas replicas,
+            MergeStatements merges,
             RetentionStatements retention,
             ReplicaDrops replicaDrops, LiveTables tables, Ticker ticker) {
         this.tables = tables;
         this.replicaDrops = replicaDrops;
         this.config = config;
+        this.schemas = schemas;
         this.catalog = catalog;
         this.replicas = replicas;
         this.merges = merges;
@@ -69,6 +73,10 @@ final class NodeCommands implements SystemCommands {
             }
             case "DROP REPLICA" -> { replicaDrops.run(command, context.currentDatabase()); yield Answer.NONE; }
             case "REPLAY DEAD LETTERS" -> replayLetters(command, context);
+            case "DROP FORMAT SCHEMA CACHE", "DROP FORMAT SCHEMA CACHE FOR PROTOBUF", "CLEAR FORMAT SCHEMA CACHE" -> {
+                schemas.dropCache();
+                yield Answer.NONE;
+            }
             case "RELOAD CONFIG", "RELOAD USERS" -> reload();
             // System tables are made when they are read, so nothing is ever waiting to be flushed.
             case "FLUSH LOGS" -> Answer.NONE;

@@ -39,6 +39,7 @@ import io.millrace.server.initial.FirstStart;
 import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.meter.MeterList;
 import io.millrace.server.rpc.AdminServer;
+import io.millrace.server.schema.NodeSchemas;
 import io.millrace.server.statement.MergeStatements;
 import io.millrace.server.statement.PartitionStatements;
 import io.millrace.server.statement.ReplicaDrops;
@@ -74,7 +75,6 @@ import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.transfer.TransferClient;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
-import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.FormatSettings;
 import java.time.Duration;
 import java.time.Instant;
@@ -115,7 +115,7 @@ final class NodeParts {
     private final Optional<ArmedFailpoints> armed;
     private final Failpoints failpoints;
     private final MeterList meters;
-    private final ExternalSchemas schemas;
+    private final NodeSchemas schemas;
     private final Ticker ticker = Ticker.SYSTEM;
     /** Of the default profile, for what belongs to no session. Follows the configuration. */
     private volatile Map<String, String> serverSettings;
@@ -123,7 +123,7 @@ final class NodeParts {
     NodeParts(ConfigInForce inForce, Authentication authentication, NodeCertificates certificates, PartStore store,
             String installationId, String instanceId, String zooKeeperServers, Map<String, Integer> httpPorts,
             AwaitedQueries queries, ProcessEnd end, Optional<ArmedFailpoints> armed, MeterList meters,
-            ExternalSchemas schemas) {
+            NodeSchemas schemas) {
         this.inForce = inForce;
         this.authentication = authentication;
         this.certificates = certificates;
@@ -263,7 +263,7 @@ final class NodeParts {
         RetentionStatements retentionStatements = new RetentionStatements(tables, merges, retention,
                 new PartitionStatements(tables, merges, new Partitions(context), serverContexts()), members, ticker);
         StatementRunner statements = new StatementRunner(inForce, catalog, ddlService, tables,
-                new NodeCommands(inForce, catalog, replicas, mergeStatements, retentionStatements,
+                new NodeCommands(inForce, schemas, catalog, replicas, mergeStatements, retentionStatements,
                         new ReplicaDrops(catalog::catalog, replicas, new Macros(config.macros()), znodes), tables,
                         ticker),
                 mergeStatements, retentionStatements, memory, meters, schemas);

@@ -23,7 +23,6 @@ import io.millrace.server.schema.NodeSchemas;
 import io.millrace.server.watch.ProcessGauges;
 import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.PartStore;
-import io.millrace.values.text.ExternalSchemas;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,7 +92,7 @@ final class NodeServer implements AutoCloseable {
                     () -> inForce.get().availability().toleratedParts()));
             NodeCertificates certificates = NodeCertificates.load(inForce, Threads.PLATFORM, meters);
             started.push(certificates);
-            ExternalSchemas schemas = new NodeSchemas(inForce);
+            NodeSchemas schemas = new NodeSchemas(inForce);
             HttpServer http = HttpServer.start(HttpServerOptions.of(inForce, authentication), queries,
                     new FormatEncodings(config.zone(), schemas), queries.readiness(), meters,
                     certificates.https(config));

@@ -13,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** The registries and schema files of one node. Any thread. */
@@ -23,22 +24,35 @@ public final class NodeSchemas implements ExternalSchemas {
     private final Supplier<NodeConfig> config;
     private final RegistryHttp http;
     private final Registries registries;
+    private final AtomicLong generation;
     private final boolean mayWait;
 
     public NodeSchemas(Supplier<NodeConfig> config) {
-        this(config, new RegistryHttp(config.get().tls().client()), new Registries(), true);
+        this(config, new RegistryHttp(config.get().tls().client()), new Registries(), new AtomicLong(), true);
     }
 
-    private NodeSchemas(Supplier<NodeConfig> config, RegistryHttp http, Registries registries, boolean mayWait) {
+    private NodeSchemas(Supplier<NodeConfig> config, RegistryHttp http, Registries registries, AtomicLong generation,
+            boolean mayWait) {
         this.config = config;
         this.http = http;
         this.registries = registries;
+        this.generation = generation;
         this.mayWait = mayWait;
     }
 
     @Override
     public ExternalSchemas withoutWaiting() {
-        return new NodeSchemas(config, http, registries, false);
+        return new NodeSchemas(config, http, registries, generation, false);
+    }
+
+    @Override
+    public long generation() {
+        return generation.get();
+    }
+
+    /** Makes the Kafka tables of this node read their schema files again. */
+    public void dropCache() {
+        generation.incrementAndGet();
     }
 
     @Override

@@ -280,6 +280,9 @@ public final class StatementRunner implements QueryService {
                 yield done(context);
             }
             case Statement.SystemCommand s -> {
+                if (s.command().contains("FORMAT SCHEMA CACHE")) {
+                    retention.requireOneNode(s.cluster(), "SYSTEM " + s.command());
+                }
                 SystemCommands.Answer answer = systemCommands.run(s, context);
                 yield answer.columns().isEmpty() ? done(context)
                         : rows(Shows.texts(answer.columns(), answer.rows()), format, effective, context);

@@ -29,6 +29,7 @@ final class SystemReader {
                     "WAIT VIEW", "REFRESH VIEW", "CANCEL VIEW", "ENABLE FAILPOINT", "DISABLE FAILPOINT",
                     "DROP MARK CACHE", "DROP UNCOMPRESSED CACHE", "DROP DNS CACHE", "DROP QUERY CACHE",
                     "DROP COMPILED EXPRESSION CACHE", "DROP SCHEMA CACHE", "DROP FORMAT SCHEMA CACHE",
+                    "DROP FORMAT SCHEMA CACHE FOR PROTOBUF", "CLEAR FORMAT SCHEMA CACHE",
                     "CLEAR MARK CACHE", "CLEAR UNCOMPRESSED CACHE", "CLEAR DNS CACHE", "UNFREEZE", "SHUTDOWN",
                     "KILL", "STOP", "START"),
                     ON_OFF.stream().flatMap(what -> Stream.of("STOP " + what, "START " + what)))
