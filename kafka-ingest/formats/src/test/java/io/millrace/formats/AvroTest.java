@@ -75,6 +75,14 @@ final class AvroTest {
         }
     }
 
+    @Test
+    void framesRowsForARegistryAsClickHouseDoes() {
+        FormatSettings settings = settings("");
+        byte[] theirs = hex(Golden.resource("avro-confluent.hex").strip());
+        assertThat(encode("AvroConfluent", ROWS, settings)).isEqualTo(theirs);
+        assertThat(Golden.tsv(decode("AvroConfluent", ALL, settings, theirs))).isEqualTo(Golden.tsv(ROWS));
+    }
+
     private static String withoutMarkers(byte[] file) {
         String text = new String(file, StandardCharsets.ISO_8859_1);
         return text.replace(text.substring(text.length() - 16), "|");

@@ -85,7 +85,7 @@ final class KafkaSettingsParser {
                 millis("kafka_flush_interval_ms", session.streamFlushInterval()),
                 millis("kafka_poll_timeout_ms", session.streamPollTimeout()),
                 Duration.ofMillis(unsigned("kafka_consumer_reschedule_ms", 500)),
-                (int) Math.max(1, Math.min(Integer.MAX_VALUE, unsigned("kafka_max_rows_per_message", 1))),
+                (int) Math.max(1, Math.min(Integer.MAX_VALUE, rowsPerMessage())),
                 (int) unsigned("kafka_schema_registry_skip_bytes", 0),
                 new OutputSettings(bool("kafka_map_virtual_columns_on_write"),
                         ViewDelivery.parse(text("kafka_view_delivery"))),
@@ -210,6 +210,12 @@ final class KafkaSettingsParser {
         }
         // Obsolete or without a meaning here, yet their values are checked as ClickHouse checks them.
         bool("kafka_thread_per_consumer");
+    }
+
+    private long rowsPerMessage() {
+        SettingValue rowsInFile = named.get("output_format_avro_rows_in_file");
+        return rowsInFile != null && text("kafka_format").equalsIgnoreCase("Avro") ? rowsInFile.asUnsigned()
+                : unsigned("kafka_max_rows_per_message", 1);
     }
 
     private void atLeastOne(String name) {

@@ -36,6 +36,14 @@ final class KafkaTableSettingsTest {
     }
 
     @Test
+    void onlyAvroTakesItsRowsPerMessageFromTheFormat() {
+        String name = "output_format_avro_rows_in_file";
+        assertThat(parse(FOUR.subList(0, 3), Map.of("kafka_format", literal("Avro"), name, literal("7")))
+                .maxRowsPerMessage()).isEqualTo(7);
+        assertThat(with(name, literal("7")).maxRowsPerMessage()).isEqualTo(1);
+    }
+
+    @Test
     void defaultsAreClickHouses() {
         KafkaTableSettings s = parse(FOUR, Map.of());
         assertThat(s.brokerList()).isEqualTo("b:9092");
