@@ -1,10 +1,8 @@
 package io.millrace.storage.merging;
 
-import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.storage.merge.MergePolicy;
 import io.millrace.storage.merge.MergeProgress;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
@@ -23,7 +21,6 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -184,7 +181,9 @@ final class MergeRunner {
                             + merge.resultName() + ": it needs " + 2 * merge.sourceBytes() + " free bytes");
                 }
                 context.reach(MergeFailpoints.BEFORE_WRITE);
-                Optional<PartFact> result = reason == RunningMerge.Reason.REPAIR ? writeInRounds(parts) : write(parts); // step 1
+                Optional<PartFact> result = reason == RunningMerge.Reason.REPAIR
+                        ? new RepairMerge(context, replica, sources.getFirst(), this::write).run(recipe, parts)
+                        : write(recipe, parts); // step 1
                 new MergePublisher(context, replica, PUBLISH_TIMEOUT, this::requireRunning).replace(token, sources,
                         result, recipe.hasMutations(), () -> {
                             result.ifPresent(check);
@@ -201,46 +200,11 @@ final class MergeRunner {
             }
         }
 
-        private Optional<PartFact> write(List<VisiblePart> parts) {
-            Optional<StoredPart> result = new PartMerger(recipe, allowance, progress, this::checkpoint)
+        private Optional<PartFact> write(MutatingRecipe by, List<VisiblePart> parts) {
+            Optional<StoredPart> result = new PartMerger(by, allowance, progress, this::checkpoint)
                     .merge(context.replicas().store(), token, context.replicas().partIds().get(), parts);
             result.ifPresent(part -> replica.storage().adopt(part, token));
-            return result.map(part -> part.fact().advancedTo(recipe.dataVersion()));
-        }
-
-        /** After a chain of merges there may be more stand-ins than fit into memory at once. Interim results are never committed. */
-        private Optional<PartFact> writeInRounds(List<VisiblePart> parts) {
-            List<List<VisiblePart>> groups = new MergePolicy(recipe.settings(), Long.MAX_VALUE,
-                    context.limits().memoryBytes()).groups(parts);
-            if (groups.size() == 1 || groups.size() == parts.size()) {
-                return write(parts).map(this::withBlocksOfSources);
-            }
-            List<PartId> written = new ArrayList<>();
-            List<VisiblePart> interim = new ArrayList<>();
-            try {
-                for (List<VisiblePart> group : groups) {
-                    write(group).ifPresent(fact -> {
-                        written.add(fact.partId());
-                        StoredPart part = context.replicas()
-                                .store()
-                                .retain(fact.partId())
-                                .orElseThrow(() -> new RetriableException("interim part " + fact.name() + " is gone"));
-                        interim.add(new VisiblePart(part, fact, replica.replica(), 0));
-                    });
-                }
-                return interim.isEmpty() ? Optional.empty() : writeInRounds(interim);
-            } finally {
-                interim.forEach(part -> part.stored().release());
-                replica.changes().discard(written);
-            }
-        }
-
-        /** An empty interim result must not narrow the block range: stand-ins are found by it. */
-        private PartFact withBlocksOfSources(PartFact part) {
-            return new PartFact(part.partId(), part.tablePartition(), part.rowCount(), part.sizeBytes(),
-                    part.contentChecksum(), part.fileChecksum(), part.level(),
-                    sources.getFirst().minBlock(), sources.getLast().maxBlock(), part.schemaVersion(),
-                    part.sourceRanges()).advancedTo(part.dataVersion());
+            return result.map(part -> part.fact().advancedTo(by.dataVersion()));
         }
 
         private void requireRunning() {

@@ -11,6 +11,7 @@ import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.table.PartIndex;
 import io.millrace.storage.table.VisiblePart;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** The recipe of one merge: it applies to each source the mutations that the source lacks. Owned by the thread that merges. */
 final class MutatingRecipe implements MergeRecipe {
@@ -19,13 +20,20 @@ final class MutatingRecipe implements MergeRecipe {
     private final MutationList mutations;
     private final List<Mutation> applied;
     private final long dataVersion;
+    private final Supplier<MergeRule> rules;
 
     /**
      * @param read           the parts that the merge reads
      * @param lastMutationId later mutations are left for later; no part may have had one of them
      */
     MutatingRecipe(MergeRecipe base, PartIndex index, List<VisiblePart> read, long lastMutationId) {
+        this(base, index, read, lastMutationId, base::rule);
+    }
+
+    private MutatingRecipe(MergeRecipe base, PartIndex index, List<VisiblePart> read, long lastMutationId,
+            Supplier<MergeRule> rules) {
         this.base = base;
+        this.rules = rules;
         this.index = index;
         this.mutations = index.mutations().upTo(lastMutationId);
         this.applied = mutations.all()
@@ -51,6 +59,25 @@ final class MutatingRecipe implements MergeRecipe {
     /** Of the result. */
     long dataVersion() {
         return dataVersion;
+    }
+
+    /** The mutations that it applies, without those that only rewrite. */
+    List<Mutation> programs() {
+        return applied.stream().filter(each -> !each.command().isRewrite()).toList();
+    }
+
+    /** Whether {@link #before} can be used. It writes today's types, and a mutation must see those of its own time. */
+    boolean mayCombineFirst() {
+        return !programs().isEmpty() && base.mutator().combiningRule().isPresent()
+                && programs().stream()
+                        .allMatch(each -> layout().columns()
+                                .stream()
+                                .allMatch(column -> column.sinceVersion() <= each.command().schemaVersion()));
+    }
+
+    /** For a merge just before this mutation. It has no TTL, because the mutation may give rows a longer life. */
+    MutatingRecipe before(Mutation mutation, List<VisiblePart> read) {
+        return new MutatingRecipe(base, index, read, mutation.id() - 1, base.mutator().combiningRule()::orElseThrow);
     }
 
     boolean hasMutations() {
@@ -89,7 +116,7 @@ final class MutatingRecipe implements MergeRecipe {
 
     @Override
     public MergeRule rule() {
-        return base.rule();
+        return rules.get();
     }
 
     @Override

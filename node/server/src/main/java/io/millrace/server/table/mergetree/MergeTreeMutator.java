@@ -9,6 +9,7 @@ import io.millrace.server.table.mutation.CompiledMutation;
 import io.millrace.server.table.mutation.MutatedRows;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.merge.KeyedBlock;
+import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merge.Mutator;
 import io.millrace.storage.merge.SortedRows;
 import io.millrace.storage.part.ManifestColumn;
@@ -35,6 +36,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -88,6 +90,11 @@ public final class MergeTreeMutator implements Mutator {
             }
         }
         return false;
+    }
+
+    @Override
+    public Optional<MergeRule> combiningRule() {
+        return keys.get().rule().map(MergeRule.class::cast);
     }
 
     /** Throws what queries on this replica would throw if the command were logged now. Changes nothing. */
