@@ -202,9 +202,10 @@ final class ExpiringTable {
         }
     }
 
-    private static void drop(TableMerges merges, Set<PartId> parts, Runnable confirmation) {
+    private void drop(TableMerges merges, Set<PartId> parts, Runnable confirmation) {
         if (!parts.isEmpty()) {
-            merges.drop(part -> parts.contains(part.partId()), confirmation, "TTL", COMMIT_TIMEOUT);
+            merges.drop(part -> parts.contains(part.partId()) && !bounds.awaitsUpdate(part), confirmation, "TTL",
+                    COMMIT_TIMEOUT);
         }
     }
 
@@ -244,7 +245,7 @@ final class ExpiringTable {
                     throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
                             "Cannot apply the TTL of " + entry.name() + " within "
                                     + patience.toSeconds() + " s: part " + waiting.getFirst()
-                                    + " is being merged or fetched");
+                                    + " is being merged, mutated or fetched");
                 }
             }
         }

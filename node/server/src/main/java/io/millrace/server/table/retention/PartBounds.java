@@ -1,10 +1,15 @@
 package io.millrace.server.table.retention;
 
+import io.millrace.coordination.log.Mutation;
+import io.millrace.coordination.log.MutationCommand;
+import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.server.table.mergetree.AddedColumns;
+import io.millrace.server.table.mutation.CompiledMutation;
 import io.millrace.server.table.ttl.TableTtl;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.table.GranulePruner;
 import io.millrace.storage.table.PartIndex;
 import io.millrace.storage.table.PartSnapshot;
@@ -12,10 +17,12 @@ import io.millrace.storage.table.ReadRequest;
 import io.millrace.storage.table.TableScan;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.type.Block;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Remembers when parts are due, so that each is read at most once, and only when its statistics say that it may be. Any thread. */
@@ -29,6 +36,8 @@ final class PartBounds {
     private final AddedColumns added;
     private final PartIndex index;
     private final Map<PartId, Known> known = new ConcurrentHashMap<>();
+    /** Whether a mutation updates rows; forgotten with it. */
+    private final Map<MutationCommand, Boolean> updates = Collections.synchronizedMap(new WeakHashMap<>());
 
     PartBounds(TableTtl ttl, TableLayout layout, AddedColumns added, PartIndex index) {
         this.ttl = ttl;
@@ -37,8 +46,21 @@ final class PartBounds {
         this.index = index;
     }
 
-    /** A bound that has passed was computed from all rows. Empty if the part would have to be read, and is not here. */
+    /** Whether its stored values are about to be updated, and so say nothing about when it is due. */
+    boolean awaitsUpdate(PartFact part) {
+        return index.mutations()
+                .pendingFor(part)
+                .stream()
+                .map(Mutation::command)
+                .anyMatch(command -> !command.isRewrite()
+                        && updates.computeIfAbsent(command, _ -> new CompiledMutation(command).hasUpdates()));
+    }
+
+    /** A bound that has passed was computed from all rows. Empty if the part awaits an update, or has to be read and is not here. */
     Optional<TableTtl.Bounds> of(PartId part, long nowSeconds, Allowance allowance) {
+        if (index.find(part).map(PartRecord::fact).filter(this::awaitsUpdate).isPresent()) {
+            return Optional.empty();
+        }
         Known found = known.get(part);
         if (found == null || (!found.isRead() && found.bounds().firstSeconds() <= nowSeconds)) {
             try (PartSnapshot held = index.snapshotOf(List.of(part)).orElse(null)) {

@@ -11,6 +11,7 @@ import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.log.MutationCommand;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.Members;
@@ -34,16 +35,20 @@ import io.millrace.server.table.definition.MergeServices;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.insert.TableFixture;
 import io.millrace.server.table.insert.TableWriter;
+import io.millrace.server.table.mutation.MutationPlanner;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.merging.MergeFailpoints;
 import io.millrace.storage.merging.MergeLimits;
 import io.millrace.storage.merging.Merges;
+import io.millrace.storage.merging.MutationFailpoints;
 import io.millrace.storage.merging.TableMerges;
+import io.millrace.storage.merging.TableMutations;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.Replicas;
@@ -61,6 +66,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
@@ -207,6 +213,24 @@ final class RetentionTest {
         insertAt(3, 4);
         nowSeconds = 300;
         assertThat(value(known)).isEqualTo("2");
+    }
+
+    @Test
+    void aPartIsNotDroppedWhileAnUpdateOfItsTimeIsPending() {
+        create("", "TTL d + INTERVAL 1 DAY", "");
+        insertAt(100);
+        MutationPlanner planner = new MutationPlanner(table(),
+                replicas.find(table().uuid()).orElseThrow().storage().layout(), Set.of("k"),
+                TableFixture.CONTEXTS.get(), tables);
+        planner.update(Optional.empty(),
+                List.of(new AlterAction.Assignment("d", SqlParser.parseExpression("d + INTERVAL 9 DAY"))),
+                SqlParser.parseExpression("1"));
+        atStep.put(MutationFailpoints.AFTER_SEARCH, () -> roundAt(2 * DAY));
+        TableMutations mutations = tableMerges().mutations();
+        mutations.await(mutations.submit(new MutationCommand(List.of("UPDATE"), List.of(), table().schemaVersion(),
+                false, planner.program(Map.of())), TIMEOUT), 1);
+        assertThat(roundAt(2 * DAY)).isEqualTo(1);
+        assertThat(roundAt(11 * DAY)).isZero();
     }
 
     @Test
