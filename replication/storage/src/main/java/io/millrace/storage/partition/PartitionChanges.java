@@ -11,6 +11,7 @@ import io.millrace.coordination.member.NodeBehind;
 import io.millrace.storage.folder.Backups;
 import io.millrace.storage.folder.DetachedParts;
 import io.millrace.storage.folder.PartFolder;
+import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.error.ErrorCode;
@@ -183,6 +184,7 @@ public final class PartitionChanges {
         }
         PartChoice choice = PartChoice.in(Optional.of(partition));
         List<PartFact> gone = new ArrayList<>();
+        long firstBlock = command.sync(target) + 1;
         while (true) {
             Handover handover = new Handover(command, table);
             try (HandoverCopies copies = handover.copiesFor(target)) {
@@ -203,9 +205,22 @@ public final class PartitionChanges {
                 gone.addAll(some);
                 if (some.size() < MAX_PARTS) {
                     table.merges().drops().forgetPartition(choice.partition(), start, gone, command.patience());
+                    awaitSecondCopy(target, firstBlock);
                     return;
                 }
             }
+        }
+    }
+
+    /** The other replicas have deleted their parts of the source, so the rows are on this disk alone. */
+    private void awaitSecondCopy(PartitionTable target, long firstBlock) {
+        TableQuorum quorum = new TableQuorum(target.name(), target.replica(), false);
+        long lastBlock = target.replica().view().appliedIndex();
+        try {
+            command.repeat(() -> quorum.requireSecondCopy(firstBlock, lastBlock));
+        } catch (UserException e) {
+            throw new UserException(ErrorCode.UNFINISHED,
+                    "The rows are moved, but may be only on this node. Cause: " + e.getMessage(), e);
         }
     }
 

@@ -137,6 +137,15 @@ public final class TableQuorum {
         }
     }
 
+    /** Throws unless two replicas hold these blocks, or no other one is alive. Both bounds are included. Format level 4. */
+    public void requireSecondCopy(long firstBlock, long lastBlock) {
+        if (!replica.changes().livePeers().isEmpty()
+                && copies.holders(new BlockSpan(firstBlock, lastBlock), 2).size() < 2) {
+            throw new RetriableException(
+                    "no other replica of " + name + " has fetched them; see system.replication_queue there");
+        }
+    }
+
     /** Keeps the mark ahead of a block. Returns the last marked block. */
     long markBeyond(long block, int copyCount) {
         return marks.update(mark -> mark.lastBlock(copyCount) >= block + MARK_AHEAD ? mark

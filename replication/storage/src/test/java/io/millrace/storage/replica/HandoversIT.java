@@ -280,6 +280,23 @@ final class HandoversIT {
     }
 
     @Test
+    void aMoveIsAcknowledgedOnlyWithASecondCopy() throws IOException {
+        try (Node a = new Node("a"); Node b = new Node("b")) {
+            a.insert(a.table, 1);
+            await(() -> !rows(b.table).isEmpty() && !a.other.replica().changes().livePeers().isEmpty());
+            b.hooks.put(ReplicaFailpoints.BEFORE_FETCH, () -> {
+                throw new RetriableException("refused by the test");
+            });
+            assertFails(ErrorCode.UNFINISHED, () -> new Partitions(a.node.context).run(a.table, Allowance.unlimited(),
+                    Duration.ofSeconds(1), changes -> changes.moveTo(a.other, "all")));
+            b.hooks.clear();
+            a.insert(a.table, 2);
+            a.run(changes -> changes.moveTo(a.other, "all"));
+            assertThat(rows(b.other)).contains(2L);
+        }
+    }
+
+    @Test
     void replacesInRoundsWhenMemoryIsShortAndKeepsALaterInsert() throws IOException {
         try (Node a = new Node("a"); Allowance small = new Allowance(new MemoryBudget(2 << 20), 0, 0, false)) {
             a.insert(a.table, 100);
