@@ -97,6 +97,9 @@ public final class RetentionStatements {
         List<AlterAction> actions = statement.actions();
         QualifiedName name = statement.name().inDatabase(context.currentDatabase());
         Optional<TableEntry> before = retention.catalog().applied().get().attached(name);
+        if (actions.stream().anyMatch(EarlierMutations::matterTo)) {
+            before.ifPresent(table -> awaitMutations(table, actions, context));
+        }
         if (actions.stream().anyMatch(RetentionStatements::changesParts)) {
             alterParts(statement, settings, context);
         } else if (actions.stream().anyMatch(action -> setsTtl(action) || removesTtl(action))) {
@@ -111,6 +114,19 @@ public final class RetentionStatements {
                 .filter(now -> now.uuid().equals(old.uuid()))
                 .ifPresent(now -> merges.find(now.uuid())
                         .ifPresent(open -> new ColumnRewrite(old, now).run(open, alterSync(settings)))));
+    }
+
+    private void awaitMutations(TableEntry table, List<AlterAction> actions, QueryContext context) {
+        if (tables.find(table.uuid()).orElse(null) instanceof MergeTreeSource source) {
+            try {
+                mergesOf(table).sync(CATALOG_PATIENCE);
+            } catch (RetriableException e) {
+                throw new UserException(ErrorCode.TABLE_IS_READ_ONLY,
+                        "Nothing was changed; the statement may be sent again. Cause: " + e.getMessage(), e);
+            }
+            new EarlierMutations(table, source.replica().storage(), mergesOf(table)).await(actions,
+                    Deadline.after(ticker, PATIENCE), context);
+        }
     }
 
     private static boolean changesParts(AlterAction action) {

@@ -94,6 +94,11 @@ public final class CompiledMutation {
         return program.columns().stream().filter(used::contains).toList();
     }
 
+    /** Whether it reads or assigns the column. */
+    public boolean uses(int columnId) {
+        return usedColumns().stream().anyMatch(column -> column.id() == columnId);
+    }
+
     public boolean hasUpdates() {
         return steps.stream().anyMatch(step -> !step.stages().isEmpty());
     }
