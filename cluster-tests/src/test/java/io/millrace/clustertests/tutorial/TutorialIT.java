@@ -130,6 +130,35 @@ class TutorialIT {
         }
         awaitOneToOne("default", "kafka_user_events", USER_PARTITIONS);
         IdenticalReplicas.check(nodes, "default", "user_events");
+        stoppedMovedBackAndStarted(sql);
+    }
+
+    private void stoppedMovedBackAndStarted(SqlClient sql) throws Exception {
+        for (Node node : nodes) {
+            assertThat(node.sql().run("SYSTEM STOP kafka_user_events")).isEmpty();
+        }
+        assertThat(sql.rows("SYSTEM SEEK kafka_user_events TO TIMESTAMP '2000-01-01'")).extracting(List::getLast)
+                .containsExactly("0", "0", "0");
+        assertThat(sql.rows("SYSTEM SEEK kafka_user_events PARTITION 1 TO OFFSET 100"))
+                .containsExactly(List.of("user_events_topic", "1", "0", "100"));
+        Await.until("the stopped consumers show their lag", INGEST_TIMEOUT, () -> {
+            long lag = 0;
+            for (Node node : nodes) {
+                lag += node.sql()
+                        .number("SELECT sum(ifNull(a.lag_messages, 0)) FROM system.kafka_consumers ARRAY JOIN assignments AS a"
+                                + " WHERE table = 'kafka_user_events' AND a.lag_seconds > 0");
+            }
+            return lag == USER_EVENTS - 100;
+        });
+        assertThat(sql.number("SELECT count() FROM user_events")).isEqualTo(USER_EVENTS);
+        for (Node node : nodes) {
+            assertThat(node.sql().run("SYSTEM START ALL BACKGROUND")).isEmpty();
+        }
+        Await.until("the messages are inserted again", INGEST_TIMEOUT,
+                () -> sql.number("SELECT count() FROM user_events") == 2 * USER_EVENTS - 100);
+        assertThat(sql.run(
+                "SELECT sum(consumed), sum(inserted), sum(gap) FROM system.kafka_ledger WHERE table = 'kafka_user_events'"))
+                .isEqualTo("40000\t39900\t100\n");
     }
 
     private void produceGithub(int from, int count) throws IOException, InterruptedException {

@@ -9,6 +9,7 @@ import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.schema.NodeSchemas;
+import io.millrace.server.statement.KafkaCommands;
 import io.millrace.server.statement.MergeStatements;
 import io.millrace.server.statement.ReplicaDrops;
 import io.millrace.server.statement.RetentionStatements;
@@ -39,12 +40,14 @@ final class NodeCommands implements SystemCommands {
     private final RetentionStatements retention;
     private final ReplicaDrops replicaDrops;
     private final LiveTables tables;
+    private final KafkaCommands kafka;
     private final Ticker ticker;
 
     NodeCommands(ConfigInForce config, NodeSchemas schemas, CatalogHolder catalog, Replicas replicas,
             MergeStatements merges,
             RetentionStatements retention,
             ReplicaDrops replicaDrops, LiveTables tables, Ticker ticker) {
+        this.kafka = new KafkaCommands(catalog::catalog, tables, ticker);
         this.tables = tables;
         this.replicaDrops = replicaDrops;
         this.config = config;
@@ -71,6 +74,9 @@ final class NodeCommands implements SystemCommands {
                 retention.setStopped(command, command.command().startsWith("STOP"), context);
                 yield Answer.NONE;
             }
+            case "STOP", "START", "PAUSE", "CANCEL", "REFRESH", "SEEK", "STOP ALL BACKGROUND", "START ALL BACKGROUND",
+                    "PAUSE ALL BACKGROUND", "CANCEL ALL BACKGROUND", "REFRESH ALL BACKGROUND" ->
+                kafka.run(command, context);
             case "DROP REPLICA" -> { replicaDrops.run(command, context.currentDatabase()); yield Answer.NONE; }
             case "REPLAY DEAD LETTERS" -> replayLetters(command, context);
             case "DROP FORMAT SCHEMA CACHE", "DROP FORMAT SCHEMA CACHE FOR PROTOBUF", "CLEAR FORMAT SCHEMA CACHE" -> {

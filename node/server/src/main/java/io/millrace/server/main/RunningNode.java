@@ -1,6 +1,8 @@
 package io.millrace.server.main;
 
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.ledger.LedgerKey;
+import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.ingest.consume.ConsumerStatus;
@@ -95,6 +97,12 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
     @Override
     public List<Fetch> fetches() {
         return replicas.fetches();
+    }
+
+    @Override
+    public Map<LedgerKey, LedgerState> ledgers(TableEntry table) {
+        return tables.engine(table.uuid()).orElse(null) instanceof KafkaEngine kafka ? kafka.access().ledgers()
+                : Map.of();
     }
 
     @Override

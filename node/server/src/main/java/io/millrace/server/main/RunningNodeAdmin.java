@@ -7,6 +7,7 @@ import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.coordination.time.Ticker;
+import io.millrace.ingest.consume.ConsumerCommand;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.server.catalog.TableEntry;
@@ -115,7 +116,8 @@ final class RunningNodeAdmin implements AdminSource {
     @Override
     public void resumeConsumption(TableRef table, Optional<TopicPartitionRef> topicPartition) {
         KafkaTableConsumer consumer = consumer(table);
-        topicPartition.ifPresentOrElse(p -> consumer.resume(p.topic(), p.topicPartition()), consumer::resume);
+        topicPartition.ifPresentOrElse(p -> consumer.resume(p.topic(), p.topicPartition()),
+                () -> node.tables().consumption().give(entry(table), ConsumerCommand.START));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.millrace.server.system;
 
+import io.millrace.coordination.ledger.LedgerKey;
+import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.server.catalog.Catalog;
@@ -44,6 +46,9 @@ public interface NodeFacts {
     List<Fetch> fetches();
 
     List<ConsumerStatus> consumers();
+
+    /** Asks ZooKeeper. Empty unless the table is an open Kafka table. */
+    Map<LedgerKey, LedgerState> ledgers(TableEntry table);
 
     /** Empty unless the table is an open dictionary. */
     Optional<DictionaryStatus> dictionary(TableEntry table);

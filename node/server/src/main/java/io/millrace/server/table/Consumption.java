@@ -2,6 +2,7 @@ package io.millrace.server.table;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.meter.BlockStage;
+import io.millrace.ingest.consume.ConsumerCommand;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.source.Departure;
@@ -23,7 +24,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,9 +47,12 @@ public final class Consumption implements AutoCloseable {
     private final Function<TableEntry, InsertPlan> plans;
     private final Map<UUID, Running> running = new ConcurrentHashMap<>();
     /** Consumers that were stopped for the statement in hand. */
-    private final Map<UUID, KafkaTableConsumer> replaced = new HashMap<>();
+    private final Map<UUID, KafkaTableConsumer> replaced = new ConcurrentHashMap<>();
 
     private volatile Catalog catalog = Catalog.EMPTY;
+
+    /** Tables that a SYSTEM statement has stopped, perhaps before they had a view. Guarded by this. */
+    private final Set<UUID> halted = new HashSet<>();
 
     private record Running(TableEntry entry, String group, KafkaTableConsumer consumer) {}
 
@@ -75,6 +79,9 @@ public final class Consumption implements AutoCloseable {
             }
         }
         replaced.clear();
+        synchronized (this) {
+            halted.retainAll(tables.keySet());
+        }
     }
 
     /** Commits what was read under the old definition. The next {@link #follow} goes on from the ledgers. */
@@ -100,8 +107,14 @@ public final class Consumption implements AutoCloseable {
         if (!withoutEffect.isEmpty()) {
             LOG.warn("Settings of {} that have no effect: {}", table.entry().name(), withoutEffect);
         }
-        running.put(table.entry().uuid(), new Running(table.entry(), table.settings().group(), consumer));
-        Optional.ofNullable(replaced.get(table.entry().uuid())).ifPresent(consumer::pauseLike);
+        synchronized (this) {
+            UUID id = table.entry().uuid();
+            running.put(id, new Running(table.entry(), table.settings().group(), consumer));
+            Optional.ofNullable(replaced.get(id)).ifPresent(consumer::pauseLike);
+            if (halted.contains(id)) {
+                consumer.pause();
+            }
+        }
         consumer.start();
         LOG.info("Consuming {} from {} as group {}", table.entry().name(), table.settings().topics(),
                 table.settings().group());
@@ -149,6 +162,27 @@ public final class Consumption implements AutoCloseable {
             r.consumer().stop(STOP_TIMEOUT, departure);
             LOG.info("Stopped consuming {}", r.entry().name());
         }
+    }
+
+    /** A stop also holds for later consumers of the table, until it is detached or the node restarts. */
+    public synchronized void give(TableEntry table, ConsumerCommand command) {
+        if (command.halts()) {
+            halted.add(table.uuid());
+        } else if (command == ConsumerCommand.START) {
+            halted.remove(table.uuid());
+        }
+        consumer(table).ifPresent(consumer -> consumer.give(command));
+    }
+
+    /** Whether a stopped table may still commit a block. */
+    public boolean isHalting(TableEntry table) {
+        return consumer(table).filter(KafkaTableConsumer::isHalting).isPresent();
+    }
+
+    private Optional<KafkaTableConsumer> consumer(TableEntry table) {
+        return Optional.ofNullable(running.get(table.uuid()))
+                .map(Running::consumer)
+                .or(() -> Optional.ofNullable(replaced.get(table.uuid())));
     }
 
     public List<ConsumerStatus> status() {

@@ -6,7 +6,6 @@ import io.millrace.ingest.consume.ConsumerState;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.ConsumerStatus.Assignment;
 import io.millrace.ingest.consume.ConsumerStatus.Standing;
-import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.server.system.NodeFacts;
 import java.time.InstantSource;
 import java.util.EnumMap;
@@ -19,27 +18,24 @@ import java.util.OptionalLong;
 /** How far this node's consumers are in each topic partition that they have. Any thread. */
 public final class KafkaGauges {
     private final NodeFacts node;
-    private final InstantSource clock;
 
-    private KafkaGauges(NodeFacts node, InstantSource clock) {
+    private KafkaGauges(NodeFacts node) {
         this.node = node;
-        this.clock = clock;
     }
 
     /** Shows them in {@code meters}, for as long as the node runs. */
     public static void showIn(Meters meters, NodeFacts node, InstantSource clock) {
         OutboxGauges.showIn(meters, node);
-        KafkaGauges gauges = new KafkaGauges(node, clock);
+        KafkaGauges gauges = new KafkaGauges(node);
         meters.gauges("millrace_kafka_lag_messages",
-                "Messages in the topic partition that are not committed yet, as far as its consumer on this node knows.",
-                gauges.ofPartitions(gauges::lagMessages));
+                "Messages in the topic partition that are not committed yet.",
+                gauges.ofPartitions((_, standing) -> standing.lagMessages().map(Long::doubleValue).orElse(Double.NaN)));
         meters.gauges("millrace_kafka_lag_seconds",
                 "Age of the oldest uncommitted message; near 0 when there is none.",
-                gauges.ofPartitions((committed, standing) -> gauges.lagMs(standing) / 1000.0));
+                gauges.ofPartitions((_, standing) -> standing.lagSeconds(clock.millis()).orElse(Double.NaN)));
         meters.gauges("millrace_kafka_retention_left_seconds",
                 "Time until the topic deletes messages that are not committed yet, by its retention.ms.",
-                gauges.ofPartitions((committed, standing) -> standing.retentionMs().isEmpty() ? Double.NaN
-                        : (standing.retentionMs().getAsLong() - gauges.lagMs(standing)) / 1000.0));
+                gauges.ofPartitions((_, standing) -> standing.retentionLeftSeconds(clock.millis()).orElse(Double.NaN)));
         meters.gauges("millrace_kafka_retention_left_messages",
                 "Messages that the topic retains before the next offset to"
                         + " commit; at 0, further deletion loses unread messages.",
@@ -65,18 +61,6 @@ public final class KafkaGauges {
     private Meters.Series ofPartitions(Question question) {
         return to -> eachPartition((consumer, partition, committed) -> to.value(
                 question.answer(committed, partition.standing()), labels(consumer, partition)));
-    }
-
-    private double lagMessages(long committed, Standing standing) {
-        return standing.log()
-                .map(LogBounds::endOffsetExclusive)
-                .map(end -> (double) Math.max(0, end - committed))
-                .orElse(Double.NaN);
-    }
-
-    /** {@link Double#NaN} while it is not known. */
-    private double lagMs(Standing standing) {
-        return standing.upToDateMs() < 0 ? Double.NaN : (double) Math.max(0, clock.millis() - standing.upToDateMs());
     }
 
     private interface Visitor {

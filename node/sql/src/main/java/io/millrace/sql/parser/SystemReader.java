@@ -3,6 +3,7 @@ package io.millrace.sql.parser;
 import io.millrace.sql.grammar.SqlParserGrammar.SystemContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SystemWordContext;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SeekClause;
 import io.millrace.sql.syntax.Statement.SystemCommand;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -10,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +34,15 @@ final class SystemReader {
                     "DROP COMPILED EXPRESSION CACHE", "DROP SCHEMA CACHE", "DROP FORMAT SCHEMA CACHE",
                     "DROP FORMAT SCHEMA CACHE FOR PROTOBUF", "CLEAR FORMAT SCHEMA CACHE",
                     "CLEAR MARK CACHE", "CLEAR UNCOMPRESSED CACHE", "CLEAR DNS CACHE", "UNFREEZE", "SHUTDOWN",
-                    "KILL", "STOP", "START"),
+                    "KILL", "STOP", "START", "PAUSE", "CANCEL", "REFRESH", "PAUSE VIEW", "PAUSE VIEWS",
+                    "STOP ALL BACKGROUND", "START ALL BACKGROUND", "PAUSE ALL BACKGROUND", "CANCEL ALL BACKGROUND",
+                    "REFRESH ALL BACKGROUND"),
                     ON_OFF.stream().flatMap(what -> Stream.of("STOP " + what, "START " + what)))
             .map(command -> List.of(command.split(" ", -1)))
             .sorted(Comparator.comparingInt((List<String> words) -> words.size()).reversed())
             .toList();
 
+    private static final String QUOTED = "(?s)'.*";
     private static final List<String> MODIFIERS = List.of("STRICT", "LIGHTWEIGHT", "PULL", "FROM", "TABLE", "DATABASE",
             "ZKPATH", "ALL", "IF", "EXISTS");
 
@@ -52,6 +58,9 @@ final class SystemReader {
     }
 
     private SystemCommand read() {
+        if (skip("SEEK")) {
+            return seek();
+        }
         List<String> command = COMMANDS.stream()
                 .filter(this::startsWith)
                 .findFirst()
@@ -81,7 +90,52 @@ final class SystemReader {
                         + String.join(" ", command));
             }
         }
-        return new SystemCommand(String.join(" ", command), target, argument, cluster, modifiers);
+        return new SystemCommand(String.join(" ", command), target, argument, cluster, modifiers, null);
+    }
+
+    private SystemCommand seek() {
+        if (next == tokens.size() || tokens.get(next).equals(".")) {
+            throw badSeek();
+        }
+        QualifiedName table = name();
+        Optional<String> topic = skip("TOPIC") ? Optional.of(word(seekOperand(QUOTED))) : Optional.empty();
+        OptionalInt partition = skip("PARTITION") ? OptionalInt.of(Integer.parseInt(seekOperand("[0-9]{1,9}")))
+                : OptionalInt.empty();
+        if (!skip("TO")) {
+            throw badSeek();
+        }
+        SeekClause.To to = SeekClause.To
+                .valueOf(seekOperand("(?i)EARLIEST|LATEST|OFFSET|TIMESTAMP").toUpperCase(Locale.ROOT));
+        String value = switch (to) {
+            case EARLIEST, LATEST -> "";
+            case OFFSET -> seekOperand("[0-9]{1,18}");
+            case TIMESTAMP -> word(seekOperand(QUOTED));
+        };
+        if (next < tokens.size()) {
+            throw badSeek();
+        }
+        return new SystemCommand("SEEK", table, null, null, List.of(), new SeekClause(topic, partition, to, value));
+    }
+
+    private boolean skip(String word) {
+        boolean isNext = next < tokens.size() && tokens.get(next).equalsIgnoreCase(word);
+        if (isNext) {
+            next++;
+        }
+        return isNext;
+    }
+
+    private String seekOperand(String pattern) {
+        if (next == tokens.size() || !tokens.get(next).matches(pattern)) {
+            throw badSeek();
+        }
+        return tokens.get(next++);
+    }
+
+    private UserException badSeek() {
+        return new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: unexpected "
+                + (next < tokens.size() ? tokens.get(next) : "end")
+                + ". Expected SYSTEM SEEK table [TOPIC 'name'] [PARTITION n] TO EARLIEST | LATEST | OFFSET n | TIMESTAMP 'time'");
     }
 
     /** A word after the target, or one that a text came before: DROP REPLICA 'r' FROM TABLE t. */

@@ -110,9 +110,10 @@ public sealed interface Statement
      * @param target the table, or what else the command names; null if none was written
      * @param argument a text in quotes ({@code DROP REPLICA 'r'}), or null
      * @param modifiers further words in upper case: {@code STRICT}, {@code LIGHTWEIGHT}
+     * @param seek null unless the command is {@code SEEK}
      */
     record SystemCommand(String command, @Nullable QualifiedName target, @Nullable String argument,
-            @Nullable String cluster, List<String> modifiers) implements Statement {
+            @Nullable String cluster, List<String> modifiers, @Nullable SeekClause seek) implements Statement {
         public SystemCommand {
             modifiers = List.copyOf(modifiers);
         }

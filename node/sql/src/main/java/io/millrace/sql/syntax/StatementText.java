@@ -174,6 +174,9 @@ final class StatementText {
                     .text(command.modifiers().contains("ZKPATH") ? SqlText.string(command.target().name())
                             : SqlText.name(command.target()));
         }
+        if (command.seek() != null) {
+            out.text(" ").text(command.seek().text());
+        }
         if (!textFirst) {
             if (command.argument() != null) {
                 out.text(" ").text(SqlText.string(command.argument()));

@@ -1,12 +1,21 @@
 package io.millrace.server.table.kafka;
 
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.ledger.LedgerKey;
+import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.member.NodeBehind;
 import io.millrace.ingest.consume.KafkaTableReader;
 import io.millrace.ingest.produce.KafkaInsert;
 import io.millrace.ingest.produce.KafkaTableProducer;
 import io.millrace.ingest.produce.TopicTransactions;
+import io.millrace.ingest.seek.SeekOrder;
+import io.millrace.ingest.seek.TableSeek;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.ingest.settings.ViewDelivery;
+import io.millrace.ingest.source.KafkaConnection;
+import io.millrace.ingest.source.LogProbe;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.outbox.OutboxTopic;
@@ -14,16 +23,20 @@ import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.values.column.Column;
+import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -121,6 +134,37 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
         services.failpoints().reach(ProduceFailpoints.BEFORE_FLUSH);
         insert.finish();
         services.failpoints().reach(ProduceFailpoints.AFTER_PRODUCE);
+    }
+
+    /** The ledgers of the table's group and topics, read from ZooKeeper. */
+    public Map<LedgerKey, LedgerState> ledgers() {
+        return settings.group().isEmpty() ? Map.of()
+                : askZooKeeper(() -> services.ledgers()
+                        .readGroup(settings.group(), TopicPattern.of(settings.topics()).asMatchPredicate()));
+    }
+
+    /** Moves the group's positions, whichever node consumes them. */
+    public List<TableSeek.Moved> seek(SeekOrder order) {
+        List<NodeBehind> behind = askZooKeeper(services.ledgers()::nodesThatMissMoves);
+        if (!behind.isEmpty()) {
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, "This seek needs format level 4. Upgrade " + behind
+                    + ", or seek to an offset with 'millrace admin seek --all'");
+        }
+        String client = "millrace-seek-" + table;
+        try (KafkaConnection brokers = new KafkaConnection(config, settings.group(), client, client, 1, 1,
+                ANSWER_TIMEOUT); LogProbe probe = brokers.newProbe().orElseThrow()) {
+            return new TableSeek(services.ledgers(), settings.group(), brokers, probe, InstantSource.system())
+                    .run(settings.topics(), order);
+        }
+    }
+
+    private <T> T askZooKeeper(Supplier<T> question) {
+        try {
+            return question.get();
+        } catch (RetriableException e) {
+            throw new UserException(ErrorCode.KEEPER_EXCEPTION,
+                    "The ledgers of " + table + " cannot be read: " + e.getMessage(), e);
+        }
     }
 
     /** The rows from where the group stands to where the topics end now. */
