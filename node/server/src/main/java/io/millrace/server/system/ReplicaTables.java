@@ -26,21 +26,34 @@ final class ReplicaTables {
         return new RowTable("replicas", """
                 database String
                 table String
-                uuid UUID
                 engine String
                 is_leader UInt8
                 can_become_leader UInt8
                 is_readonly UInt8
-                readonly_start_time Nullable(DateTime)
+                readonly_reason String
                 is_session_expired UInt8
-                future_parts UInt32
-                parts_to_check UInt32
-                zookeeper_name String
+                phase String
                 zookeeper_path String
                 replica_name String
                 replica_path String
-                columns_version Int32
                 queue_size UInt32
+                log_max_index UInt64
+                log_pointer UInt64
+                applied_index Int64
+                state_hash String
+                total_replicas UInt32
+                active_replicas UInt32
+                replicas_agree UInt8
+                parts_to_check UInt32
+                lost_part_count UInt64
+                damaged_parts_total UInt64
+                last_exception String
+                zookeeper_exception String
+                uuid UUID
+                readonly_start_time Nullable(DateTime)
+                future_parts UInt32
+                zookeeper_name String
+                columns_version Int32
                 inserts_in_queue UInt32
                 merges_in_queue UInt32
                 part_mutations_in_queue UInt32
@@ -51,24 +64,11 @@ final class ReplicaTables {
                 oldest_part_to_get String
                 oldest_part_to_merge_to String
                 oldest_part_to_mutate_to String
-                log_max_index UInt64
-                log_pointer UInt64
                 last_queue_update DateTime
                 absolute_delay UInt64
-                total_replicas UInt32
-                active_replicas UInt32
-                lost_part_count UInt64
                 last_queue_update_exception String
-                zookeeper_exception String
                 replica_is_active Map(String, UInt8)
                 readonly_duration Nullable(UInt64)
-                readonly_reason String
-                phase String
-                applied_index Int64
-                state_hash String
-                replicas_agree UInt8
-                damaged_parts_total UInt64
-                last_exception String
                 is_filling UInt8
                 """, (sink, scan) -> node.catalog().tables().forEach(t -> {
             Optional<TableReplica> replica = node.replica(t.uuid());
@@ -111,19 +111,17 @@ final class ReplicaTables {
         Instant logReadAt = Instant.ofEpochMilli(replica.logReadAtMs());
         // The log is read every few seconds while there is a session.
         Instant readOnlySince = isReadOnly && replica.logReadAtMs() > 0 ? logReadAt : null;
-        sink.row(t.database(), t.name().name(), t.uuid(), t.engineName(), 1, 1, isReadOnly, readOnlySince, isReadOnly,
-                running,
-                replica.storage().damaged().count(), "default", replica.path().path(), replica.replica(),
-                replica.path().replicas() + "/" + replica.replica(),
-                t.schemaVersion(), queue.size(), inserts.size(), merges.size(), 0, oldestTime(queue),
-                oldestTime(inserts), oldestTime(merges), Instant.EPOCH,
-                oldestName(inserts), oldestName(merges), "", Math.max(0, logEnd.orElse(-1)), view.appliedIndex() + 1,
-                logReadAt, delaySeconds, all.size(), active, lost,
-                view.phase() == ReplicaPhase.FOLLOWING ? view.reason() : view.lastError(), zooKeeperError,
+        sink.row(t.database(), t.name().name(), t.engineName(), 1, 1, isReadOnly, view.reason(), isReadOnly,
+                view.phase().name(), replica.path().path(), replica.replica(),
+                replica.path().replicas() + "/" + replica.replica(), queue.size(), Math.max(0, logEnd.orElse(-1)),
+                view.appliedIndex() + 1, view.appliedIndex(), view.stateHash(), all.size(), active, agree,
+                replica.storage().damaged().count(), lost, replica.storage().damaged().foundCount(), view.lastError(),
+                zooKeeperError, t.uuid(), readOnlySince, running, "default", t.schemaVersion(), inserts.size(),
+                merges.size(), 0, oldestTime(queue), oldestTime(inserts), oldestTime(merges), Instant.EPOCH,
+                oldestName(inserts), oldestName(merges), "", logReadAt, delaySeconds,
+                view.phase() == ReplicaPhase.FOLLOWING ? view.reason() : view.lastError(),
                 all.stream().map(each -> List.of(each.replica(), each.isAlive())).toList(),
                 readOnlySince == null ? null : Math.max(0, Duration.between(readOnlySince, Instant.now()).toSeconds()),
-                view.reason(), view.phase().name(), view.appliedIndex(), view.stateHash(), agree,
-                replica.storage().damaged().foundCount(), view.lastError(),
                 !replica.firstFill().isReadable());
     }
 

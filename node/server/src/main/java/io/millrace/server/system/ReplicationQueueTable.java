@@ -20,29 +20,29 @@ final class ReplicationQueueTable {
                 database String
                 table String
                 replica_name String
+                type String
+                new_part_name String
+                source_replica String
+                state String
+                age_seconds UInt64
+                num_tries UInt32
+                last_exception String
+                create_time DateTime
+                rows UInt64
+                is_damaged UInt8
+                is_lost UInt8
                 position UInt32
                 node_name String
-                type String
-                create_time DateTime
                 required_quorum UInt32
-                source_replica String
-                new_part_name String
                 parts_to_merge Array(String)
                 is_detach UInt8
                 is_currently_executing UInt8
-                num_tries UInt32
-                last_exception String
                 last_exception_time DateTime
                 last_attempt_time DateTime
                 num_postponed UInt32
                 postpone_reason String
                 last_postpone_time DateTime
                 merge_type String
-                state String
-                age_seconds UInt64
-                rows UInt64
-                is_damaged UInt8
-                is_lost UInt8
                 """;
 
     private ReplicationQueueTable() {}
@@ -74,18 +74,17 @@ final class ReplicationQueueTable {
         for (PartRecord part : missingParts(replica)) {
             Optional<Fetch> fetch = Optional.ofNullable(fetches.get(part.partId()));
             Fetch.Postponement recovery = fetch.map(Fetch::postponement).orElse(new Fetch.Postponement(0, "", 0));
-            sink.row(table.database(), table.name().name(), replica.replica(), position++, part.partId().toString(),
-                    "GET_PART",
-                    Instant.ofEpochMilli(part.changedAtMs()), 0, part.origin(), part.fact().name(), List.of(), false,
-                    fetch.filter(f -> f.state() != FetchState.QUEUED).isPresent(), fetch.map(Fetch::tries).orElse(0),
-                    fetch.map(Fetch::lastError).orElse(""),
-                    Instant.ofEpochMilli(fetch.map(Fetch::failedAtMs).orElse(0L)),
-                    Instant.ofEpochMilli(fetch.map(Fetch::triedAtMs).orElse(0L)),
-                    recovery.count(), recovery.reason(), Instant.ofEpochMilli(recovery.atMs()), "",
-                    fetch.map(f -> f.state().name()).orElse("WAITING"),
+            sink.row(table.database(), table.name().name(), replica.replica(), "GET_PART", part.fact().name(),
+                    part.origin(), fetch.map(f -> f.state().name()).orElse("WAITING"),
                     fetch.map(f -> Math.max(0, (nowNs - f.queuedAtNs()) / 1_000_000_000)).orElse(0L),
-                    part.fact().rowCount(), replica.storage().damaged().contains(part.partId()),
-                    fetch.map(Fetch::isLost).orElse(false));
+                    fetch.map(Fetch::tries).orElse(0), fetch.map(Fetch::lastError).orElse(""),
+                    Instant.ofEpochMilli(part.changedAtMs()), part.fact().rowCount(),
+                    replica.storage().damaged().contains(part.partId()), fetch.map(Fetch::isLost).orElse(false),
+                    position++, part.partId().toString(), 0, List.of(), false,
+                    fetch.filter(f -> f.state() != FetchState.QUEUED).isPresent(),
+                    Instant.ofEpochMilli(fetch.map(Fetch::failedAtMs).orElse(0L)),
+                    Instant.ofEpochMilli(fetch.map(Fetch::triedAtMs).orElse(0L)), recovery.count(), recovery.reason(),
+                    Instant.ofEpochMilli(recovery.atMs()), "");
         }
     }
 }
