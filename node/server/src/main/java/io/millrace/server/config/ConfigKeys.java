@@ -39,6 +39,7 @@ public final class ConfigKeys {
             }
         }
         found.addAll(MergeSection.parse(root).withoutEffect());
+        found.addAll(DropLimitKeys.parse(root).withoutEffect());
         return new ArrayList<>(found);
     }
 

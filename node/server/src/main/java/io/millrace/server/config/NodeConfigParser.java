@@ -1,8 +1,6 @@
 package io.millrace.server.config;
 
-import io.millrace.sql.settings.KnownSettings;
 import io.millrace.storage.replica.ChoreLimits;
-import io.millrace.values.error.UserException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -89,7 +87,7 @@ public final class NodeConfigParser {
                 TlsSection.parse(root),
                 macros,
                 root.child("kafka").orElse(ConfigNode.empty("kafka")),
-                withDropLimits(root, users.defaultProfile()),
+                DropLimitKeys.parse(root).under(users.defaultProfile()),
                 users.users(),
                 zone(root),
                 LoggerSection.parse(root),
@@ -101,19 +99,6 @@ public final class NodeConfigParser {
                 PrometheusSection.parse(root),
                 MergeSection.parse(root),
                 test(root));
-    }
-
-    /** These keys give the defaults of the settings with the same names. */
-    private static Map<String, String> withDropLimits(ConfigNode root, Map<String, String> profile) {
-        Map<String, String> settings = new LinkedHashMap<>(profile);
-        for (String key : List.of("max_partition_size_to_drop", "max_table_size_to_drop")) {
-            try {
-                root.value(key).ifPresent(value -> settings.putIfAbsent(key, KnownSettings.get().check(key, value)));
-            } catch (UserException e) {
-                throw new ConfigException(key + " must be a number of bytes: " + e.getMessage(), e);
-            }
-        }
-        return settings;
     }
 
     private static String nodeName(ConfigNode root, Map<String, String> macros) {
