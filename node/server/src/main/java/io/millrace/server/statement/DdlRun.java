@@ -24,6 +24,8 @@ import java.util.function.Consumer;
 
 /** Sends a statement through the DDL log, and fills the table that it creates. Any thread. */
 record DdlRun(CatalogHolder catalog, DdlService ddl, LiveTables tables, Inserts inserts) {
+    private static final long LARGE_BLOCK_BYTES = 256 << 20;
+
     void run(DdlStatement statement, String database, Duration timeout, EffectiveSettings effective,
             QueryContext context) {
         Map<String, String> settings = effective.values();
@@ -42,11 +44,17 @@ record DdlRun(CatalogHolder catalog, DdlService ddl, LiveTables tables, Inserts 
         }
         boolean isSync = Set.of("1", "true")
                 .contains(StatementRunner.text(settings, "database_atomic_wait_for_drop_and_detach_synchronously"));
-        run.accept(isSync && statement instanceof DdlStatement.Drop drop ? drop.withSync() : statement);
+        run.accept(
+                statement instanceof DdlStatement.Drop drop && (isSync || isDiskFull()) ? drop.withSync() : statement);
         if (!isThere && statement instanceof DdlStatement.CreateTable create
                 && create.as() instanceof DdlStatement.CreateSource.OfQuery query) {
             inserts.fill(create.name().inDatabase(database), query.query(), effective, context);
         }
+    }
+
+    /** Then a DROP must make room at once, and keeps nothing for UNDROP. */
+    private boolean isDiskFull() {
+        return tables.diskRoom().refusal(LARGE_BLOCK_BYTES, 0).isPresent();
     }
 
     /** The result columns of a query as they would be written in CREATE TABLE. */

@@ -31,6 +31,7 @@ import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
 import io.millrace.storage.recovery.BlockReplay;
+import io.millrace.storage.store.DiskRoom;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
@@ -312,6 +313,10 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     /** See {@link ReplicaCatchUp#await}. */
     public void catchUp(TableEntry table) {
         ReplicaCatchUp.await(liveOf(table).rows(), services);
+    }
+
+    public DiskRoom diskRoom() {
+        return services.replicas().diskRoom();
     }
 
     public Optional<TableEngine> engine(UUID table) {

@@ -33,8 +33,12 @@ final class BackupIT {
     private final HttpClient client = HttpClient.newHttpClient();
 
     private NodeServer start(String name) throws IOException {
+        return start(name, "max_table_size_to_drop: 1000");
+    }
+
+    private NodeServer start(String name, String keys) throws IOException {
         Path config = Files.writeString(dir.resolve(name + ".yaml"), "display_name: n1\npath: " + dir.resolve(name)
-                + "\nhttp_port: 0\ninterserver_http_port: 0\nrpc_port: 0\nmax_table_size_to_drop: 1000\n");
+                + "\nhttp_port: 0\ninterserver_http_port: 0\nrpc_port: 0\n" + keys);
         return NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
     }
 
@@ -58,6 +62,17 @@ final class BackupIT {
                 Files.createDirectories(copy.getParent());
                 Files.copy(file, copy);
             }
+        }
+    }
+
+    @Test
+    void aDropOnAFullDiskKeepsNothing() throws Exception {
+        String noRoom = "storage_configuration: {disks: {default: {keep_free_space_bytes: 999999999999999999}}}";
+        try (client; NodeServer node = start("full", noRoom)) {
+            run(node, "CREATE TABLE t (k UInt8) ORDER BY k");
+            assertThat(ask(node, "INSERT INTO t VALUES (1)")).startsWith("Code: 243.");
+            run(node, "DROP TABLE t");
+            assertThat(ask(node, "SELECT count() FROM system.dropped_tables")).isEqualTo("0");
         }
     }
 
