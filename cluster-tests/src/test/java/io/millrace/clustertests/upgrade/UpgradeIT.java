@@ -1,7 +1,7 @@
 package io.millrace.clustertests.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.millrace.clustertests.oracle.IdenticalReplicas;
 import io.millrace.clustertests.oracle.ProducerRecordBook;
@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -37,12 +39,21 @@ class UpgradeIT {
     private static final int PARTITIONS = 4;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(5);
-    /** These need format level 3, so the older release must be below it. */
-    private static final List<String> NEW_FEATURES = List.of(
+    private static final int LEVEL_WITH_CODECS = 2;
+    private static final int LEVEL_WITH_MERGES = 3;
+    private static final Pattern LEVEL = Pattern.compile("format level (\\d+)\\)");
+    private static final List<String> THIRD_LEVEL = List.of(
             "CREATE TABLE addresses (ip IPv4) ENGINE = MergeTree ORDER BY ip",
             "CREATE TABLE inferred ENGINE = Memory AS SELECT toIPv4('10.0.0.1') AS ip",
             "CREATE VIEW computed AS SELECT toString(toIPv4('10.0.0.1')) AS ip",
             "OPTIMIZE TABLE stored FINAL");
+    private static final List<String> FOURTH_LEVEL = List.of(
+            "CREATE TABLE journal (a UInt8) ENGINE = Log",
+            "ALTER TABLE changed UPDATE b = b + 1 WHERE a = 1 SETTINGS mutations_sync = 2",
+            "DELETE FROM changed WHERE a = 2",
+            "ALTER TABLE changed DETACH PARTITION 3",
+            "ALTER TABLE changed MODIFY COLUMN b UInt64",
+            "INSERT INTO changed SETTINGS insert_quorum = 2 VALUES (4, 40)");
     /** So many that the upgraded node is the executor of some. */
     private static final int OLD_PARTITIONS = 12;
     /** Enough for a merge to be due at once. */
@@ -83,27 +94,67 @@ class UpgradeIT {
                 Await.until(node + " has the row of " + table, DRAIN_TIMEOUT,
                         () -> node.sql().number("SELECT count() FROM " + table + " WHERE has(c, 'y')") == 1);
             }
+            run(nodes.get(i), "DROP TABLE " + table);
         }
     }
 
-    private void refuseNewFeatures() {
-        for (String statement : NEW_FEATURES) {
-            assertThatThrownBy(() -> run(cluster.nodes().getFirst(), statement)).isInstanceOfSatisfying(
-                    SqlException.class, e -> assertThat(e.code()).as(e.getMessage()).isEqualTo(344));
-            System.out.println("upgrade: refused with 344: " + statement);
-        }
+    /** Returns the error message. */
+    private String refuse(String statement) {
+        SqlException refusal = catchThrowableOfType(SqlException.class,
+                () -> run(cluster.nodes().getFirst(), statement));
+        assertThat(refusal).as(statement).isNotNull();
+        assertThat(refusal.code()).as(refusal.getMessage()).isEqualTo(344);
+        System.out.println("upgrade: refused with 344: " + statement);
+        return refusal.getMessage();
     }
 
-    private void acceptNewFeatures() throws Exception {
-        for (String statement : NEW_FEATURES) {
+    /** The upgraded node tells it when it refuses a statement. */
+    private int olderLevel() {
+        String message = refuse(FOURTH_LEVEL.getFirst());
+        Matcher level = LEVEL.matcher(message);
+        assertThat(level.find()).as(message).isTrue();
+        return Integer.parseInt(level.group(1));
+    }
+
+    private void accept(List<String> statements) throws Exception {
+        for (String statement : statements) {
             run(cluster.nodes().getFirst(), statement);
             System.out.println("upgrade: accepted: " + statement);
         }
-        run(cluster.nodes().getLast(), "INSERT INTO addresses SELECT ip FROM computed");
+    }
+
+    private void awaitRows(String query, List<List<String>> rows) throws Exception {
         for (Node node : cluster.nodes()) {
-            Await.until(node + " has the address", DRAIN_TIMEOUT,
-                    () -> node.sql().number("SELECT count() FROM addresses WHERE toString(ip) = '10.0.0.1'") == 1);
+            Await.until(node + " answers " + query + " with " + rows, DRAIN_TIMEOUT,
+                    () -> node.sql().rows(query).equals(rows));
         }
+    }
+
+    /** The older release ignores codecs, but must read the parts that the newer one writes with them. */
+    private void shareCompressedParts(boolean canMerge) throws Exception {
+        Node upgraded = cluster.nodes().getFirst();
+        run(upgraded, "CREATE TABLE compressed (a UInt64 CODEC(DoubleDelta, ZSTD(3)), b String CODEC(LZ4HC),"
+                + " c Float64 CODEC(Gorilla), d String CODEC(NONE)) ENGINE = MergeTree ORDER BY a");
+        for (int i = 0; i < 2; i++) {
+            run(upgraded,
+                    "INSERT INTO compressed SELECT number * number AS a, toString(a), a, toString(a) FROM numbers(10000)");
+        }
+        if (canMerge) {
+            run(upgraded, "OPTIMIZE TABLE compressed FINAL SETTINGS alter_sync = 2");
+        }
+        awaitRows("SELECT count() FROM compressed WHERE toString(a) = b AND a = c AND b = d",
+                List.of(List.of("20000")));
+    }
+
+    private void useFourthLevel() throws Exception {
+        accept(FOURTH_LEVEL);
+        awaitRows("SELECT a, b FROM changed ORDER BY a", List.of(List.of("1", "11"), List.of("4", "40")));
+    }
+
+    private void useThirdLevel() throws Exception {
+        accept(THIRD_LEVEL);
+        run(cluster.nodes().getLast(), "INSERT INTO addresses SELECT ip FROM computed");
+        awaitRows("SELECT ip FROM addresses", List.of(List.of("10.0.0.1")));
     }
 
     private void writeOldParts(Node node) throws Exception {
@@ -130,7 +181,7 @@ class UpgradeIT {
     private void awaitOldPartsMerged() throws Exception {
         for (Node node : cluster.nodes()) {
             Await.until(node + " has a merged part in each partition of old_parts", DRAIN_TIMEOUT, () -> node.sql()
-                    .number("SELECT uniqExact(partition) FROM system.parts WHERE table = 'old_parts' AND level > 0") == OLD_PARTITIONS);
+                    .number("SELECT uniqExact(partition) FROM system.parts WHERE active AND table = 'old_parts' AND level > 0") == OLD_PARTITIONS);
             assertThat(node.sql().rows("SELECT a, b FROM old_parts ORDER BY a")).isEqualTo(
                     IntStream.range(0, OLD_INSERTS * OLD_PARTITIONS)
                             .mapToObj(a -> List.of(Integer.toString(a), "b" + a))
@@ -158,6 +209,8 @@ class UpgradeIT {
         run(first, "CREATE MATERIALIZED VIEW mv TO stored AS"
                 + " SELECT sequence, body, _partition AS partition, _offset AS offset FROM queue");
         writeOldParts(first);
+        run(first, "CREATE TABLE changed (a UInt8, b UInt8) ENGINE = MergeTree PARTITION BY a ORDER BY a");
+        run(first, "INSERT INTO changed VALUES (1, 10), (2, 20), (3, 30)");
         ProducerRecordBook book = new ProducerRecordBook(PARTITIONS);
         try (RecordingProducer producer = new RecordingProducer(cluster.bootstrap(), "upgrade", book, new Random(1),
                 MESSAGES, RATE)) {
@@ -166,18 +219,34 @@ class UpgradeIT {
             awaitShare(book, 0.1);
             restart(0, newer, "is upgraded");
             makeTables("mixed");
-            refuseNewFeatures();
+            int olderLevel = olderLevel();
+            boolean olderMerges = olderLevel >= LEVEL_WITH_MERGES;
+            FOURTH_LEVEL.forEach(this::refuse);
+            if (olderLevel >= LEVEL_WITH_CODECS) {
+                shareCompressedParts(olderMerges);
+            }
             awaitShare(book, 0.3);
-            demandNoMerges(cluster.nodes());
+            if (olderMerges) {
+                useThirdLevel();
+            } else {
+                THIRD_LEVEL.forEach(this::refuse);
+                demandNoMerges(cluster.nodes());
+            }
             restart(0, older, "is back at the older release");
             awaitShare(book, 0.5);
             restart(0, newer, "is upgraded again");
             // a stopped node counts too: it may come back with the older release
             cluster.nodes().getLast().process().stop(STOP_TIMEOUT);
-            demandNoMerges(List.of(cluster.nodes().getFirst()));
+            FOURTH_LEVEL.forEach(this::refuse);
+            if (!olderMerges) {
+                demandNoMerges(List.of(cluster.nodes().getFirst()));
+            }
             restart(1, newer, "is upgraded");
             makeTables("upgraded");
-            acceptNewFeatures();
+            if (!olderMerges) {
+                useThirdLevel();
+            }
+            useFourthLevel();
             awaitOldPartsMerged();
             awaitShare(book, 1);
             producer.check();
