@@ -15,6 +15,7 @@ import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
@@ -24,6 +25,7 @@ import io.millrace.values.type.ValueText;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What decoders do beside turning one message into rows. */
@@ -280,6 +282,19 @@ final class DecodersTest {
         for (int index : indexes) {
             out.put(index);
         }
+    }
+
+    @Test
+    void nativeTakesTimesWhoseZoneClickHouseLeftOut() {
+        ByteSink out = new ByteSink(64);
+        out.putVarint(1);
+        out.putVarint(1);
+        header("t", "DateTime", out);
+        out.putLittleEndian(5, 4);
+        Schema schema = new Schema(List.of(new Field("t", DataTypes.parse("DateTime('Asia/Tokyo')"))));
+        BlockBuilder to = new BlockBuilder(schema, 1);
+        decoder("Native", schema).decode(out.array(), 0, out.length(), to);
+        assertThat(Golden.tsv(to.build())).isEqualTo("1970-01-01 09:00:05\n");
     }
 
     @Test

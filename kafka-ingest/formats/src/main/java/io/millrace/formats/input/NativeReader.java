@@ -12,12 +12,15 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.state.StateType;
+import java.util.regex.Pattern;
 
 /**
  * Native as clients send it over HTTP: blocks without block info. Columns are matched by name; their types must be the table's,
- * LowCardinality apart. One call of {@link #row} takes a whole block.
+ * apart from LowCardinality and time zones. One call of {@link #row} takes a whole block.
  */
 final class NativeReader extends RowReader {
+    private static final Pattern ZONE = Pattern.compile("(?<=DateTime)\\('[^']*'\\)|(?<=DateTime64\\(\\d), '[^']*'");
+
     private final Schema schema;
     private final FieldReaders fields;
     private final boolean skipUnknown;
@@ -67,6 +70,11 @@ final class NativeReader extends RowReader {
         return in.position();
     }
 
+    /** A zone only says how a time is shown, and ClickHouse does not always send it. */
+    private static String withoutZones(DataType type) {
+        return ZONE.matcher(TypeTraits.withoutLowCardinality(type).text()).replaceAll("");
+    }
+
     private void column(String name, DataType type, int rows, boolean[] present, NativeColumns in) {
         int position = schema.indexOf(name);
         if (position < 0) {
@@ -81,7 +89,7 @@ final class NativeReader extends RowReader {
         }
         present[position] = true;
         DataType wanted = schema.field(position).type();
-        if (!TypeTraits.withoutLowCardinality(type).equals(TypeTraits.withoutLowCardinality(wanted))) {
+        if (!withoutZones(type).equals(withoutZones(wanted))) {
             throw new ParseFailure(ErrorCode.TYPE_MISMATCH, "Column " + name + " has type " + wanted.text()
                     + " in the table, and " + type.text() + " in the Native data", in.position());
         }
