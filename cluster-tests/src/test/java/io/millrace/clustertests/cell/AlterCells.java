@@ -13,7 +13,7 @@ final class AlterCells {
     private AlterCells() {}
 
     static List<Cell> all() {
-        return List.of(new Cell("O11", "ALTER of the Kafka table and its target, with one node late and one killed",
+        return List.of(new Cell("O12", "ALTER of the Kafka table and its target, with one node late and one killed",
                 false, AlterCells::altered));
     }
 
