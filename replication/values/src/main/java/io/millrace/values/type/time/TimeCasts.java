@@ -1,6 +1,7 @@
 package io.millrace.values.type.time;
 
 import io.millrace.values.calendar.ZoneClock;
+import io.millrace.values.column.WideIntegers;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.Integers;
@@ -15,6 +16,7 @@ import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
+import java.math.BigDecimal;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
@@ -24,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /** Among dates and times, and between them and numbers. What is out of range is cut to the nearest value that is in it. */
 final class TimeCasts {
     private static final long MAX_SECONDS = 0xFFFFFFFFL;
+    private static final long MIN_SECONDS_64 = -2208988800L;
+    private static final long MAX_SECONDS_64 = 10413791999L;
 
     private TimeCasts() {}
 
@@ -34,6 +38,9 @@ final class TimeCasts {
             }
             if (NumberRules.isInteger(from)) {
                 return longs(from, to, fromNumber(from, to, serverZone));
+            }
+            if (from instanceof DecimalType decimal && to instanceof DateTime64Type time) {
+                return fromDecimal(decimal, time);
             }
             if (NumberRules.isFloating(from) || from instanceof DecimalType) {
                 return fromFloat(from, to, serverZone);
@@ -127,7 +134,8 @@ final class TimeCasts {
             return () -> v -> v < 0 ? unsigned ? MAX_SECONDS : 0 : Math.min(v, MAX_SECONDS);
         }
         long ticks = Integers.powerOfTen(((DateTime64Type) to).precision());
-        return () -> v -> nearestTicks(Math.clamp(unsigned && v < 0 ? Long.MAX_VALUE : v, -2208988800L, 10413791999L),
+        return () -> v -> nearestTicks(
+                Math.clamp(unsigned && v < 0 ? Long.MAX_VALUE : v, MIN_SECONDS_64, MAX_SECONDS_64),
                 ticks);
     }
 
@@ -141,6 +149,22 @@ final class TimeCasts {
             throw new UserException(ErrorCode.DECIMAL_OVERFLOW, "Convert overflow: the time does not fit " + to.text());
         }
         return ticks;
+    }
+
+    /** Exact: a double has too few digits for nanoseconds. */
+    private static Conversion fromDecimal(DecimalType from, DateTime64Type to) {
+        long ticks = Integers.powerOfTen(to.precision());
+        BigDecimal least = BigDecimal.valueOf(nearestTicks(MIN_SECONDS_64, ticks));
+        BigDecimal most = BigDecimal.valueOf(nearestTicks(MAX_SECONDS_64, ticks));
+        return column -> {
+            long[] out = new long[column.rowCount()];
+            for (int i = 0; i < out.length; i++) {
+                out[i] = new BigDecimal(WideIntegers.at(column, i), from.scale() - to.precision()).max(least)
+                        .min(most)
+                        .longValue();
+            }
+            return ColumnShapes.ofLongs(to, out, out.length);
+        };
     }
 
     private static Conversion fromFloat(DataType from, DataType to, ZoneId serverZone) {
