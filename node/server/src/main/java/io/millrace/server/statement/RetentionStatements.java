@@ -9,6 +9,7 @@ import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.catalog.TtlClauses;
+import io.millrace.server.letter.DeadLetterTables;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.engine.SmallEngine;
@@ -248,7 +249,7 @@ public final class RetentionStatements {
 
     /** In a catalog that lags behind a RENAME, the name could mean another table. */
     Catalog currentCatalog(QualifiedName name, QueryContext context) {
-        if (SystemTables.DATABASE.equals(name.database())) {
+        if (SystemTables.DATABASE.equals(name.database()) && !DeadLetterTables.includes(name)) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Deleting rows of " + name + " is not supported");
         }
         return Retry.every(POLL)
