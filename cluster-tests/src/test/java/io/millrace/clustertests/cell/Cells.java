@@ -21,6 +21,7 @@ final class Cells {
         all.addAll(OperationCells.all());
         all.addAll(DamageCells.all());
         all.addAll(DataCells.all());
+        all.addAll(PoisonCells.all());
         all.addAll(AlterCells.all());
         all.addAll(QuorumCells.all());
         all.addAll(OutboxCells.all());

@@ -37,10 +37,11 @@ final class RecoveryCells {
         return cells;
     }
 
-    /** The rig compares its own tables afterwards. The one here adds skipped messages, a rule at insert, and {@code now()}. */
+    /** The rig compares its own tables afterwards. The one here adds failing messages, a rule at insert, and {@code now()}. */
     private static void rebuilt(Rig rig, RandomGenerator random, Optional<String> failpoint) throws Exception {
         String table = "rebuilt_" + random.nextInt(1_000_000);
-        createTables(rig, table);
+        boolean hasLetters = failpoint.isPresent();
+        createTables(rig, table, hasLetters);
         Node victim = rig.owner(0);
         List<Node> survivors = rig.others(victim);
         Await.until("all nodes share " + table, TIMEOUT,
@@ -81,10 +82,16 @@ final class RecoveryCells {
         Await.until(victim + " has them again", TIMEOUT,
                 () -> OperationCells.isReady(victim) && victim.sql().rows(query).equals(expected),
                 () -> victim.explain(20));
+        if (hasLetters) {
+            Await.until(first + " has all dead letters", TIMEOUT, () -> first.sql()
+                    .number("SELECT count() FROM system.dead_letter_queue WHERE table = '" + table + "_queue'") == Math
+                            .ceilDiv(MESSAGES, 7),
+                    () -> first.explain(20));
+        }
         KafkaCells.dropTables(rig, table);
     }
 
-    private static void createTables(Rig rig, String name) throws Exception {
+    private static void createTables(Rig rig, String name, boolean hasLetters) throws Exception {
         Topics.create(rig.cluster().bootstrap(), name, TOPIC_PARTITIONS);
         SqlClient sql = rig.nodes().getFirst().sql();
         sql.run("CREATE TABLE " + name
@@ -92,9 +99,12 @@ final class RecoveryCells {
                 + " ENGINE = SummingMergeTree PARTITION BY key % 2 ORDER BY (partition, key, at)");
         sql.run("CREATE TABLE " + name + "_queue (key UInt64) ENGINE = Kafka('{broker}', '" + name + "', '" + name
                 + "', 'CSV')"
-                + " SETTINGS kafka_flush_interval_ms = 500, kafka_skip_broken_messages = 1000");
+                + " SETTINGS kafka_flush_interval_ms = 500, "
+                + (hasLetters ? "kafka_handle_error_mode = 'dead_letter_queue'" : "kafka_skip_broken_messages = 1000"));
         sql.run("CREATE MATERIALIZED VIEW " + name + "_mv TO " + name
-                + " AS SELECT _partition AS partition, key, _offset AS offsets, now() AS at FROM " + name + "_queue");
+                + " AS SELECT _partition AS partition, key, _offset AS offsets, now() AS at FROM " + name
+                + "_queue WHERE NOT throwIf(key = 99) SETTINGS materialized_view_error_mode = "
+                + (hasLetters ? "'dead_letter_queue'" : "'skip'"));
     }
 
     private static void send(Rig rig, String topic) throws Exception {
@@ -102,7 +112,7 @@ final class RecoveryCells {
             for (int i = 0; i < MESSAGES; i++) {
                 messages.send(i % TOPIC_PARTITIONS, Integer.toString(i % 5));
                 if (i % 7 == 0) {
-                    messages.send(i % TOPIC_PARTITIONS, "broken");
+                    messages.send(i % TOPIC_PARTITIONS, i % 5 == 0 ? "99" : "broken");
                 }
             }
             messages.flush();
