@@ -8,6 +8,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -126,4 +127,8 @@ final class KnownSettingsTest {
                 .contains("part");
         assertThat(NearestNames.of("zzzzzz", List.of("port", "host"))).isEmpty();
     }
+
+@Test void aStatementCanSetTheFormatSettingsThatAreImplemented() {
+assertThat(KnownSettings.get().all()).filteredOn(setting -> FormatSettings.isKnown(setting.name()) && setting.effect() == KnownSetting.Effect.DEFAULT).extracting(KnownSetting::name).isSubsetOf("output_format_values_escape_quote_with_quote");
+}
 }
