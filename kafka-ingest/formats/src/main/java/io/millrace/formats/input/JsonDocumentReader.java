@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** JSON and JSONCompact. As in ClickHouse, JSON without {@code "meta"} and {@code "data"} is read as JSONEachRow. */
+/** JSON and JSONCompact. As in ClickHouse, JSON that is not a document is read as JSONEachRow. */
 final class JsonDocumentReader extends RowReader {
     private static final byte[] META = "\"meta\"".getBytes(StandardCharsets.UTF_8);
 
@@ -18,10 +18,11 @@ final class JsonDocumentReader extends RowReader {
     private final FormatSettings settings;
     private final RowReader rows;
     private final JsonEnvelope envelope;
-    private boolean isDocument;
+    private final ColumnNames names;
+private boolean isDocument;
 
     JsonDocumentReader(Schema schema, FormatSettings settings, boolean compact, boolean strings) {
-        this.schema = schema;
+        this.schema = schema; this.names = new ColumnNames(schema, settings);
         this.settings = settings;
         this.rows = compact ? new JsonCompactReader(schema, settings, false, false, strings)
                 : new JsonEachRowReader(schema, settings, strings);
@@ -39,7 +40,7 @@ final class JsonDocumentReader extends RowReader {
         boolean mayBeRows = rows instanceof JsonEachRowReader;
         isDocument = false;
         if (from == end || mayBeRows && FieldText.after(META, b, JsonScan.skipSpace(b, from + 1, end), end) < 0) {
-            return rows.prefix(b, from, end);
+            return withoutMeta(b, from, end);
         }
         List<JsonEnvelope.Declared> columns = new ArrayList<>();
         int q;
@@ -50,7 +51,7 @@ final class JsonDocumentReader extends RowReader {
                 throw e.inHeader();
             }
             envelope.skipValue(b, from, end); // fails for a document that is cut off; else it is a row with a key "meta"
-            return rows.prefix(b, from, end);
+            return withoutMeta(b, from, end);
         }
         isDocument = true;
         JsonEnvelope.checkTypes(columns, schema, settings, q);
@@ -61,8 +62,27 @@ final class JsonDocumentReader extends RowReader {
         return q;
     }
 
-    @Override
-    int row(byte[] b, int p, int end, long rowNumber) {
+    private int withoutMeta(byte[] b, int p, int end) {
+int data = p < end && b[p] == '{' && !settings.isOn(FormatSetting.INPUT_FORMAT_IMPORT_NESTED_JSON) ? findData(b, p, end) : -1;
+isDocument = data >= 0;
+return isDocument ? rows.prefix(b, data, data) : rows.prefix(b, p, end);
+}
+
+/** Where the rows begin in an object that has {@code "data"} and no column; else -1. As a row it would be only defaults. */
+private int findData(byte[] b, int p, int end) {
+int data = -1;
+for (int q = JsonScan.skipSpace(b, p + 1, end); q >= end || b[q] == '"';) {
+q = envelope.key(b, q, end);
+String key = envelope.text();
+if (names.find(key) != ColumnNames.UNKNOWN) { return -1; }
+if (key.equals("data") && q < end && b[q] == '[') { data = q + 1; }
+q = envelope.skipValue(b, q, end);
+q = q < end && b[q] == ',' ? JsonScan.skipSpace(b, q + 1, end) : q;
+}
+return data;
+}
+
+@Override int row(byte[] b, int p, int end, long rowNumber) {
         at = JsonScan.skipSpace(b, p, end);
         if (isDocument && at < end && b[at] == ']') {
             return NO_ROW;
