@@ -69,7 +69,7 @@ final class ArchitectureTest {
                     "function",
                     "aggregate expression table", "plan", "operator", "analysis", "execution"),
             new MavenModule("node/server", "coordination values storage formats ingest sql",
-                    "config meter query catalog terminal", "letter",
+                    "collection", "config meter query catalog terminal", "letter",
                     "access ddl schema system", "table", "statement initial watch failpoint", "http rpc", "cli admin",
                     "main"),
             new MavenModule("deploy", "coordination values storage formats ingest sql server", "cli events",

@@ -28,6 +28,7 @@ import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.OutputSettings;
 import io.millrace.ingest.settings.PositionSettings;
+import io.millrace.ingest.settings.ReadSettings;
 import io.millrace.ingest.source.Departure;
 import io.millrace.storage.merging.Merges;
 import io.millrace.storage.quorum.Quorum;
@@ -276,7 +277,8 @@ final class NodeProcess {
         KafkaTableSettings settings = new KafkaTableSettings("broker:1", List.of(Tables.TOPIC), Tables.GROUP,
                 "TabSeparated", "", "", plan.consumersPerNode(), plan.maxBlockRows(), ErrorMode.DEFAULT, 1_000_000,
                 50, plan.flushInterval(), Duration.ofMillis(500), Duration.ofMillis(100), 1, 0,
-                OutputSettings.DEFAULT, PositionSettings.NONE, KafkaTableSettings.ClientSettings.NONE, Map.of());
+                ReadSettings.DEFAULT, OutputSettings.DEFAULT, PositionSettings.NONE,
+                KafkaTableSettings.ClientSettings.NONE, Map.of());
         Tuning tuning = new Tuning(1 << 20, Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ofSeconds(3),
                 Duration.ofMillis(500), Duration.ofSeconds(10), Duration.ofSeconds(3));
         ConsumedSink sink = new ConsumedSink(world, this);

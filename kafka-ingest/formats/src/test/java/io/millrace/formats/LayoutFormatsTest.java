@@ -87,13 +87,15 @@ final class LayoutFormatsTest {
     }
 
     /** ClickHouse makes one row of defaults of the first two. */
-@Test void findsTheDataOfADocumentWhoseKeysAreInAnotherOrder() {
-assertThat(read("JSON", "{\"rows\":2,\"data\":[{\"a\":1},{\"a\":2}],\"meta\":[]}", "")).isEqualTo("1\t\n2\t\n");
-assertThat(read("JSON", "{\"data\":[{\"a\":1}]}", "")).isEqualTo("1\t\n");
-assertThat(read("JSON", "{\"data\":[{\"a\":1}],\"a\":5}", "")).isEqualTo("5\t\n");
-}
+    @Test
+    void findsTheDataOfADocumentWhoseKeysAreInAnotherOrder() {
+        assertThat(read("JSON", "{\"rows\":2,\"data\":[{\"a\":1},{\"a\":2}],\"meta\":[]}", "")).isEqualTo("1\t\n2\t\n");
+        assertThat(read("JSON", "{\"data\":[{\"a\":1}]}", "")).isEqualTo("1\t\n");
+        assertThat(read("JSON", "{\"data\":[{\"a\":1}],\"a\":5}", "")).isEqualTo("5\t\n");
+    }
 
-@Test void errorsNameThePlace() {
+    @Test
+    void errorsNameThePlace() {
         assertThat(read("JSONColumns", "{\"a\":[1,2,\"x\"]}", "")).contains("column a", "at row 3");
         assertThat(read("JSONStringsEachRow", "{\"a\":\"1x\"}", "")).contains("'1x'", "key a", "at row 1");
         assertThat(read("Regexp", "1 a\n2x b", "(.*) (.*)")).contains("'2x'", "column a", "at row 2");

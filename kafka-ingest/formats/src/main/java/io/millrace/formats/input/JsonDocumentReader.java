@@ -2,6 +2,7 @@ package io.millrace.formats.input;
 
 import io.millrace.formats.layout.JsonEnvelope;
 import io.millrace.values.text.FieldText;
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
@@ -19,10 +20,11 @@ final class JsonDocumentReader extends RowReader {
     private final RowReader rows;
     private final JsonEnvelope envelope;
     private final ColumnNames names;
-private boolean isDocument;
+    private boolean isDocument;
 
     JsonDocumentReader(Schema schema, FormatSettings settings, boolean compact, boolean strings) {
-        this.schema = schema; this.names = new ColumnNames(schema, settings);
+        this.schema = schema;
+        this.names = new ColumnNames(schema, settings);
         this.settings = settings;
         this.rows = compact ? new JsonCompactReader(schema, settings, false, false, strings)
                 : new JsonEachRowReader(schema, settings, strings);
@@ -63,26 +65,33 @@ private boolean isDocument;
     }
 
     private int withoutMeta(byte[] b, int p, int end) {
-int data = p < end && b[p] == '{' && !settings.isOn(FormatSetting.INPUT_FORMAT_IMPORT_NESTED_JSON) ? findData(b, p, end) : -1;
-isDocument = data >= 0;
-return isDocument ? rows.prefix(b, data, data) : rows.prefix(b, p, end);
-}
+        int data = p < end && b[p] == '{' && !settings.isOn(FormatSetting.INPUT_FORMAT_IMPORT_NESTED_JSON)
+                ? findData(b, p, end)
+                : -1;
+        isDocument = data >= 0;
+        return isDocument ? rows.prefix(b, data, data) : rows.prefix(b, p, end);
+    }
 
-/** Where the rows begin in an object that has {@code "data"} and no column; else -1. As a row it would be only defaults. */
-private int findData(byte[] b, int p, int end) {
-int data = -1;
-for (int q = JsonScan.skipSpace(b, p + 1, end); q >= end || b[q] == '"';) {
-q = envelope.key(b, q, end);
-String key = envelope.text();
-if (names.find(key) != ColumnNames.UNKNOWN) { return -1; }
-if (key.equals("data") && q < end && b[q] == '[') { data = q + 1; }
-q = envelope.skipValue(b, q, end);
-q = q < end && b[q] == ',' ? JsonScan.skipSpace(b, q + 1, end) : q;
-}
-return data;
-}
+    /** Where the rows begin in an object that has {@code "data"} and no column; else -1. As a row it would be only defaults. */
+    private int findData(byte[] b, int p, int end) {
+        int data = -1;
+        for (int q = JsonScan.skipSpace(b, p + 1, end); q >= end || b[q] == '"';) {
+            q = envelope.key(b, q, end);
+            String key = envelope.text();
+            if (names.find(key) != ColumnNames.UNKNOWN) {
+                return -1;
+            }
+            if (key.equals("data") && q < end && b[q] == '[') {
+                data = q + 1;
+            }
+            q = envelope.skipValue(b, q, end);
+            q = q < end && b[q] == ',' ? JsonScan.skipSpace(b, q + 1, end) : q;
+        }
+        return data;
+    }
 
-@Override int row(byte[] b, int p, int end, long rowNumber) {
+    @Override
+    int row(byte[] b, int p, int end, long rowNumber) {
         at = JsonScan.skipSpace(b, p, end);
         if (isDocument && at < end && b[at] == ']') {
             return NO_ROW;

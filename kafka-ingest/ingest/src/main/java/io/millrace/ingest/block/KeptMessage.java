@@ -10,6 +10,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A message that outlives the buffer it was fetched into. Never changed.
@@ -29,13 +30,16 @@ public record KeptMessage(String topic, int partition, Message content, int rowC
         message.headers().forEach(header -> headers.add(header.key(), header.value()));
         return new KeptMessage(topic, partition, content(message.offset(), message.timestampMs(),
                 Arrays.copyOfRange(message.keyBytes(), message.keyAt(), message.keyAt() + message.keyLength()),
-                Arrays.copyOfRange(message.valueBytes(), message.valueAt(), message.valueAt() + message.valueLength()),
+                !message.hasValue() ? null
+                        : Arrays.copyOfRange(message.valueBytes(), message.valueAt(),
+                                message.valueAt() + message.valueLength()),
                 headers), rowCount);
     }
 
-    static Message content(long offset, long timestampMs, byte[] key, byte[] value, RecordHeaders headers) {
+    static Message content(long offset, long timestampMs, byte[] key, byte @Nullable [] value, RecordHeaders headers) {
         return Message.of(new ConsumerRecord<>("", 0, offset, timestampMs, TimestampType.CREATE_TIME, key.length,
-                value.length, ByteBuffer.wrap(key), ByteBuffer.wrap(value), headers, Optional.empty()));
+                value == null ? -1 : value.length, ByteBuffer.wrap(key), value == null ? null : ByteBuffer.wrap(value),
+                headers, Optional.empty()));
     }
 
     public KeptMessage withRowCount(int rows) {

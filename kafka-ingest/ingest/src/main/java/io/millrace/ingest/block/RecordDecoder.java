@@ -4,29 +4,43 @@ import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.input.RowDecoder;
 import io.millrace.ingest.fetch.Message;
+import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.List;
 
 /**
  * Decodes the payload of one message: all its rows or none. Owned by the consumer's thread.
  *
  * @param rows      the format
  * @param skipBytes leading bytes that are not the format's: a schema registry's header
+ * @param tombstoneRow one value for each column; empty if a tombstone gives no row
  */
-public record RecordDecoder(RowDecoder rows, int skipBytes) {
+public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombstoneRow) {
     /** Shorter than {@link #skipBytes}: passed over, as ClickHouse does. */
     public static final int TOO_SHORT = -1;
+
+    public RecordDecoder {
+        tombstoneRow = List.copyOf(tombstoneRow);
+    }
+
+    public RecordDecoder(RowDecoder rows, int skipBytes) {
+        this(rows, skipBytes, List.of());
+    }
 
     /**
      * Appends the message's rows.
      *
-     * @return rows appended, 0 for a tombstone, or {@link #TOO_SHORT}
+     * @return rows appended, or {@link #TOO_SHORT}
      * @throws UserException the message is broken; nothing of it is left in {@code target}
      * @throws DecoderUnavailableException the message must be tried again later; nothing of it is left in {@code target}
      */
     public int decode(Message message, BlockBuilder target) {
         if (!message.hasValue()) {
-            return 0;
+            for (int i = 0; i < tombstoneRow.size(); i++) {
+                target.column(i).appendFrom(tombstoneRow.get(i), 0);
+            }
+            return tombstoneRow.isEmpty() ? 0 : 1;
         }
         int length = message.valueLength() - skipBytes;
         if (length < 0) {

@@ -29,7 +29,9 @@ public enum VirtualColumn {
     /** Only with {@code kafka_handle_error_mode = 'stream'}: the broken message, else empty. */
     RAW_MESSAGE("_raw_message", StringType.STRING),
     /** Only with {@code kafka_handle_error_mode = 'stream'}: why it is broken, else empty. */
-    ERROR("_error", StringType.STRING);
+    ERROR("_error", StringType.STRING),
+    /** Only with {@code kafka_read_tombstones = 1}: 1 if the message has no value. */
+    TOMBSTONE("_tombstone", NumberType.UINT8);
 
     private static final Map<String, VirtualColumn> BY_NAME = Stream.of(values())
             .collect(Collectors.toMap(VirtualColumn::columnName, Function.identity()));

@@ -2,6 +2,7 @@ package io.millrace.ingest.block;
 
 import io.millrace.ingest.fetch.Message;
 import io.millrace.values.column.ArrayColumnBuilder;
+import io.millrace.values.column.ByteColumnBuilder;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.DictionaryColumnBuilder;
@@ -35,6 +36,7 @@ public final class VirtualColumns {
     private final @Nullable ArrayColumnBuilder headerValues;
     private final @Nullable StringColumnBuilder rawMessage;
     private final @Nullable StringColumnBuilder error;
+    private final @Nullable ByteColumnBuilder tombstone;
     private final byte[] tableName;
     private byte[] topicName = EMPTY;
     private int partitionNumber;
@@ -56,6 +58,7 @@ public final class VirtualColumns {
         this.headerValues = (ArrayColumnBuilder) builders.get(VirtualColumn.HEADER_VALUES);
         this.rawMessage = (StringColumnBuilder) builders.get(VirtualColumn.RAW_MESSAGE);
         this.error = (StringColumnBuilder) builders.get(VirtualColumn.ERROR);
+        this.tombstone = (ByteColumnBuilder) builders.get(VirtualColumn.TOMBSTONE);
         this.tableName = tableName.getBytes(StandardCharsets.UTF_8);
     }
 
@@ -125,6 +128,9 @@ public final class VirtualColumns {
             }
             if (rawMessage != null) {
                 rawMessage.append(message.valueBytes(), message.valueAt(), why.isEmpty() ? 0 : message.valueLength());
+            }
+            if (tombstone != null) {
+                tombstone.append((byte) (message.hasValue() ? 0 : 1));
             }
             if (error != null) {
                 error.append(why);

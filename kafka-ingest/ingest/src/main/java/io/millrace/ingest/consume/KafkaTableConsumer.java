@@ -16,8 +16,10 @@ import io.millrace.ingest.source.Departure;
 import io.millrace.ingest.source.KafkaConnection;
 import io.millrace.ingest.source.RecordSources;
 import io.millrace.ingest.source.TopicIds;
+import io.millrace.values.column.Column;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Columns;
 import io.millrace.values.type.Schema;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -140,8 +142,12 @@ public final class KafkaTableConsumer implements AutoCloseable {
         // A message that a reader of files would take for a header is data here.
         FormatSettings format = base.with(FormatSetting.INPUT_FORMAT_CSV_DETECT_HEADER, "0")
                 .with(FormatSetting.INPUT_FORMAT_TSV_DETECT_HEADER, "0")
+                .with(FormatSetting.INPUT_FORMAT_CUSTOM_DETECT_HEADER, "0")
                 .with(settings.formatSettings());
-        return () -> new RecordDecoder(InputFormats.decoder(settings.format(), schema, format), settings.skipBytes());
+        List<Column> tombstoneRow = !settings.reading().readsTombstones() ? List.of()
+                : schema.fields().stream().map(field -> Columns.defaults(field.type(), 1).single()).toList();
+        return () -> new RecordDecoder(InputFormats.decoder(settings.format(), schema, format), settings.skipBytes(),
+                tombstoneRow);
     }
 
     /** Starts the threads. Does not wait for a broker. */

@@ -17,6 +17,7 @@ import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.ingest.source.KafkaConnection;
 import io.millrace.ingest.source.KafkaLogProbe;
+import io.millrace.ingest.source.SelectCommit;
 import io.millrace.ingest.source.ViewDeserializer;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
@@ -27,6 +28,7 @@ import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -50,7 +52,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A direct SELECT from a Kafka table: the messages from where the group stands to where the topics end when the reader is opened.
- * It neither joins the group nor moves its offsets, so it disturbs no consumer and the same rows can be selected again. Owned by
+ * It does not join the group, and only {@link #commit} moves its offsets. Owned by
  * one thread, which closes it.
  */
 public final class KafkaTableReader implements AutoCloseable {
@@ -71,6 +73,7 @@ public final class KafkaTableReader implements AutoCloseable {
     private final Map<TopicPartition, Long> ends = new HashMap<>();
     private final Schema schema;
     private long broken;
+    private @Nullable SelectCommit positions;
 
     private KafkaTableReader(KafkaTableSettings settings, String table, Schema columns, Set<VirtualColumn> virtuals,
             RecordDecoder decoder, Consumer<ByteBuffer, ByteBuffer> client, ViewDeserializer values, Duration timeout) {
@@ -160,6 +163,8 @@ public final class KafkaTableReader implements AutoCloseable {
             found.forEach(info -> partitions.add(new TopicPartition(topic, info.partition())));
         }
         client.assign(partitions);
+        SelectCommit found = new SelectCommit(ledgers);
+        positions = found;
         Map<TopicPartition, Long> begins = client.beginningOffsets(partitions, timeout);
         ends.putAll(client.endOffsets(partitions, timeout));
         Map<TopicPartition, OffsetAndMetadata> committed = settings.group().isEmpty() ? Map.of()
@@ -179,7 +184,7 @@ public final class KafkaTableReader implements AutoCloseable {
             if (!settings.group().isEmpty()) {
                 LedgerKey key = ledgers.names()
                         .find(values.cluster(), settings.group(), partition.topic(), partition.partition());
-                from = ledgers.read(key).map(held -> held.value().nextOffset()).orElse(from);
+                from = found.add(key, end).orElse(from);
             }
             from = Math.clamp(from, begin, end);
             client.seek(partition, from);
@@ -244,6 +249,14 @@ public final class KafkaTableReader implements AutoCloseable {
         List<Column> all = new ArrayList<>(built.columns());
         all.addAll(extra.build());
         return new Block(schema, all, built.rowCount());
+    }
+
+    /** Moves the group behind all that was read. Call it when {@link #next} has returned null. */
+    public void commit(Instant now) {
+        if (positions != null) {
+            positions.commit(client, timeout, now);
+            positions = null;
+        }
     }
 
     private void take(BlockBuilder rows, VirtualColumns extra) {

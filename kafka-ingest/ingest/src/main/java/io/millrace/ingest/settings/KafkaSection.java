@@ -49,6 +49,13 @@ public record KafkaSection(Level general, Level consumer, Level producer) {
         }
     }
 
+    /** The same, for consumers that prefer the brokers of this rack. */
+    public KafkaSection withRack(String rack) {
+        Map<String, String> values = new HashMap<>(consumer.values());
+        values.put("client.rack", rack);
+        return new KafkaSection(general, new Level(values, consumer.topics()), producer);
+    }
+
     private static Map<String, String> normalized(Map<String, String> values) {
         Map<String, String> out = new HashMap<>();
         values.forEach((name, value) -> out.put(name.equals("log_level") ? name : name.replace('_', '.'), value));

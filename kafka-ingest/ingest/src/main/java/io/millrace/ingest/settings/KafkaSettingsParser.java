@@ -42,11 +42,13 @@ final class KafkaSettingsParser {
             "kafka_security_protocol", "kafka_sasl_mechanism", "kafka_sasl_username", "kafka_sasl_password",
             "kafka_aws_region", "kafka_schema_registry_skip_bytes", "kafka_autodetect_client_rack",
             "kafka_map_virtual_columns_on_write", "kafka_view_delivery", "kafka_consumer_acquire_timeout_ms",
-            "kafka_keeper_path",
-            "kafka_replica_name");
+            "kafka_keeper_path", "kafka_replica_name", "kafka_read_tombstones", "kafka_max_failed_poll_attempts",
+            "kafka_partition_shard_num", "kafka_shard_count");
 
     private static final Set<String> CODECS = Set.of("", "none", "gzip", "snappy", "lz4", "zstd");
     private static final Set<String> PROTOCOLS = Set.of("", "PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL");
+    private static final List<String> RACK_SOURCES = List.of("AWS_ZONE_ID", "AWS_ZONE_NAME", "GCP_ZONE", "CLICKHOUSE",
+            "AWS_ZONE_NAME_THEN_GCP_ZONE");
     private static final long MAX_POOL_TTL_MS = 600_000;
 
     private static final Set<String> NAMES = Stream.concat(POSITIONAL.stream(), OTHERS.stream())
@@ -87,7 +89,7 @@ final class KafkaSettingsParser {
                 Duration.ofMillis(unsigned("kafka_consumer_reschedule_ms", 500)),
                 (int) Math.max(1, Math.min(Integer.MAX_VALUE, rowsPerMessage())),
                 (int) unsigned("kafka_schema_registry_skip_bytes", 0),
-                new OutputSettings(bool("kafka_map_virtual_columns_on_write"),
+                reading(), new OutputSettings(bool("kafka_map_virtual_columns_on_write"),
                         ViewDelivery.parse(text("kafka_view_delivery"))),
                 client(), formatSettings);
     }
@@ -146,20 +148,20 @@ final class KafkaSettingsParser {
     }
 
     private void refuseUnsupported() {
-        refuseIf(values.containsKey("kafka_keeper_path") || values.containsKey("kafka_replica_name"),
-                "kafka_keeper_path and kafka_replica_name are not supported: offsets are always kept in ZooKeeper, in the"
-                        + " transaction that commits the data. Leave both out");
-        refuseIf(bool("kafka_commit_every_batch"),
-                "kafka_commit_every_batch = 1 is not supported: offsets are committed"
-                        + " together with the data. Leave it out");
-        refuseIf(bool("kafka_commit_on_select"), "kafka_commit_on_select = 1 is not supported");
-        refuseIf(!text("kafka_aws_region").isEmpty() || text("kafka_sasl_mechanism").equals("AWS_MSK_IAM"),
-                "kafka_aws_region and the SASL mechanism AWS_MSK_IAM are not supported");
-        refuseIf(!text("kafka_autodetect_client_rack").isEmpty(),
-                "kafka_autodetect_client_rack is not supported; set client_rack in the <kafka> section of the configuration");
+        refuseIf(text("kafka_sasl_mechanism").equals("AWS_MSK_IAM"), "The SASL mechanism AWS_MSK_IAM is not supported");
+        refuseIf(!text("kafka_partition_shard_num").isEmpty() || unsigned("kafka_shard_count", 0) != 0,
+                "kafka_partition_shard_num and kafka_shard_count are not supported: the group assigns the partitions");
+    }
 
-        refuseIf(unsigned("kafka_consumer_acquire_timeout_ms", 30_000) != 30_000,
-                "kafka_consumer_acquire_timeout_ms is not supported");
+    private ReadSettings reading() {
+        String rack = text("kafka_autodetect_client_rack");
+        if (!rack.isEmpty() && !RACK_SOURCES.contains(rack)) {
+            throw bad("Unknown kafka_autodetect_client_rack '" + rack + "'. Must be one of " + RACK_SOURCES);
+        }
+        if (bool("kafka_commit_on_select") && text("kafka_group_name").isEmpty()) {
+            throw bad("kafka_commit_on_select needs a kafka_group_name");
+        }
+        return new ReadSettings(bool("kafka_commit_on_select"), !rack.isEmpty(), bool("kafka_read_tombstones"));
     }
 
     private static void refuseIf(boolean refused, String message) {
@@ -210,6 +212,12 @@ final class KafkaSettingsParser {
         }
         // Obsolete or without a meaning here, yet their values are checked as ClickHouse checks them.
         bool("kafka_thread_per_consumer");
+        bool("kafka_commit_every_batch");
+        unsigned("kafka_consumer_acquire_timeout_ms", 0);
+        unsigned("kafka_max_failed_poll_attempts", 0);
+        if (text("kafka_keeper_path").isEmpty() != text("kafka_replica_name").isEmpty()) {
+            throw bad("Set both kafka_keeper_path and kafka_replica_name, or neither");
+        }
     }
 
     private long rowsPerMessage() {

@@ -31,7 +31,8 @@ import java.util.Set;
 public record KafkaTableSettings(String brokerList, List<String> topics, String group, String format,
         String formatSchema, String clientId, int consumerCount, long maxBlockRows, ErrorMode errorMode,
         long skipBrokenMessages, int pollMaxBatch, Duration flushInterval, Duration pollTimeout, Duration reschedule,
-        int maxRowsPerMessage, int skipBytes, OutputSettings output, PositionSettings positions, ClientSettings client,
+        int maxRowsPerMessage, int skipBytes, ReadSettings reading, OutputSettings output, PositionSettings positions,
+        ClientSettings client,
         Map<String, String> formatSettings) {
 
     /** ClickHouse's {@code max_insert_block_size}. */
@@ -46,11 +47,11 @@ public record KafkaTableSettings(String brokerList, List<String> topics, String 
             String formatSchema, String clientId, int consumerCount, long maxBlockRows, ErrorMode errorMode,
             long skipBrokenMessages, int pollMaxBatch, Duration flushInterval, Duration pollTimeout,
             Duration reschedule,
-            int maxRowsPerMessage, int skipBytes, OutputSettings output, ClientSettings client,
+            int maxRowsPerMessage, int skipBytes, ReadSettings reading, OutputSettings output, ClientSettings client,
             Map<String, String> formatSettings) {
         this(brokerList, topics, group, format, formatSchema, clientId, consumerCount, maxBlockRows, errorMode,
                 skipBrokenMessages, pollMaxBatch, flushInterval, pollTimeout, reschedule, maxRowsPerMessage, skipBytes,
-                output, PositionSettings.NONE, client, formatSettings);
+                reading, output, PositionSettings.NONE, client, formatSettings);
     }
 
     public KafkaTableSettings {

@@ -1,6 +1,8 @@
 package io.millrace.server.catalog;
 
 import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.server.collection.CollectionArguments;
+import io.millrace.server.collection.NamedCollection;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -12,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * All databases at one index of the DDL log. Immutable; read by any thread.
@@ -19,9 +22,10 @@ import java.util.stream.Stream;
  * @param ddlIndex the last entry of the DDL log that is in it; -1 for none
  * @param formatLevel 1 if a node of level 1 applied the log and may have skipped statements; otherwise 2, also in later releases
  * @param dropped tables that still have their data, oldest first
+ * @param collections those made by SQL
  */
 public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int formatLevel,
-        List<DroppedTable> dropped) {
+        List<DroppedTable> dropped, Map<String, NamedCollection> collections) {
     /** The database that is there from the start and cannot be dropped away for good. */
     public static final String DEFAULT_DATABASE = "default";
 
@@ -33,10 +37,11 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
     public Catalog {
         databases = Collections.unmodifiableMap(new TreeMap<>(databases));
         dropped = List.copyOf(dropped);
+        collections = Collections.unmodifiableMap(new TreeMap<>(collections));
     }
 
     public Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int formatLevel) {
-        this(databases, ddlIndex, formatLevel, List.of());
+        this(databases, ddlIndex, formatLevel, List.of(), Map.of());
     }
 
     public Optional<DatabaseEntry> database(String name) {
@@ -91,13 +96,13 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
     Catalog with(DatabaseEntry database) {
         Map<String, DatabaseEntry> more = new TreeMap<>(databases);
         more.put(database.name(), database);
-        return new Catalog(more, ddlIndex, formatLevel, dropped);
+        return new Catalog(more, ddlIndex, formatLevel, dropped, collections);
     }
 
     Catalog withoutDatabase(String name) {
         Map<String, DatabaseEntry> fewer = new TreeMap<>(databases);
         fewer.remove(name);
-        return new Catalog(fewer, ddlIndex, formatLevel, dropped);
+        return new Catalog(fewer, ddlIndex, formatLevel, dropped, collections);
     }
 
     Catalog with(TableEntry table) {
@@ -110,16 +115,16 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
 
     /** This catalog as of a later entry of the DDL log. */
     public Catalog at(long index) {
-        return new Catalog(databases, index, formatLevel, dropped);
+        return new Catalog(databases, index, formatLevel, dropped, collections);
     }
 
     /** The same, known to lack nothing that this level can read. */
     Catalog of(int level) {
-        return new Catalog(databases, ddlIndex, level, dropped);
+        return new Catalog(databases, ddlIndex, level, dropped, collections);
     }
 
     Catalog withDropped(List<DroppedTable> tables) {
-        return new Catalog(databases, ddlIndex, formatLevel, tables);
+        return new Catalog(databases, ddlIndex, formatLevel, tables, collections);
     }
 
     /** The entry that ATTACH or UNDROP has made this one of; empty for a new table. */
@@ -129,5 +134,18 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
                         .map(DroppedTable::table)
                         .filter(t -> t.create().equals(table.create()))
                         .findFirst());
+    }
+
+    /** @param collection null removes it */
+    Catalog withCollection(String name, @Nullable NamedCollection collection) {
+        Map<String, NamedCollection> next = new TreeMap<>(collections);
+        next.compute(name, (_, _) -> collection);
+        return new Catalog(databases, ddlIndex, formatLevel, dropped, next);
+    }
+
+    /** The tables that use a named collection, detached ones too. */
+    List<TableEntry> usersOf(String collection) {
+        return tables().filter(t -> t.engine().flatMap(CollectionArguments::name).equals(Optional.of(collection)))
+                .toList();
     }
 }

@@ -3,8 +3,10 @@ package io.millrace.server.catalog;
 import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.server.collection.NamedCollection;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
@@ -23,7 +25,8 @@ import java.util.UUID;
  *   {"create": "CREATE TABLE …", "columnIds": {"a": 1}, "nextColumnId": 2, "schemaVersion": 0, "detached": false}]}]}
  * </pre>
  *
- * Format 2 adds {@code "typeChanges"} to a table, and the list {@code "dropped"}. It is written only when needed.
+ * Format 2 adds {@code "typeChanges"} to a table, and the lists {@code "dropped"} and {@code "collections"} (CREATE statements).
+ * It is written only when needed.
  */
 public final class CatalogCodec {
     private static final int FORMAT = 1;
@@ -42,6 +45,10 @@ public final class CatalogCodec {
                 .with("ddlIndex", catalog.ddlIndex())
                 .with("formatLevel", catalog.formatLevel())
                 .withObjects("databases", databases);
+        if (!catalog.collections().isEmpty()) {
+            root = root.withStrings("collections",
+                    catalog.collections().values().stream().map(NamedCollection::statement).toList());
+        }
         List<Fields> dropped = catalog.dropped()
                 .stream()
                 .map(d -> encode(d.table()).with("keptUntilMs", d.keptUntilMs()))
@@ -92,7 +99,7 @@ public final class CatalogCodec {
                             .map(table -> new DroppedTable(decodeOrKeep(table), table.longValue("keptUntilMs")))
                             .toList();
             return new Catalog(databases, root.longValue("ddlIndex"),
-                    (int) root.longValue("formatLevel", FormatLevel.FIRST), dropped);
+                    (int) root.longValue("formatLevel", FormatLevel.FIRST), dropped, collections(root));
         } catch (CorruptionException e) {
             throw new CorruptionException("stored catalog cannot be read: " + e.getMessage(), e);
         } catch (UserException | IllegalArgumentException | IllegalStateException e) {
@@ -149,8 +156,19 @@ public final class CatalogCodec {
     }
 
     private static boolean needsSecondFormat(Catalog catalog) {
-        return !catalog.dropped().isEmpty() || catalog.tables()
+        return !catalog.collections().isEmpty() || !catalog.dropped().isEmpty() || catalog.tables()
                 .flatMap(table -> table.columns().stream())
                 .anyMatch(column -> !column.typeChanges().isEmpty());
+    }
+
+    private static Map<String, NamedCollection> collections(Fields root) {
+        Map<String, NamedCollection> collections = new TreeMap<>();
+        for (String text : root.has("collections") ? root.strings("collections") : List.<String> of()) {
+            if (!(SqlParser.parse(text).statement() instanceof DdlStatement.CreateNamedCollection create)) {
+                throw new CorruptionException("not a named collection: " + SecretText.hide(text));
+            }
+            collections.put(create.name(), NamedCollection.of(create));
+        }
+        return collections;
     }
 }

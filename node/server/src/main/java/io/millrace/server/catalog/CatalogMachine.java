@@ -1,6 +1,7 @@
 package io.millrace.server.catalog;
 
 import io.millrace.server.catalog.CatalogStep.Effect;
+import io.millrace.server.collection.NamedCollection;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
@@ -37,8 +38,9 @@ public final class CatalogMachine {
             case DdlStatement.Undrop s -> DroppedTables.undrop(catalog, s.name(), s.uuid());
             case DdlStatement.Optimize s -> throw unsupported("OPTIMIZE");
             case DdlStatement.DeleteFrom s -> throw unsupported("DELETE FROM");
-            case DdlStatement.CreateNamedCollection s -> throw unsupported("CREATE NAMED COLLECTION");
-            case DdlStatement.DropNamedCollection s -> throw unsupported("DROP NAMED COLLECTION");
+            case DdlStatement.CreateNamedCollection s -> createCollection(catalog, s);
+            case DdlStatement.AlterNamedCollection s -> alterCollection(catalog, s);
+            case DdlStatement.DropNamedCollection s -> dropCollection(catalog, s);
         };
     }
 
@@ -236,5 +238,66 @@ public final class CatalogMachine {
         }
         AlterRules.checkResult(before, after);
         return new CatalogStep(catalog.with(after), List.of(new Effect.Altered(before, after)));
+    }
+
+    private static CatalogStep createCollection(Catalog catalog, DdlStatement.CreateNamedCollection s) {
+        if (!catalog.collections().containsKey(s.name())) {
+            return withCollection(catalog, NamedCollection.of(s));
+        }
+        if (s.ifNotExists()) {
+            return unchanged(catalog);
+        }
+        throw new UserException(ErrorCode.NAMED_COLLECTION_ALREADY_EXISTS,
+                "Named collection " + s.name() + " already exists");
+    }
+
+    private static CatalogStep alterCollection(Catalog catalog, DdlStatement.AlterNamedCollection s) {
+        NamedCollection before = catalog.collections().get(s.name());
+        if (before == null) {
+            return noCollection(catalog, s.name(), s.ifExists());
+        }
+        NamedCollection after = before.changed(s.set(), s.deleted());
+        if (!after.text("kafka_group_name").equals(before.text("kafka_group_name"))) {
+            requireUnused(catalog, s.name(),
+                    "its kafka_group_name cannot change: a new group would read all messages again");
+        }
+        return withCollection(catalog, after);
+    }
+
+    /** For the tables that use it, this is an ALTER of their settings. */
+    private static CatalogStep withCollection(Catalog catalog, NamedCollection collection) {
+        Catalog next = catalog.withCollection(collection.name(), collection);
+        List<Effect> effects = new ArrayList<>();
+        for (TableEntry table : catalog.usersOf(collection.name())) {
+            if (!table.isDetached()) {
+                TableEntry altered = TableEdits.withStorage(table, table.storage());
+                next = next.with(altered);
+                effects.add(new Effect.Altered(table, altered));
+            }
+        }
+        return new CatalogStep(next, effects);
+    }
+
+    private static CatalogStep dropCollection(Catalog catalog, DdlStatement.DropNamedCollection s) {
+        if (!catalog.collections().containsKey(s.name())) {
+            return noCollection(catalog, s.name(), s.ifExists());
+        }
+        requireUnused(catalog, s.name(), "it cannot be dropped");
+        return new CatalogStep(catalog.withCollection(s.name(), null), List.of());
+    }
+
+    private static CatalogStep noCollection(Catalog catalog, String name, boolean ifExists) {
+        if (!ifExists) {
+            throw NamedCollection.missing(name);
+        }
+        return unchanged(catalog);
+    }
+
+    private static void requireUnused(Catalog catalog, String collection, String consequence) {
+        List<QualifiedName> users = catalog.usersOf(collection).stream().map(TableEntry::name).toList();
+        if (!users.isEmpty()) {
+            throw new UserException(ErrorCode.NAMED_COLLECTION_IS_USED,
+                    "Named collection " + collection + " is used by " + users + ", so " + consequence);
+        }
     }
 }

@@ -67,6 +67,7 @@ public final class Completion {
             case DdlStatement.DeleteFrom s ->
                 new DdlStatement.DeleteFrom(full(s.name()), null, s.partition(), s.where());
             case DdlStatement.CreateNamedCollection s -> s;
+            case DdlStatement.AlterNamedCollection s -> s;
             case DdlStatement.DropNamedCollection s -> s;
         };
     }

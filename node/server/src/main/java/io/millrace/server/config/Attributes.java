@@ -34,11 +34,17 @@ final class Attributes {
         List<ConfigNode> children = new ArrayList<>(ownChildren);
         String own = text;
         Laying laying = Laying.MERGE;
+        boolean isOverridable = true;
         for (Map.Entry<String, String> attribute : attributes.entrySet()) {
             String value = attribute.getValue();
             switch (attribute.getKey()) {
                 case "from_env" -> own = environment(element, value);
                 case "from_file" -> own = content(element, value);
+                case "overridable" -> isOverridable = switch (value) {
+                    case "true", "1" -> true;
+                    case "false", "0" -> false;
+                    default -> throw problem(element, "has overridable=\"" + value + "\"; expected true or false");
+                };
                 case "replace" -> laying = Laying.REPLACE;
                 case "remove" -> laying = Laying.REMOVE;
                 case "incl" -> {
@@ -59,7 +65,7 @@ final class Attributes {
                 }
             }
         }
-        return new ConfigNode(element, children.isEmpty() ? own : "", children, laying);
+        return new ConfigNode(element, children.isEmpty() ? own : "", children, laying, isOverridable);
     }
 
     /** An element that is nothing but a substitute which nobody defines: ClickHouse's own files have several. */

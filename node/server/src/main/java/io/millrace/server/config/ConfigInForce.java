@@ -25,6 +25,8 @@ public final class ConfigInForce implements Supplier<NodeConfig> {
             "logger",
             "max_partition_size_to_drop",
             "max_table_size_to_drop",
+            "named_collections",
+            "placement",
             "profiles",
             "ready_missing_parts",
             "shutdown_handover",

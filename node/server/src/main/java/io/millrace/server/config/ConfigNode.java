@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * An element of a configuration file: a name, and either text or children; children of one name may repeat. Immutable.
  *
  * @param laying what it does to the elements of its name in earlier files
+ * @param isOverridable for a key of a named collection: whether a table may give another value
  */
-public record ConfigNode(String name, String text, List<ConfigNode> children, Laying laying) {
+public record ConfigNode(String name, String text, List<ConfigNode> children, Laying laying, boolean isOverridable) {
 
     /** How an element is laid over others. */
     enum Laying {
@@ -23,7 +24,11 @@ public record ConfigNode(String name, String text, List<ConfigNode> children, La
     }
 
     public ConfigNode(String name, String text, List<ConfigNode> children) {
-        this(name, text, children, Laying.MERGE);
+        this(name, text, children, Laying.MERGE, true);
+    }
+
+    ConfigNode(String name, String text, List<ConfigNode> children, Laying laying) {
+        this(name, text, children, laying, true);
     }
 
     static ConfigNode empty(String name) {
@@ -50,7 +55,7 @@ public record ConfigNode(String name, String text, List<ConfigNode> children, La
      */
     ConfigNode mergedWith(ConfigNode other) {
         if (other.laying == Laying.REPLACE) {
-            return new ConfigNode(name, other.text, other.children).withoutMarks();
+            return new ConfigNode(name, other.text, other.children, Laying.MERGE, other.isOverridable).withoutMarks();
         }
         if (other.children().isEmpty()) {
             // An element without a word over one with children says nothing, such as a file of comments alone.
@@ -77,7 +82,7 @@ public record ConfigNode(String name, String text, List<ConfigNode> children, La
 
     /** This element as if there was no earlier file. */
     ConfigNode withoutMarks() {
-        return children.isEmpty() ? new ConfigNode(name, text, children)
+        return children.isEmpty() ? new ConfigNode(name, text, children, Laying.MERGE, isOverridable)
                 : empty(name).mergedWith(
                         new ConfigNode(name, text, children));
     }

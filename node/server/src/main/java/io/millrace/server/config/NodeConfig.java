@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.server.collection.NamedCollection;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.storage.replica.ChoreLimits;
 import io.millrace.storage.transfer.ClusterSecret;
@@ -55,6 +56,8 @@ public record NodeConfig(
         TlsSection tls,
         Map<String, String> macros,
         ConfigNode kafka,
+        Map<String, NamedCollection> collections,
+        Optional<String> availabilityZone,
         Map<String, String> profile,
         Map<String, User> users,
         ZoneId zone,
@@ -90,6 +93,8 @@ public record NodeConfig(
                 tls,
                 macros,
                 next.kafka,
+                next.collections,
+                next.availabilityZone,
                 next.profile,
                 next.users,
                 zone,

@@ -30,6 +30,8 @@ public final class NodeConfigParser {
             "interserver_https_host",
             "interserver_https_port",
             "kafka",
+            "named_collections",
+            "placement",
             "keep_alive_timeout",
             "listen_host",
             "logger",
@@ -87,6 +89,8 @@ public final class NodeConfigParser {
                 TlsSection.parse(root),
                 macros,
                 root.child("kafka").orElse(ConfigNode.empty("kafka")),
+                CollectionsSection.parse(root),
+                availabilityZone(root),
                 DropLimitKeys.parse(root).under(users.defaultProfile()),
                 users.users(),
                 zone(root),
@@ -225,5 +229,11 @@ public final class NodeConfigParser {
                     e);
         }
         throw new ConfigException(key + " is " + text + ", but must be from " + min + " to " + max);
+    }
+
+    private static Optional<String> availabilityZone(ConfigNode root) {
+        ConfigNode placement = root.child("placement").orElse(ConfigNode.empty("placement"));
+        ConfigKeys.refuseUnknown("placement.", placement, Set.of("availability_zone"));
+        return placement.value("availability_zone").filter(zone -> !zone.isEmpty());
     }
 }

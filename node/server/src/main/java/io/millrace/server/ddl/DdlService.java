@@ -22,6 +22,7 @@ import io.millrace.server.catalog.Completion;
 import io.millrace.server.catalog.DroppedTable;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableNames;
+import io.millrace.server.collection.NamedCollection;
 import io.millrace.server.letter.DeadLetterTables;
 import io.millrace.sql.analysis.CompositeSyntax;
 import io.millrace.sql.syntax.DdlStatement;
@@ -97,6 +98,9 @@ public final class DdlService {
      */
     public DdlStatement execute(DdlStatement statement, String database, Duration timeout,
             Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf) {
+        if (NamedCollection.isDoneByConfiguration(statement, host.collections())) {
+            return statement;
+        }
         for (int tries = 1;; tries++) {
             try {
                 return executeOnce(statement, database, timeout, columnsOf);

@@ -53,6 +53,7 @@ public final class FirstCatalog {
                     + " statements, and the DDL log has been truncated: start this node with an empty"
                     + " data directory, so that it copies everything from the other nodes");
         }
-        return new Catalog(stored.databases(), stored.ddlIndex(), FormatLevel.SECOND, stored.dropped());
+        return new Catalog(stored.databases(), stored.ddlIndex(), FormatLevel.SECOND, stored.dropped(),
+                stored.collections());
     }
 }

@@ -101,6 +101,7 @@ final class LaterFeatures {
             case DdlStatement.Optimize s -> newest("OPTIMIZE");
             case DdlStatement.DeleteFrom s -> newest("DELETE FROM");
             case DdlStatement.CreateNamedCollection s -> newest("CREATE NAMED COLLECTION");
+            case DdlStatement.AlterNamedCollection s -> newest("ALTER NAMED COLLECTION");
             case DdlStatement.DropNamedCollection s -> newest("DROP NAMED COLLECTION");
         };
     }

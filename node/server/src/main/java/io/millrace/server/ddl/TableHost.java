@@ -3,10 +3,12 @@ package io.millrace.server.ddl;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.CatalogStep;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.collection.NamedCollection;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.TypeName;
 import java.util.List;
+import java.util.Map;
 
 /** The node as DDL sees it: what makes tables run. Called by the thread {@code ddl} only, but for {@link #check}. */
 public interface TableHost {
@@ -38,5 +40,10 @@ public interface TableHost {
     /** Whether a table or view of this checked step writes dead letters. Any thread. */
     default boolean needsDeadLetters(CatalogStep step) {
         return false;
+    }
+
+    /** From SQL and from the configuration, by name. Any thread. */
+    default Map<String, NamedCollection> collections() {
+        return Map.of();
     }
 }

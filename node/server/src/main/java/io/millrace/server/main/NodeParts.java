@@ -48,6 +48,7 @@ import io.millrace.server.statement.StatementRunner;
 import io.millrace.server.system.StorageFacts;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.LiveTables;
+import io.millrace.server.table.definition.KafkaSetup;
 import io.millrace.server.table.definition.Macros;
 import io.millrace.server.table.definition.MergeServices;
 import io.millrace.server.table.definition.TableServices;
@@ -206,12 +207,12 @@ final class NodeParts {
         CatalogHolder catalog = new CatalogHolder(patient.untilDone(unreachable,
                 () -> FirstCatalog.load(stored, log, new DdlSnapshots(znodes, fence), progress)));
         Retention retention = new Retention(context, merges, new CurrentCatalog(log, fence, catalog::catalog));
-        LiveTables tables = tables(context, replicas, ledgers,
+        LiveTables tables = tables(new NodeKafkaSetup(inForce, catalog::catalog), context, replicas, ledgers,
                 MergeServices.of(merges, mergeLimits, level, meters).withDefaults(config.merges().tableDefaults()),
                 retention);
         RunningNode running = new RunningNode(inForce, catalog, tables, replicas, members);
         tables.systemTables(new SystemTables(running, meters,
-                new StorageFacts(store, merges.history(), inspector, serverContexts()), ticker));
+                new StorageFacts(store, merges.history(), inspector, serverContexts()), ticker, tables::collections));
         KafkaGauges.showIn(meters, running, InstantSource.system());
         TableGauges.showIn(meters, running, ticker);
         AdminServer admin = AdminServer.start(config.listenHost(), config.rpcPort(),
@@ -285,12 +286,13 @@ final class NodeParts {
         }
     }
 
-    private LiveTables tables(ReplicaContext context, Replicas replicas, Ledgers ledgers, MergeServices merging,
+    private LiveTables tables(KafkaSetup kafka, ReplicaContext context, Replicas replicas, Ledgers ledgers,
+            MergeServices merging,
             Retention retention) {
         TableServices services = new TableServices(config.nodeName(), instanceId, replicas,
                 new BlockInserter(context, VISIBLE_TIMEOUT), new Macros(config.macros()), ledgers,
                 FormatSettings.defaults(config.zone()).withSchemas(schemas),
-                () -> KafkaSections.of(inForce.get().kafka()), kafkaDefaults(),
+                kafka, kafkaDefaults(),
                 setting("max_partitions_per_insert_block"), config.zone(), serverContexts(), ticker, failpoints, meters,
                 merging, retention);
         return new LiveTables(services);

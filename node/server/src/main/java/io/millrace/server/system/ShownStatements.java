@@ -6,6 +6,7 @@ import io.millrace.server.catalog.KeeperMapDefinition;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.catalog.UnreadDefinition;
+import io.millrace.server.collection.CollectionArguments;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
@@ -118,7 +119,7 @@ public final class ShownStatements {
                 && settings.stream().noneMatch(setting -> setting.name().equals(GRANULARITY))) {
             settings.add(new Setting(GRANULARITY, new Literal.IntegerLiteral(BigInteger.valueOf(8192))));
         }
-        DdlStatement.Engine engine = s.engine();
+        DdlStatement.Engine engine = CollectionArguments.shown(s.engine());
         return new DdlStatement.Storage(
                 engine == null || !engine.argumentList().isEmpty() ? engine
                         : new DdlStatement.Engine(engine.name(), null),

@@ -1,6 +1,7 @@
 package io.millrace.server.system;
 
 import io.millrace.coordination.time.Ticker;
+import io.millrace.server.collection.NamedCollection;
 import io.millrace.server.meter.MeterList;
 import io.millrace.sql.table.TableSource;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** The tables of database {@code system}, by name. Immutable. */
 public final class SystemTables {
@@ -16,7 +18,8 @@ public final class SystemTables {
 
     private final Map<String, TableSource> byName = new TreeMap<>();
 
-    public SystemTables(NodeFacts node, MeterList meters, StorageFacts storage, Ticker ticker) {
+    public SystemTables(NodeFacts node, MeterList meters, StorageFacts storage, Ticker ticker,
+            Supplier<Map<String, NamedCollection>> collections) {
         List<RowTable> tables = new ArrayList<>(MeterTables.of(meters));
         tables.addAll(
                 List.of(CatalogTables.databases(node), CatalogTables.tables(node), CatalogTables.droppedTables(node),
@@ -32,7 +35,7 @@ public final class SystemTables {
                         DictionaryStatus.table(node),
                         IndexTables.indexes(node),
                         ServerTables.settings(node),
-                        ServerTables.macros(node),
+                        ServerTables.macros(node), CollectionTable.of(collections),
                         ServerTables.buildOptions(node), ServerTables.tableEngines(), ServerTables.one(),
                         DiskTables.disks(node, storage.merges()), DiskTables.storagePolicies(),
                         MergeTreeSettingTable.of("merge_tree_settings", node),

@@ -7,6 +7,7 @@ import io.millrace.server.catalog.CatalogStep;
 import io.millrace.server.catalog.CatalogStep.Effect;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
+import io.millrace.server.collection.NamedCollection;
 import io.millrace.server.ddl.TableHost;
 import io.millrace.server.letter.DeadLetterTables;
 import io.millrace.server.system.SystemTables;
@@ -110,12 +111,12 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     @Override
     public void check(Catalog before, CatalogStep step) {
-        new StepCheck(services, this).run(before, step);
+        new StepCheck(services.under(step.next()), this).run(before, step);
     }
 
     @Override
     public boolean needsDeadLetters(CatalogStep step) {
-        return new StepCheck(services, this).needsDeadLetters(step);
+        return new StepCheck(services.under(step.next()), this).needsDeadLetters(step);
     }
 
     @Override
@@ -174,11 +175,12 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         for (TableEngine table : List.copyOf(tables.values())) {
             if (table instanceof KafkaEngine kafka) {
                 try {
-                    if (kafka.access().isOutdated()) {
+                    if (kafka.isOutdated()) {
                         KafkaEngine next = kafka.checkedCopy();
                         consumption.stop(kafka.entry().uuid(), Departure.RETURN);
                         next.takeOutboxOf(kafka);
                         tables.put(kafka.entry().uuid(), next);
+                        plans = new ConcurrentHashMap<>();
                         plans = new ConcurrentHashMap<>();
                         kafka.close();
                         LOG.info("{} reconnects to Kafka with the new configuration", kafka.entry().name());
@@ -400,5 +402,10 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     public void close() {
         consumption.close();
         tables.values().forEach(TableEngine::close);
+    }
+
+    @Override
+    public Map<String, NamedCollection> collections() {
+        return services.kafka().collections();
     }
 }

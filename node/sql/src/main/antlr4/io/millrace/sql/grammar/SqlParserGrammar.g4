@@ -32,6 +32,8 @@ statement
     | createMaterializedView # createMaterializedViewStatement
     | createNamedCollection # createNamedCollectionStatement
     | DROP NAMED COLLECTION ifExists? identifier onCluster? # dropNamedCollection
+    | ALTER NAMED COLLECTION ifExists? identifier onCluster?
+        (SET collectionEntry (COMMA collectionEntry)* deletedKeys? | deletedKeys) # alterNamedCollection
     | DROP TEMPORARY? entityKind ifExists? qualifiedName (COMMA qualifiedName)* onCluster? syncClause? # drop
     | DETACH entityKind ifExists? qualifiedName onCluster? PERMANENTLY? syncClause? # detach
     | ATTACH entityKind ifNotExists? qualifiedName onCluster? # attach
@@ -140,7 +142,11 @@ definer: DEFINER EQUALS identifier | SQL SECURITY identifier;
 createNamedCollection
     : CREATE NAMED COLLECTION ifNotExists? identifier onCluster? AS collectionEntry (COMMA collectionEntry)*;
 
-collectionEntry: identifier EQUALS literal (NOT? OVERRIDABLE)?;
+deletedKeys: DELETE collectionKey (COMMA collectionKey)*;
+
+collectionKey: identifier (DOT identifier)*;
+
+collectionEntry: collectionKey EQUALS literal (NOT? OVERRIDABLE)?;
 
 tableElements: LPAREN tableElement (COMMA tableElement)* COMMA? RPAREN | LPAREN RPAREN;
 

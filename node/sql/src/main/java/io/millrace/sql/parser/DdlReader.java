@@ -1,8 +1,11 @@
 package io.millrace.sql.parser;
 
+import io.millrace.sql.grammar.SqlParserGrammar.AlterNamedCollectionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AlterTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AttachContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CheckTableContext;
+import io.millrace.sql.grammar.SqlParserGrammar.CollectionEntryContext;
+import io.millrace.sql.grammar.SqlParserGrammar.CollectionKeyContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateDatabaseContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateDatabaseStatementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateDictionaryStatementContext;
@@ -47,6 +50,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.antlr.v4.runtime.tree.TerminalNode;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +96,10 @@ final class DdlReader {
 
     private DdlStatement change(StatementContext context) {
         return switch (context) {
+            case AlterNamedCollectionContext alter -> new DdlStatement.AlterNamedCollection(alter.ifExists() != null,
+                    TreeReader.identifier(alter.identifier()), cluster(alter.onCluster()),
+                    entries(alter.collectionEntry()), alter.deletedKeys() == null ? List.of()
+                            : alter.deletedKeys().collectionKey().stream().map(DdlReader::key).toList());
             case DropNamedCollectionContext drop -> new DdlStatement.DropNamedCollection(drop.ifExists() != null,
                     TreeReader.identifier(drop.identifier()), cluster(drop.onCluster()));
             case DropContext drop -> new DdlStatement.Drop(kind(drop.entityKind()), drop.TEMPORARY() != null,
@@ -215,12 +223,18 @@ final class DdlReader {
     private DdlStatement createNamedCollection(CreateNamedCollectionContext context) {
         return new DdlStatement.CreateNamedCollection(context.ifNotExists() != null,
                 TreeReader.identifier(context.identifier()), cluster(context.onCluster()),
-                context.collectionEntry()
-                        .stream()
-                        .map(entry -> new CollectionEntry(TreeReader.identifier(entry.identifier()),
-                                LiteralReader.read(entry.literal()),
-                                entry.OVERRIDABLE() == null ? null : Boolean.valueOf(entry.NOT() == null)))
-                        .toList());
+                entries(context.collectionEntry()));
+    }
+
+    private static List<CollectionEntry> entries(List<CollectionEntryContext> entries) {
+        return entries.stream()
+                .map(entry -> new CollectionEntry(key(entry.collectionKey()), LiteralReader.read(entry.literal()),
+                        entry.OVERRIDABLE() == null ? null : Boolean.valueOf(entry.NOT() == null)))
+                .toList();
+    }
+
+    private static String key(CollectionKeyContext key) {
+        return key.identifier().stream().map(TreeReader::identifier).collect(Collectors.joining("."));
     }
 
     static @Nullable String cluster(@Nullable OnClusterContext context) {

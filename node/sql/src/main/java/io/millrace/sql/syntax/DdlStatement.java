@@ -68,7 +68,21 @@ public sealed interface DdlStatement extends Statement {
     }
 
     /** @param overridable null if not written */
-    record CollectionEntry(String key, Literal value, @Nullable Boolean overridable) {}
+    record CollectionEntry(String key, Literal value, @Nullable Boolean overridable) {
+        /** Without the value, which may be a secret. */
+        @Override
+        public String toString() {
+            return key;
+        }
+    }
+
+    record AlterNamedCollection(boolean ifExists, String name, @Nullable String cluster, List<CollectionEntry> set,
+            List<String> deleted) implements DdlStatement {
+        public AlterNamedCollection {
+            set = List.copyOf(set);
+            deleted = List.copyOf(deleted);
+        }
+    }
 
     record DropNamedCollection(boolean ifExists, String name, @Nullable String cluster) implements DdlStatement {}
 

@@ -34,6 +34,13 @@ final class DdlText {
             case DdlStatement.CreateView create -> createView(create);
             case DdlStatement.CreateMaterializedView create -> createMaterializedView(create);
             case DdlStatement.CreateNamedCollection create -> createNamedCollection(create);
+            case DdlStatement.AlterNamedCollection alter -> {
+                out.text("ALTER NAMED COLLECTION ")
+                        .text(alter.ifExists() ? "IF EXISTS " : "")
+                        .text(SqlText.identifier(alter.name()));
+                cluster(alter.cluster());
+                out.text(CollectionText.changes(alter));
+            }
             case DdlStatement.DropNamedCollection drop -> {
                 out.text("DROP NAMED COLLECTION ")
                         .text(drop.ifExists() ? "IF EXISTS " : "")
@@ -196,12 +203,7 @@ final class DdlText {
                 .text(SqlText.identifier(create.name()));
         cluster(create.cluster());
         out.text(" AS ");
-        out.joined(create.entries(), entry -> {
-            out.text(SqlText.identifier(entry.key())).text(" = ").text(SqlText.literal(entry.value()));
-            if (entry.overridable() != null) {
-                out.text(entry.overridable() ? " OVERRIDABLE" : " NOT OVERRIDABLE");
-            }
-        });
+        out.text(CollectionText.entries(create.entries()));
     }
 
     private void head(boolean ifNotExists, QualifiedName name, @Nullable UUID uuid, @Nullable String cluster) {

@@ -17,7 +17,16 @@ public final class SecretText {
     /** Scheme and user of a URL, and then all up to the last {@code @}. */
     private static final Pattern URL_PASSWORD = Pattern.compile("(?s)^((?:\\w++://)?+(?:[^:@]*+:)?).*@");
 
+    private static final Pattern COLLECTION = Pattern.compile("(?i)\\bNAMED\\s++COLLECTION\\b");
+    /** In a named collection every value may be a secret. */
+    private static final Pattern ANY_VALUE = Pattern
+            .compile("(?s)((?:=|password[`\"]?)\\s*+')((?:[^'\\\\]++|\\\\.|'')++)");
+
     private SecretText() {}
+
+    private static Matcher secrets(String statement) {
+        return (COLLECTION.matcher(statement).find() ? ANY_VALUE : SECRET).matcher(statement);
+    }
 
     /** The value of a setting as anybody may see it. */
     public static String shown(String setting, String value) {
@@ -47,13 +56,13 @@ public final class SecretText {
     }
 
     public static String hide(String statement) {
-        return SECRET.matcher(statement).replaceAll("$1[HIDDEN]");
+        return secrets(statement).replaceAll("$1[HIDDEN]");
     }
 
     /** With every byte in its place, for who counts them. */
     public static byte[] cover(byte[] statement) {
         // One char for each byte, whatever the text means.
-        Matcher secrets = SECRET.matcher(new String(statement, StandardCharsets.ISO_8859_1));
+        Matcher secrets = secrets(new String(statement, StandardCharsets.ISO_8859_1));
         byte[] covered = statement.clone();
         while (secrets.find()) {
             Arrays.fill(covered, secrets.start(2), secrets.end(2), (byte) '*');

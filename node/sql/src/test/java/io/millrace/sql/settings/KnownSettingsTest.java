@@ -128,7 +128,11 @@ final class KnownSettingsTest {
         assertThat(NearestNames.of("zzzzzz", List.of("port", "host"))).isEmpty();
     }
 
-@Test void aStatementCanSetTheFormatSettingsThatAreImplemented() {
-assertThat(KnownSettings.get().all()).filteredOn(setting -> FormatSettings.isKnown(setting.name()) && setting.effect() == KnownSetting.Effect.DEFAULT).extracting(KnownSetting::name).isSubsetOf("output_format_values_escape_quote_with_quote");
-}
+    @Test
+    void aStatementCanSetTheFormatSettingsThatAreImplemented() {
+        assertThat(KnownSettings.get().all()).filteredOn(
+                setting -> FormatSettings.isKnown(setting.name()) && setting.effect() == KnownSetting.Effect.DEFAULT)
+                .extracting(KnownSetting::name)
+                .isSubsetOf("output_format_values_escape_quote_with_quote");
+    }
 }

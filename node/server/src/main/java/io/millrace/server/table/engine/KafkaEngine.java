@@ -58,8 +58,29 @@ public final class KafkaEngine implements TableEngine {
         return entry;
     }
 
+    /** Those that it was opened with: its named collection may have changed since. */
     public KafkaTableSettings settings() {
-        return KafkaDefinition.of(entry, services.macros(), services.kafkaDefaults());
+        KafkaAccess open = access;
+        return open == null ? currentSettings() : open.settings();
+    }
+
+    /**
+     * Whether the configuration has changed for this open table.
+     *
+     * @throws UserException the change cannot be made on one node alone
+     */
+    public boolean isOutdated() {
+        KafkaTableSettings now = currentSettings();
+        if (!now.group().equals(settings().group()) || now.errorMode() != settings().errorMode()
+                || now.reading().readsTombstones() != settings().reading().readsTombstones()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "A new kafka_group_name, kafka_handle_error_mode or kafka_read_tombstones needs DETACH TABLE and ATTACH TABLE");
+        }
+        return !now.equals(settings()) || access().isOutdated();
+    }
+
+    private KafkaTableSettings currentSettings() {
+        return KafkaDefinition.of(entry, services.macros(), services.kafka(), services.kafkaDefaults());
     }
 
     public KafkaAccess access() {
@@ -68,13 +89,13 @@ public final class KafkaEngine implements TableEngine {
 
     @Override
     public TableDefinition describe() {
-        return Definitions.of(entry, virtualColumns(settings().errorMode()));
+        return Definitions.of(entry, virtualColumns(settings()));
     }
 
-    private static List<Field> virtualColumns(ErrorMode mode) {
+    private static List<Field> virtualColumns(KafkaTableSettings settings) {
         return Stream.of(VirtualColumn.values())
-                .filter(column -> mode == ErrorMode.STREAM
-                        || column != VirtualColumn.RAW_MESSAGE && column != VirtualColumn.ERROR)
+                .filter(column -> settings.errorMode() == ErrorMode.STREAM || !column.isErrorColumn())
+                .filter(column -> settings.reading().readsTombstones() || column != VirtualColumn.TOMBSTONE)
                 .map(column -> new Field(column.columnName(), column.type()))
                 .toList();
     }

@@ -30,6 +30,7 @@ import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,12 +41,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What statements do with the topic of one Kafka table: write rows to it, read from it without moving the group. The producer's
+ * What statements do with the topic of one Kafka table: write rows to it, read from it outside the group. The producer's
  * client is made at the first INSERT. Any thread; closed with the table.
  */
 public final class KafkaAccess implements OutboxTopic, AutoCloseable {
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
+    private final TableEntry entry;
     private final String table;
     private final KafkaTableSettings settings;
     private final KafkaClientConfig config;
@@ -56,9 +58,10 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
     private final KafkaTableProducer producer;
 
     public KafkaAccess(TableEntry entry, KafkaTableSettings settings, Schema columns, TableServices services) {
+        this.entry = entry;
         this.table = entry.name().toString();
         this.settings = settings;
-        this.config = new KafkaClientConfig(services.kafka().get(), settings);
+        this.config = new KafkaClientConfig(KafkaDefinition.section(entry, settings, services.kafka()), settings);
         this.told = told(config);
         this.columns = columns;
         this.services = services;
@@ -72,7 +75,8 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
 
     /** Whether clients that are made now would be told something else, such as another password. */
     public boolean isOutdated() {
-        return !told.equals(told(new KafkaClientConfig(services.kafka().get(), settings)));
+        return !told.equals(
+                told(new KafkaClientConfig(KafkaDefinition.section(entry, settings, services.kafka()), settings)));
     }
 
     private static List<Object> told(KafkaClientConfig config) {
@@ -169,6 +173,10 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
 
     /** The rows from where the group stands to where the topics end now. */
     public BlockStream select(ScanRequest request, QueryContext context) {
+        boolean commits = settings.reading().commitsOnSelect();
+        if (commits) {
+            requireMayCommit(context);
+        }
         KafkaTableReader reader = KafkaTableReader.open(settings, config, table, columns, Set.copyOf(request.columns()),
                 services.formats(), services.ledgers(), ANSWER_TIMEOUT);
         List<Field> wanted = new ArrayList<>();
@@ -187,6 +195,10 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
                 context.checkRunning();
                 Block block = reader.next();
                 if (block == null) {
+                    if (commits) {
+                        requireMayCommit(context);
+                        reader.commit(Instant.now());
+                    }
                     return null;
                 }
                 context.addRead(block.rowCount(), block.sizeBytes());
@@ -204,5 +216,20 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
     @Override
     public void close() {
         producer.close();
+    }
+
+    public KafkaTableSettings settings() {
+        return settings;
+    }
+
+    private void requireMayCommit(QueryContext context) {
+        if (!context.setting("readonly").orElse("0").equals("0")) {
+            throw new UserException(ErrorCode.READONLY,
+                    "Cannot read " + table + " in readonly mode: it has kafka_commit_on_select = 1");
+        }
+        if (services.kafka().hasViews(entry)) {
+            throw new UserException(ErrorCode.QUERY_NOT_ALLOWED, "Cannot read " + table
+                    + " with kafka_commit_on_select = 1: its materialized views would miss the messages");
+        }
     }
 }

@@ -1,36 +1,86 @@
 package io.millrace.server.table.kafka;
 
+import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.SettingValue;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.collection.CollectionArguments;
+import io.millrace.server.collection.NamedCollection;
+import io.millrace.server.table.definition.KafkaSetup;
 import io.millrace.server.table.definition.Macros;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.Setting;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Reads the engine arguments and SETTINGS of a Kafka table. Pure. */
 public final class KafkaDefinition {
+    /** Their braces are not macros: patterns and templates. */
+    private static final Pattern VERBATIM = Pattern.compile("format_(regexp|template|custom).*");
+
     private KafkaDefinition() {}
 
+    /** @throws UserException NAMED_COLLECTION_DOESNT_EXIST (669) */
+    public static Optional<NamedCollection> collection(TableEntry table, KafkaSetup setup) {
+        return table.engine()
+                .flatMap(CollectionArguments::name)
+                .map(name -> Optional.ofNullable(setup.collections().get(name))
+                        .orElseThrow(() -> NamedCollection.missing(name)));
+    }
+
+    /** The overrides of a collection, and then SETTINGS. */
+    static List<Setting> ownSettings(TableEntry table) {
+        return Stream
+                .concat(CollectionArguments.overrides(table.engine().orElseThrow()).stream(),
+                        table.storage().settings().stream())
+                .toList();
+    }
+
+    /** The settings of the table's Kafka client. */
+    public static KafkaSection section(TableEntry table, KafkaTableSettings settings, KafkaSetup setup) {
+        KafkaSection section = collection(table, setup).map(setup::section).orElseGet(setup::section);
+        return settings.reading().detectsRack() ? setup.availabilityZone().map(section::withRack).orElse(section)
+                : section;
+    }
+
     /** @throws io.millrace.values.error.UserException with ClickHouse's code for a bad setting */
-    public static KafkaTableSettings of(TableEntry table, Macros macros, KafkaTableSettings.SessionDefaults session) {
-        List<SettingValue> positional = table.engine()
+    public static KafkaTableSettings of(TableEntry table, Macros macros, KafkaSetup setup,
+            KafkaTableSettings.SessionDefaults session) {
+        Map<String, SettingValue> named = new LinkedHashMap<>();
+        Optional<NamedCollection> collection = collection(table, setup);
+        if (collection.isPresent()) {
+            // An unknown macro in a secret would show the secret in the error.
+            collection.get()
+                    .settings(ownSettings(table))
+                    .forEach((name, value) -> named.put(name,
+                            SecretText.shown(name, Settings.text(value)).equals(Settings.text(value))
+                                    ? setting(name, value, table, macros)
+                                    : SettingValue.string(Settings.text(value))));
+            return KafkaTableSettings.parse(List.of(), named, session);
+        }
+        for (Setting setting : table.storage().settings()) {
+            if (setting.value() != null) {
+                named.put(setting.name(), setting(setting.name(), setting.value(), table, macros));
+            }
+        }
+        return KafkaTableSettings.parse(table.engine()
                 .orElseThrow()
                 .argumentList()
                 .stream()
                 .map(argument -> value(argument, table, macros))
-                .toList();
-        Map<String, SettingValue> named = new LinkedHashMap<>();
-        for (Setting setting : table.storage().settings()) {
-            if (setting.value() != null) {
-                named.put(setting.name(), value(setting.value(), table, macros));
-            }
-        }
-        return KafkaTableSettings.parse(positional, named, session);
+                .toList(), named, session);
+    }
+
+    private static SettingValue setting(String name, Expression value, TableEntry table, Macros macros) {
+        return VERBATIM.matcher(name).matches() ? SettingValue.string(Settings.text(value))
+                : value(value, table, macros);
     }
 
     private static SettingValue value(Expression expression, TableEntry table, Macros macros) {

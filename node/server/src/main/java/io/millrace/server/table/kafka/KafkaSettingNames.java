@@ -35,7 +35,7 @@ public final class KafkaSettingNames {
 
     /** Those that a table was made with. */
     public static List<String> of(TableEntry entry) {
-        return entry.storage().settings().stream().map(setting -> setting.name()).toList();
+        return KafkaDefinition.ownSettings(entry).stream().map(setting -> setting.name()).toList();
     }
 
     /** @throws UserException UNKNOWN_SETTING (115) with the nearest names */

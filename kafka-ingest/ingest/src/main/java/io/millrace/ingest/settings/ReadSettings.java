@@ -1,0 +1,12 @@
+package io.millrace.ingest.settings;
+
+/**
+ * A Kafka table's switches for reading.
+ *
+ * @param commitsOnSelect {@code kafka_commit_on_select}
+ * @param detectsRack {@code kafka_autodetect_client_rack} is set
+ * @param readsTombstones {@code kafka_read_tombstones}
+ */
+public record ReadSettings(boolean commitsOnSelect, boolean detectsRack, boolean readsTombstones) {
+    public static final ReadSettings DEFAULT = new ReadSettings(false, false, false);
+}

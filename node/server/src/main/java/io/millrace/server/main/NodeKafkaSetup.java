@@ -1,0 +1,49 @@
+package io.millrace.server.main;
+
+import io.millrace.ingest.settings.KafkaSection;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.collection.NamedCollection;
+import io.millrace.server.config.CollectionsSection;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.table.definition.KafkaSetup;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** The setup of Kafka tables on a running node. */
+record NodeKafkaSetup(Supplier<NodeConfig> config, Supplier<Catalog> catalog) implements KafkaSetup {
+    @Override
+    public KafkaSection section() {
+        return KafkaSections.of(config.get().kafka());
+    }
+
+    @Override
+    public KafkaSection section(NamedCollection collection) {
+        return CollectionsSection.kafka(collection).map(KafkaSections::of).orElseGet(this::section);
+    }
+
+    /** Of two with one name, the one from SQL counts: it is the same on all nodes. */
+    @Override
+    public Map<String, NamedCollection> collections() {
+        Map<String, NamedCollection> all = new TreeMap<>(config.get().collections());
+        all.putAll(catalog.get().collections());
+        return all;
+    }
+
+    @Override
+    public Optional<String> availabilityZone() {
+        return config.get().availabilityZone();
+    }
+
+    @Override
+    public boolean hasViews(TableEntry table) {
+        return catalog.get().viewsOf(table.name()).findAny().isPresent();
+    }
+
+    @Override
+    public KafkaSetup under(Catalog other) {
+        return new NodeKafkaSetup(config, () -> other);
+    }
+}

@@ -1,0 +1,37 @@
+package io.millrace.server.table.definition;
+
+import io.millrace.ingest.settings.KafkaSection;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.collection.NamedCollection;
+import java.util.Map;
+import java.util.Optional;
+
+/** What a Kafka table needs besides its own definition, as it is now. Any thread. */
+public interface KafkaSetup {
+    /** The configuration's {@code kafka} section. */
+    KafkaSection section();
+
+    /** The section for tables that use a collection. */
+    default KafkaSection section(NamedCollection collection) {
+        return section();
+    }
+
+    /** From SQL and from the configuration, by name. */
+    default Map<String, NamedCollection> collections() {
+        return Map.of();
+    }
+
+    default Optional<String> availabilityZone() {
+        return Optional.empty();
+    }
+
+    default boolean hasViews(TableEntry table) {
+        return false;
+    }
+
+    /** The same as it will be with another catalog. */
+    default KafkaSetup under(Catalog catalog) {
+        return this;
+    }
+}

@@ -1,0 +1,60 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.ingest.settings.KafkaClientConfig;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.Catalogs;
+import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.config.ConfigFiles;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.NodeConfigParser;
+import io.millrace.server.table.definition.KafkaSetup;
+import io.millrace.server.table.definition.Macros;
+import io.millrace.server.table.kafka.KafkaDefinition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class NodeKafkaSetupTest {
+    @TempDir
+    private Path dir;
+
+    private Map<String, Object> consumer(String arguments) throws IOException {
+        NodeConfig config = NodeConfigParser.parse(ConfigFiles.load(Files.writeString(dir.resolve("config.yaml"), """
+                placement: {availability_zone: zone-b}
+                kafka: {client_rack: of-node, fetch_min_bytes: 1}
+                named_collections:
+                  plain: {kafka_num_consumers: 2}
+                  nested:
+                    kafka:
+                      consumer:
+                        kafka_topic: [{name: other, fetch_min_bytes: 2}, {name: t, fetch_min_bytes: 3}]
+                """)));
+        Catalog catalog = Catalogs.after("CREATE NAMED COLLECTION made AS kafka.consumer.client.rack = 'of-sql'",
+                "CREATE TABLE q (n UInt8) ENGINE = Kafka(" + arguments
+                        + ", kafka_broker_list = 'localhost:1', kafka_topic_list = 't', kafka_group_name = g, kafka_format = CSV)");
+        KafkaSetup setup = new NodeKafkaSetup(() -> config, () -> catalog);
+        TableEntry table = Catalogs.table(catalog, "q");
+        KafkaTableSettings settings = KafkaDefinition.of(table, new Macros(Map.of()), setup,
+                KafkaTableSettings.SessionDefaults.CLICKHOUSE);
+        return new KafkaClientConfig(KafkaDefinition.section(table, settings, setup), settings).consumer();
+    }
+
+    @Test
+    void theSectionOfACollectionReplacesThatOfTheNode() throws IOException {
+        assertThat(consumer("plain")).containsEntry("client.rack", "of-node");
+        assertThat(consumer("nested")).doesNotContainKey("client.rack").containsEntry("fetch.min.bytes", "3");
+        assertThat(consumer("made")).containsEntry("client.rack", "of-sql");
+    }
+
+    @Test
+    void theRackIsTheConfiguredZone() throws IOException {
+        assertThat(consumer("plain, kafka_autodetect_client_rack = 'AWS_ZONE_ID'")).containsEntry("client.rack",
+                "zone-b");
+    }
+}
