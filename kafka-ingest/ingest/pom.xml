@@ -65,6 +65,7 @@
               <includes>
                 <include>**/memory/**</include>
                 <include>**/mock/**</include>
+                <include>**/EmbeddedBroker.class</include>
               </includes>
             </configuration>
           </execution>

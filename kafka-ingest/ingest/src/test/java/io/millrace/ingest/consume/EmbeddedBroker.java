@@ -34,14 +34,14 @@ import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.storage.Formatter;
 
 /** A real broker in this JVM, with its data under {@code target}. */
-final class EmbeddedBroker implements AutoCloseable {
+public final class EmbeddedBroker implements AutoCloseable {
     private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
 
     private final Properties properties = new Properties();
     private final String bootstrap;
     private KafkaRaftServer server;
 
-    EmbeddedBroker(Map<String, String> overrides) throws Exception {
+    public EmbeddedBroker(Map<String, String> overrides) throws Exception {
         this(overrides, "", 0);
     }
 
@@ -96,7 +96,7 @@ final class EmbeddedBroker implements AutoCloseable {
         throw new IOException("no free port found");
     }
 
-    String bootstrap() {
+    public String bootstrap() {
         return bootstrap;
     }
 
@@ -104,7 +104,7 @@ final class EmbeddedBroker implements AutoCloseable {
         return Admin.create(Map.of("bootstrap.servers", bootstrap));
     }
 
-    void createTopic(String name, int partitions) throws InterruptedException, ExecutionException {
+    public void createTopic(String name, int partitions) throws InterruptedException, ExecutionException {
         try (Admin admin = admin()) {
             Uuid id = admin.createTopics(List.of(new NewTopic(name, partitions, (short) 1))).topicId(name).get();
             // The leaders must be there before a producer is: it would send its first batches out of order. And the logs
@@ -136,7 +136,7 @@ final class EmbeddedBroker implements AutoCloseable {
         }
     }
 
-    KafkaProducer<String, byte[]> producer(Map<String, Object> more) {
+    public KafkaProducer<String, byte[]> producer(Map<String, Object> more) {
         Map<String, Object> config = new HashMap<>(Map.of(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap,
                 ProducerConfig.LINGER_MS_CONFIG, 5, ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1,
                 ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 32 << 20));

@@ -1,0 +1,196 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.ingest.consume.EmbeddedBroker;
+import io.millrace.server.config.ConfigFiles;
+import io.millrace.server.config.ConfigInForce;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A node and a broker: the recipes of docs/cdc.md, named collections, and settings that need a topic to show their effect. */
+final class KafkaPipelinesIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    private static final String DIRECT = " SETTINGS stream_like_engine_allow_direct_select = 1";
+
+    @TempDir
+    private static Path dir;
+    private static EmbeddedBroker broker;
+    private static NodeServer node;
+    private static HttpClient client;
+    private final String database = "db" + UUID.randomUUID().toString().replace("-", "");
+
+    @BeforeAll
+    static void start() throws Exception {
+        broker = new EmbeddedBroker(Map.of());
+        Path config = configure("CSV");
+        node = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
+        client = HttpClient.newHttpClient();
+    }
+
+    private static Path configure(String format) throws IOException {
+        return Files.writeString(dir.resolve("config.yaml"), """
+                path: %s
+                format_schema_path: %s
+                http_port: 0
+                interserver_http_port: 0
+                rpc_port: 0
+                profiles: {default: {stream_flush_interval_ms: 50, stream_poll_timeout_ms: 20}}
+                named_collections:
+                  local:
+                    kafka_broker_list: {"#text": "%s", "@overridable": false}
+                    kafka_format: %s
+                    kafka_group_name: "{database}"
+                """.formatted(dir.resolve("data"), Files.createDirectories(dir.resolve("schemas")), broker.bootstrap(),
+                format));
+    }
+
+    @AfterAll
+    static void stop() {
+        client.close();
+        node.close();
+        broker.close();
+    }
+
+    @BeforeEach
+    void createDatabase() throws Exception {
+        assertThat(answer("default", "CREATE DATABASE " + database)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Debezium,db.shop.orders", "Maxwell,maxwell", "canal,canal", "Tombstones,orders"})
+    void theRecipeCopiesTheTable(String section, String topic) throws Exception {
+        broker.createTopic(topic, 1);
+        send(topic, Files.readAllLines(Path.of(getClass().getResource("cdc/" + topic + ".txt").toURI()))
+                .toArray(String[]::new));
+        run(statements("Target tables"));
+        run(statements(section));
+        String[] queries = statements("Queries");
+        String rows = "1\t24.5\tZoë\n4\t7.25\t\\N";
+        await(queries[0], rows);
+        if (!section.equals("Tombstones")) {
+            await(queries[1], rows);
+            await(queries[2], "2\t31.75");
+        }
+    }
+
+    private static String[] statements(String section) throws IOException {
+        String page = Files.readString(Path.of("../../docs/cdc.md"));
+        int from = page.indexOf("```sql", page.indexOf("## " + section)) + "```sql".length();
+        return page.substring(from, page.indexOf(";\n```", from))
+                .replace("localhost:9092", broker.bootstrap())
+                .split(";", -1);
+    }
+
+    @Test
+    void aRunningTableFollowsItsCollection() throws Exception {
+        broker.createTopic("follow", 1);
+        Files.writeString(dir.resolve("schemas/row"), "<${n:CSV}>");
+        run("CREATE NAMED COLLECTION c AS kafka_broker_list = '" + broker.bootstrap()
+                + "', kafka_format = 'Regexp', format_regexp = 'n=([0-9]{1})'",
+                "CREATE TABLE q (n UInt8) ENGINE = Kafka(c, kafka_topic_list = 'follow', kafka_group_name = 'follow') SETTINGS kafka_commit_every_batch = 1",
+                "CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY n AS SELECT n FROM q");
+        send("follow", "\tn=1");
+        await("SELECT n FROM v", "1");
+        run("ALTER NAMED COLLECTION c SET kafka_format = 'Template', format_template_row = 'row', format_template_resultset_format = '${data}.'");
+        send("follow", "\t<2>.");
+        run("INSERT INTO q VALUES (3)");
+        await("SELECT n FROM v ORDER BY n", "1\n2\n3");
+    }
+
+    @Test
+    void aTableFollowsACollectionOfTheConfiguration() throws Exception {
+        broker.createTopic("reload", 1);
+        send("reload", "\t\"x\"");
+        run("CREATE NAMED COLLECTION IF NOT EXISTS local AS a = 1",
+                "CREATE TABLE q (s String) ENGINE = Kafka(local, kafka_topic_list = 'reload')");
+        assertThat(answer("SELECT source FROM system.named_collections WHERE name = 'local'")).isEqualTo("CONFIG");
+        assertThat(answer("CREATE NAMED COLLECTION local AS a = 1")).contains("Code: 670");
+        assertThat(answer("DROP NAMED COLLECTION local")).contains("Code: 671");
+        assertThat(answer("ALTER TABLE q MODIFY SETTING kafka_broker_list = 'localhost:1'"))
+                .contains("NOT OVERRIDABLE");
+        assertThat(answer("SELECT s FROM q" + DIRECT)).isEqualTo("x");
+        configure("TSV");
+        assertThat(answer("SYSTEM RELOAD CONFIG")).isEqualTo("named_collections.local.kafka_format\tnow");
+        await("SELECT s FROM q" + DIRECT, "\"x\"");
+    }
+
+    @Test
+    void aSelectCommitsOnlyWhatNoViewWaitsFor() throws Exception {
+        broker.createTopic("select", 1);
+        String select = "SELECT n FROM q" + DIRECT;
+        run("CREATE TABLE q (n UInt8) ENGINE = Kafka(local, kafka_topic_list = 'select', kafka_commit_on_select = 1)",
+                "CREATE TABLE twin AS q", "INSERT INTO q VALUES (1)");
+        assertThat(answer(database + "&readonly=2", select)).contains("Code: 164");
+        assertThat(answer(select)).isEqualTo("1");
+        assertThat(answer(select)).isEmpty();
+        run("CREATE TABLE t (n UInt8) ORDER BY n", "CREATE MATERIALIZED VIEW v TO t AS SELECT n FROM q",
+                "INSERT INTO q VALUES (2)");
+        await("SELECT n FROM t", "2");
+        assertThat(answer(select)).contains("Code: 620");
+        assertThat(answer("SELECT n FROM twin" + DIRECT)).contains("Code: 518");
+        run("DETACH TABLE v", "INSERT INTO q VALUES (3)");
+        await(select, "3");
+        run("ATTACH TABLE v", "INSERT INTO q VALUES (4)");
+        await("SELECT n FROM t ORDER BY n", "2\n4");
+    }
+
+    /** Each message is a key, a tab and a value. A key alone is a tombstone. */
+    private static void send(String topic, String... messages) throws Exception {
+        try (KafkaProducer<String, byte[]> producer = broker.producer(Map.of())) {
+            for (String message : messages) {
+                String[] parts = message.split("\t", 2);
+                producer.send(new ProducerRecord<>(topic, parts[0],
+                        parts.length == 1 ? null : parts[1].getBytes(StandardCharsets.UTF_8))).get();
+            }
+        }
+    }
+
+    private void run(String... statements) throws Exception {
+        for (String statement : statements) {
+            assertThat(answer(statement)).as(statement).isEmpty();
+        }
+    }
+
+    private void await(String query, String expected) throws Exception {
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        String actual = answer(query);
+        while (!actual.equals(expected) && !deadline.isPassed() && deadline.sleep(Duration.ofMillis(100))) {
+            actual = answer(query);
+        }
+        assertThat(actual).as("%s; %s", query, answer("SELECT exceptions.text FROM system.kafka_consumers"))
+                .isEqualTo(expected);
+    }
+
+    private String answer(String statement) throws Exception {
+        return answer(database, statement);
+    }
+
+    private static String answer(String in, String statement) throws Exception {
+        URI uri = URI.create("http://127.0.0.1:" + node.httpPort() + "/?database=" + in);
+        return client.send(HttpRequest.newBuilder(uri)
+                .timeout(PATIENCE)
+                .POST(HttpRequest.BodyPublishers.ofString(statement))
+                .build(), HttpResponse.BodyHandlers.ofString()).body().strip();
+    }
+}
