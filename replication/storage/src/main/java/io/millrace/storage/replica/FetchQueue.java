@@ -95,7 +95,7 @@ final class FetchQueue implements AutoCloseable {
     /** A file that cannot be removed now must hold up neither the log nor other fetches; the next start removes it. */
     private void discardReceived(PartId part) {
         try {
-            context.store().discardReceived(part);
+            context.store().imports().discard(part);
         } catch (RetriableException e) {
             LOG.warn("The partial download of part {} stays on disk until the next start: {}", part, e.getMessage());
         }

@@ -77,7 +77,7 @@ public final class PartCopies {
     /** Only after a failed fetch is it clear that no copy is on its way here. */
     private boolean hasNoFile(PartId part) {
         return fetches.find(part).filter(Fetch::isUnavailable).isPresent() && !context.store().isHeld(part)
-                && !(replica.storage().damaged().contains(part) && context.store().isQuarantined(part));
+                && !(replica.storage().damaged().contains(part) && context.store().quarantine().has(part));
     }
 
     /** Asks all replicas. Needs format level 4. */
@@ -130,7 +130,7 @@ public final class PartCopies {
             }
             throw new RetriableException("source part " + part.name() + ": " + download.failure());
         } catch (RetriableException e) {
-            context.store().discardReceived(part.partId());
+            context.store().imports().discard(part.partId());
             throw e;
         }
     }

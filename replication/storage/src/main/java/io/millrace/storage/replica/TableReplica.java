@@ -1,7 +1,5 @@
 package io.millrace.storage.replica;
 
-import io.millrace.coordination.commit.Committer;
-import io.millrace.coordination.ephemeral.Hold;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
@@ -14,14 +12,10 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.log.TableLog;
-import io.millrace.coordination.replica.ReplicaOwner;
 import io.millrace.coordination.replica.ReplicaRegistry;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.coordination.table.TableSchema;
-import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.coordination.znode.Watch;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.TableStorage;
@@ -31,7 +25,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +59,7 @@ public final class TableReplica {
     private final ProgressPublisher publisher;
     private final FirstFill firstFill;
     private final PartLosses losses;
+    private final ReplicaPresence presence;
     /** Set by whoever knows or guesses of new entries; wakes for other reasons cost ZooKeeper nothing. */
     private volatile boolean isLogDue = true;
 
@@ -73,9 +67,6 @@ public final class TableReplica {
     private volatile ReplicaPhase phase = ReplicaPhase.REGISTERING;
     private volatile String lastError = "";
     private volatile long logReadAtMs;
-    private @Nullable Hold alive;
-    private @Nullable Watch watch;
-
     private long lookedAtNs;
 
     TableReplica(ReplicaSpec spec, ReplicaContext context, FetchQueue fetches) {
@@ -96,6 +87,7 @@ public final class TableReplica {
         this.undecided = new UndecidedParts(spec.path(), storage, context.fence(), log);
         this.publisher = new ProgressPublisher(context, registry, spec);
         this.firstFill = new FirstFill(context.store(), storage, fetches, state.progress().appliedIndex());
+        this.presence = new ReplicaPresence(spec, context, registry, log);
         this.losses = new PartLosses(spec, context);
         context.store().damageReports().listen(spec.tableId(), part -> {
             context.meters().damaged.increment();
@@ -215,18 +207,9 @@ public final class TableReplica {
         wake();
     }
 
-    /**
-     * Removes prepared parts that the log certainly does not name; what cannot be removed now, as on a full disk, goes later.
-     * Any thread.
-     */
+    /** See {@link UndecidedParts#discard}. Any thread. */
     void discard(List<PartId> parts) {
-        try {
-            storage.discard(parts);
-        } catch (RetriableException e) {
-            LOG.info("Table {}: {} parts that were not committed stay for now: {}", spec.path(), parts.size(),
-                    e.getMessage());
-            judgeAt(Long.MIN_VALUE, parts);
-        }
+        undecided.discard(parts);
     }
 
     /** Prepared parts of this node, which the log names at this index or below, or never will. Any thread. */
@@ -294,21 +277,10 @@ public final class TableReplica {
     }
 
     private int register() {
-        TableSchema schema = new TableSchema(spec.layout().schemaVersion(), spec.schemaText());
-        if (!new Tables(context.znodes()).create(spec.path(), spec.tableId().toString(), schema)) {
+        if (!presence.enter(this::lookSoon)) {
             lastError = "path " + spec.path()
                     + " in ZooKeeper belongs to another table; drop that one, or choose another path";
             return 0;
-        }
-        registry.register(spec.replica(), context.fence().node());
-        // An earlier try may have come as far as this.
-        if (alive == null) {
-            alive = registry.showAlive(context.ephemerals(), spec.replica(),
-                    new ReplicaOwner(context.fence().node(), context.fence().installationId(),
-                            context.fence().instanceId()));
-        }
-        if (watch == null) {
-            watch = log.watch(this::lookSoon);
         }
         firstFill.join(() -> context.fence().readSettled(undecided::endOfLog));
         requeueKnown();
@@ -369,8 +341,7 @@ public final class TableReplica {
         state.commit(application.change(), application.progress());
         application.lost().forEach(losses::applied);
         context.failpoints().reach(ReplicaFailpoints.AFTER_APPLY);
-        Committer committer = context.committer();
-        committer.seen(spec.path(), state.progress().appliedIndex());
+        context.committer().seen(spec.path(), state.progress().appliedIndex());
         application.removed().forEach(part -> fetches.remove(this, part));
         application.added().forEach(added -> queueUnlessHere(added.fact(), added.origin(), added.loggedAtMs()));
         return entries.size();
@@ -408,12 +379,7 @@ public final class TableReplica {
         }
         context.store().damageReports().forget(spec.tableId());
         fetches.removeAll(this, isDropped);
-        if (watch != null) {
-            watch.close();
-        }
-        if (alive != null) {
-            alive.close();
-        }
+        presence.leave();
         inbox.releaseArrived();
         if (isDropped) {
             state.delete();

@@ -1,5 +1,6 @@
 package io.millrace.storage.replica;
 
+import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableLog;
@@ -72,6 +73,17 @@ final class UndecidedParts {
                             + " removing them unless their commit is still in progress",
                     path, unnamed.size());
             unknown(unnamed);
+        }
+    }
+
+    /** Removes prepared parts that the log certainly does not name. What cannot be removed now, as on a full disk, goes later. */
+    void discard(List<PartId> parts) {
+        try {
+            storage.discard(parts);
+        } catch (RetriableException e) {
+            LOG.info("Table {}: {} parts that were not committed stay for now: {}", path, parts.size(),
+                    e.getMessage());
+            decidedAt(Long.MIN_VALUE, parts);
         }
     }
 

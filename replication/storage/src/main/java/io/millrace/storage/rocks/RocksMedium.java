@@ -14,45 +14,33 @@ import io.millrace.storage.medium.PartOutput;
 import io.millrace.storage.medium.RecordChange;
 import io.millrace.storage.part.PartLayout;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A directory with one RocksDB and hard links of its files. Safe for use by many threads until closed. */
 public final class RocksMedium implements Medium {
-    private static final Logger LOG = LoggerFactory.getLogger(RocksMedium.class);
-    private static final byte[] PARTS = "parts".getBytes(StandardCharsets.UTF_8);
-
     private final Path directory;
     private final StoreFailures failures;
     private final DirectoryLock lock;
     private final PartFiles files;
     private final StoreQuota quota;
     private final Database database;
-    private volatile Consumer<PartId> lossListener = part -> {
-    };
+    private final IngestedFiles ingested;
     private final Queue<SstOutput.WriteBuffers> spareBuffers = new ConcurrentLinkedQueue<>();
 
     private RocksMedium(Path directory, StoreFailures failures, DirectoryLock lock, PartFiles files,
@@ -63,6 +51,7 @@ public final class RocksMedium implements Medium {
         this.files = files;
         this.quota = quota;
         this.database = database;
+        this.ingested = new IngestedFiles(database, files, failures);
     }
 
     /**
@@ -83,7 +72,7 @@ public final class RocksMedium implements Medium {
             Database database = DatabaseOpening.open(files.database(), options);
             RocksMedium medium = new RocksMedium(directory, failures, lock, files, quota, database);
             if (!database.isStrict()) {
-                medium.dropUnreadable();
+                medium.ingested.dropUnreadable();
             }
             return medium;
         } catch (IOException e) {
@@ -294,97 +283,20 @@ public final class RocksMedium implements Medium {
     public void ingest(List<PartId> parts) {
         try {
             quota.take(0);
-            ingestFiles(parts);
+            ingested.add(parts);
         } catch (IOException e) {
             throw failures.of(e, "ingesting part files");
         }
     }
 
-    /** RocksDB looks at the neighbours of what it takes in, so a damaged or lost one would stop all inserts. */
-    private void ingestFiles(List<PartId> parts) {
-        List<String> tmpFiles = parts.stream().map(part -> files.path(PartDirectory.TMP, part).toString()).toList();
-        try {
-            database.db().ingestExternalFile(database.parts(), tmpFiles, database.moving());
-        } catch (RocksDBException first) {
-            RuntimeException failure = failures.of(first, "ingesting part files");
-            if (failure instanceof IllegalStateException) {
-                throw failure;
-            }
-            boolean hadDamagedNeighbour = dropDamagedNeighbours(parts);
-            boolean hadUnreadable = dropUnreadable();
-            if (!hadDamagedNeighbour && !hadUnreadable) {
-                throw failure;
-            }
-            try {
-                database.db().ingestExternalFile(database.parts(), tmpFiles, database.moving());
-            } catch (RocksDBException second) {
-                throw failures.of(second, "ingesting part files");
-            }
-        }
-    }
-
-    /** Whether something was taken out of what lies next to these parts. */
-    private boolean dropDamagedNeighbours(List<PartId> parts) {
-        TreeMap<PartId, Path> files = new TreeMap<>(databaseFiles());
-        Map<PartId, Path> neighbours = new HashMap<>();
-        for (PartId part : parts) {
-            for (Map.Entry<PartId, Path> each : Arrays.asList(files.lowerEntry(part), files.higherEntry(part))) {
-                if (each != null) {
-                    neighbours.put(each.getKey(), each.getValue());
-                }
-            }
-        }
-        boolean isChanged = false;
-        for (Map.Entry<PartId, Path> each : neighbours.entrySet()) {
-            isChanged |= dropIfDamaged(each.getKey(), each.getValue(), true);
-        }
-        return isChanged;
-    }
-
-    /** Takes out of the database what it cannot open. */
-    private boolean dropUnreadable() {
-        boolean isChanged = false;
-        for (Map.Entry<PartId, Path> each : databaseFiles().entrySet()) {
-            isChanged |= dropIfDamaged(each.getKey(), each.getValue(), false);
-        }
-        return isChanged;
-    }
-
-    private boolean dropIfDamaged(PartId part, Path file, boolean withBlocks) {
-        try (SstInput input = new SstInput(database, failures, file)) {
-            if (withBlocks) {
-                input.verify();
-            }
-            return false;
-        } catch (RuntimeException e) {
-            if (e instanceof RetriableException && Files.exists(file)) {
-                return false; // not for good
-            }
-            LOG.error("part {}: the database cannot read its file, removing it: {}", part, e.getMessage());
-            deleteIngested(part);
-            lossListener.accept(part);
-            return true;
-        }
-    }
-
     @Override
     public void onLoss(Consumer<PartId> listener) {
-        lossListener = listener;
+        ingested.onLoss(listener);
     }
 
     @Override
     public Set<PartId> ingested() {
-        return databaseFiles().keySet();
-    }
-
-    private Map<PartId, Path> databaseFiles() {
-        Map<PartId, Path> found = new HashMap<>();
-        for (LiveFileMetaData file : database.db().getLiveFilesMetaData()) {
-            if (Arrays.equals(file.columnFamilyName(), PARTS)) {
-                found.put(PartLayout.partOf(file.smallestKey()), Path.of(file.path() + file.fileName()));
-            }
-        }
-        return found;
+        return ingested.paths().keySet();
     }
 
     @Override
@@ -392,7 +304,7 @@ public final class RocksMedium implements Medium {
         try {
             return database.db().get(database.parts(), PartLayout.key(part, columnId, granule));
         } catch (RocksDBException e) {
-            Path file = databaseFiles().get(part);
+            Path file = ingested.paths().get(part);
             if (file != null && !Files.exists(file)) {
                 throw new CorruptionException("reading part " + part + ": its file is gone: " + e.getMessage(), e);
             }
@@ -412,21 +324,12 @@ public final class RocksMedium implements Medium {
 
     @Override
     public void deleteIngested(List<PartId> parts) {
-        List<byte[]> ranges = new ArrayList<>();
-        for (PartId part : parts) {
-            ranges.add(PartLayout.keyPrefix(part));
-            ranges.add(PartLayout.key(part, PartLayout.MANIFEST_COLUMN_ID, -1));
-        }
-        try {
-            database.db().deleteFilesInRanges(database.parts(), ranges, true);
-        } catch (RocksDBException e) {
-            throw failures.of(e, "deleting " + parts.size() + " parts");
-        }
+        ingested.delete(parts);
     }
 
     @Override
     public boolean relink(PartId part) {
-        Path file = databaseFiles().get(part);
+        Path file = ingested.paths().get(part);
         if (file == null || !Files.exists(file)) {
             return false;
         }
@@ -441,7 +344,7 @@ public final class RocksMedium implements Medium {
     @Override
     public void matchNames() {
         try {
-            files.match(databaseFiles());
+            files.match(ingested.paths());
         } catch (IOException e) {
             throw failures.of(e, "comparing part files with the database");
         }

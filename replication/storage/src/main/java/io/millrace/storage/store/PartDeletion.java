@@ -112,7 +112,7 @@ public final class PartDeletion {
         Set<PartId> files = new TreeSet<>(store.inside(() -> store.medium().list(PartDirectory.QUARANTINE)));
         if (!files.isEmpty()) {
             store.records().forEach(record -> files.remove(record.partId()));
-            files.forEach(store::discardQuarantined);
+            files.forEach(store.quarantine()::delete);
         }
     }
 }

@@ -46,11 +46,47 @@ public final class PartImports {
     public List<StoredPart> takeIn(List<Verified> files) {
         List<PartId> parts = files.stream().map(file -> file.fact().partId()).toList();
         return deletingOnFailure(parts, () -> {
-            store.ingest(parts);
+            ingest(parts);
             parts.forEach(quarantine::discardQuietly);
             store.reach(StoreFailpoints.IMPORT_AFTER);
             return files.stream().map(file -> store.remember(file.fact(), file.manifest())).toList();
         });
+    }
+
+    /** Removes what was received of a part that is not wanted any more. */
+    public void discard(PartId part) {
+        store.enter();
+        try {
+            store.medium().delete(PartDirectory.TMP, part);
+        } finally {
+            store.exit();
+        }
+    }
+
+    /** Links the files into {@code parts} and moves them into the database, all or none. // steps 2 and 3 */
+    void ingest(List<PartId> parts) {
+        store.enter();
+        try {
+            store.medium().link(parts);
+            store.reach(PrepareFailpoints.LINK_AFTER);
+            store.medium().ingest(parts);
+            store.reach(PrepareFailpoints.INGEST_AFTER);
+        } catch (RuntimeException e) {
+            throw unlinked(e, parts);
+        } finally {
+            store.exit();
+        }
+    }
+
+    private RuntimeException unlinked(RuntimeException failure, List<PartId> parts) {
+        for (PartId part : parts) {
+            try {
+                store.medium().delete(PartDirectory.PARTS, part);
+            } catch (RetriableException e) {
+                failure.addSuppressed(e); // it has no record, so the next start removes it
+            }
+        }
+        return failure;
     }
 
     private <T> T deletingOnFailure(List<PartId> parts, Supplier<T> step) {

@@ -140,45 +140,9 @@ public final class PartStore implements AutoCloseable {
         }
     }
 
-    /** Links the files into {@code parts} and moves them into the database, all or none. // steps 2 and 3 */
-    void ingest(List<PartId> parts) {
-        enter();
-        try {
-            medium.link(parts);
-            reach(PrepareFailpoints.LINK_AFTER);
-            medium.ingest(parts);
-            reach(PrepareFailpoints.INGEST_AFTER);
-        } catch (RuntimeException e) {
-            throw unlinked(e, parts);
-        } finally {
-            exit();
-        }
-    }
-
-    private RuntimeException unlinked(RuntimeException failure, List<PartId> parts) {
-        for (PartId part : parts) {
-            try {
-                medium.delete(PartDirectory.PARTS, part);
-            } catch (RetriableException e) {
-                failure.addSuppressed(e); // it has no record, so the next start removes it
-            }
-        }
-        return failure;
-    }
-
     /** Where a part's bytes are to be received, after those that came before; one fetch of a part at a time. Close it. */
     public IncomingFile receive(PartId part) {
         return inside(() -> medium.receive(part));
-    }
-
-    /** Removes what was received of a part that is not wanted any more. */
-    public void discardReceived(PartId part) {
-        enter();
-        try {
-            medium.delete(PartDirectory.TMP, part);
-        } finally {
-            exit();
-        }
     }
 
     /**
@@ -230,6 +194,10 @@ public final class PartStore implements AutoCloseable {
         return damage;
     }
 
+    public Quarantine quarantine() {
+        return quarantine;
+    }
+
     private void lost(PartId part) {
         StoredPart here = stored.get(part);
         if (here != null) {
@@ -242,35 +210,8 @@ public final class PartStore implements AutoCloseable {
      * caller gets one reference and has to record the part as local.
      */
     public Optional<StoredPart> salvage(UUID tableId, PartFact expected) {
-        enter();
-        try {
-            if (stored.containsKey(expected.partId())) {
-                return Optional.empty();
-            }
-            return quarantine.salvage(tableId, expected).map(manifest -> remember(expected, manifest));
-        } finally {
-            exit();
-        }
-    }
-
-    /** Deletes what was put aside of a part that nobody wants any more. */
-    public void discardQuarantined(PartId part) {
-        enter();
-        try {
-            quarantine.discard(part);
-        } finally {
-            exit();
-        }
-    }
-
-    /** Whether the damaged file of a part is kept. */
-    public boolean isQuarantined(PartId part) {
-        return inside(() -> medium.exists(PartDirectory.QUARANTINE, part));
-    }
-
-    /** That file, where there is one in a file system. */
-    public Optional<Path> quarantinedFile(PartId part) {
-        return isQuarantined(part) ? medium.path(PartDirectory.QUARANTINE, part) : Optional.empty();
+        return inside(() -> isHeld(expected.partId()) ? Optional.empty()
+                : quarantine.salvage(tableId, expected).map(manifest -> remember(expected, manifest)));
     }
 
     /** Whether the part is here, or was and still has readers: it cannot be taken in then. */
@@ -288,13 +229,8 @@ public final class PartStore implements AutoCloseable {
      * although the record says otherwise: they are put aside, and the part is to be fetched again.
      */
     public Optional<StoredPart> openPart(PartRecord record) {
-        enter();
-        try {
-            PartManifest manifest = quarantine.openOrPutAside(record.fact());
-            return manifest == null ? Optional.empty() : Optional.of(remember(record.fact(), manifest));
-        } finally {
-            exit();
-        }
+        return inside(() -> Optional.ofNullable(quarantine.openOrPutAside(record.fact()))
+                .map(manifest -> remember(record.fact(), manifest)));
     }
 
     /**

@@ -10,6 +10,7 @@ import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.part.ManifestCodec;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -18,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Files of parts that are damaged, or look so. Safe for use by many threads, one at a time for each part. */
-final class Quarantine {
+public final class Quarantine {
     private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
 
     private final PartStore store;
@@ -82,7 +83,7 @@ final class Quarantine {
             PartManifest manifest = new ReceivedFile(medium, PartDirectory.QUARANTINE).verifyWithContent(tableId,
                     expected);
             medium.addName(part, PartDirectory.QUARANTINE, PartDirectory.TMP);
-            store.ingest(List.of(part));
+            store.imports().ingest(List.of(part));
             discardQuietly(part);
             LOG.info("Part {} passed verification and is restored from quarantine", part);
             return Optional.of(manifest);
@@ -99,6 +100,26 @@ final class Quarantine {
                 return Optional.empty();
             }
             throw e;
+        }
+    }
+
+    /** Whether the damaged file of a part is kept. */
+    public boolean has(PartId part) {
+        return store.inside(() -> medium.exists(PartDirectory.QUARANTINE, part));
+    }
+
+    /** That file, where there is one in a file system. */
+    public Optional<Path> file(PartId part) {
+        return has(part) ? medium.path(PartDirectory.QUARANTINE, part) : Optional.empty();
+    }
+
+    /** Deletes what was put aside of a part that nobody wants any more. */
+    public void delete(PartId part) {
+        store.enter();
+        try {
+            discard(part);
+        } finally {
+            store.exit();
         }
     }
 

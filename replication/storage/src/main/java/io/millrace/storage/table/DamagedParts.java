@@ -24,7 +24,7 @@ public final class DamagedParts {
 
     /** A part that is not here: whether it once was. */
     void opened(PartId part) {
-        if (store.isQuarantined(part)) {
+        if (store.quarantine().has(part)) {
             parts.add(part);
         }
     }
@@ -58,6 +58,6 @@ public final class DamagedParts {
 
     /** The damaged file, kept until a good copy is here; empty where there is none, as when it was deleted. */
     public Optional<Path> file(PartId part) {
-        return parts.contains(part) ? store.quarantinedFile(part) : Optional.empty();
+        return parts.contains(part) ? store.quarantine().file(part) : Optional.empty();
     }
 }

@@ -57,7 +57,7 @@ final class PartSetCommit {
             if (part != null) {
                 partitions.add(part.fact().tablePartition());
                 if (each.after() == null && part.state() == PartState.KNOWN) {
-                    cleanUp(() -> store.discardQuarantined(part.partId()));
+                    cleanUp(() -> store.quarantine().delete(part.partId()));
                 }
             }
         }

@@ -144,7 +144,7 @@ final class ReplicaRecoveryIT {
         damageOnlyPart(table);
         recover(node, table, true);
         awaitPostponed(node, "may have a good or damaged copy: a");
-        assertThat(node.store.isQuarantined(table.storage().partSet().getFirst().partId())).isTrue();
+        assertThat(node.store.quarantine().has(table.storage().partSet().getFirst().partId())).isTrue();
     }
 
     @Test

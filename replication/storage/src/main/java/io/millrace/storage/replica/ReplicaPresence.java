@@ -1,0 +1,55 @@
+package io.millrace.storage.replica;
+
+import io.millrace.coordination.ephemeral.Hold;
+import io.millrace.coordination.log.TableLog;
+import io.millrace.coordination.replica.ReplicaOwner;
+import io.millrace.coordination.replica.ReplicaRegistry;
+import io.millrace.coordination.table.TableSchema;
+import io.millrace.coordination.table.Tables;
+import io.millrace.coordination.znode.Watch;
+import org.jspecify.annotations.Nullable;
+
+/** What a running replica holds in ZooKeeper: its sign of life and its watch on the log. Owned by the replica's thread. */
+final class ReplicaPresence {
+    private final ReplicaSpec spec;
+    private final ReplicaContext context;
+    private final ReplicaRegistry registry;
+    private final TableLog log;
+    private @Nullable Hold alive;
+    private @Nullable Watch watch;
+
+    ReplicaPresence(ReplicaSpec spec, ReplicaContext context, ReplicaRegistry registry, TableLog log) {
+        this.spec = spec;
+        this.context = context;
+        this.registry = registry;
+        this.log = log;
+    }
+
+    /** Creates the table if needed, and registers the replica. Returns false if the path belongs to another table. */
+    boolean enter(Runnable onLogChange) {
+        TableSchema schema = new TableSchema(spec.layout().schemaVersion(), spec.schemaText());
+        if (!new Tables(context.znodes()).create(spec.path(), spec.tableId().toString(), schema)) {
+            return false;
+        }
+        registry.register(spec.replica(), context.fence().node());
+        // An earlier try may have come as far as this.
+        if (alive == null) {
+            alive = registry.showAlive(context.ephemerals(), spec.replica(),
+                    new ReplicaOwner(context.fence().node(), context.fence().installationId(),
+                            context.fence().instanceId()));
+        }
+        if (watch == null) {
+            watch = log.watch(onLogChange);
+        }
+        return true;
+    }
+
+    void leave() {
+        if (watch != null) {
+            watch.close();
+        }
+        if (alive != null) {
+            alive.close();
+        }
+    }
+}
