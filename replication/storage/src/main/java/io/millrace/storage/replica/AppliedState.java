@@ -85,9 +85,11 @@ final class AppliedState {
         space.delete(key());
     }
 
-    /** The same for a table that is not open, with its parts. */
+    /** The same for a table that is not open, with its parts and other records. */
     static void deleteClosed(PartStore store, UUID tableId) {
-        ClosedTables.delete(store, tableId, new StoreBatch().delete(store.space(SPACE), tableId.toString()));
+        StoreBatch batch = new StoreBatch();
+        List.of(SPACE, FirstFill.SPACE, PartLosses.SPACE).forEach(name -> batch.delete(store.space(name), tableId.toString()));
+        ClosedTables.delete(store, tableId, batch);
     }
 
     private String key() {

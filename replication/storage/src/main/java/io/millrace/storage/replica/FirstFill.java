@@ -18,6 +18,8 @@ import java.util.function.LongSupplier;
  * changes it; any thread asks.
  */
 public final class FirstFill {
+    static final String SPACE = "first-fill";
+
     private enum Stage {
         /** Nothing is applied, and the end of the log is not known yet. */
         UNKNOWN,
@@ -39,7 +41,7 @@ public final class FirstFill {
     FirstFill(PartStore store, TableStorage storage, FetchQueue fetches, long appliedIndex) {
         this.storage = storage;
         this.fetches = fetches;
-        this.space = store.space("first-fill");
+        this.space = store.space(SPACE);
         this.key = storage.tableId().toString();
         byte[] stored = space.get(key);
         if (stored != null) {

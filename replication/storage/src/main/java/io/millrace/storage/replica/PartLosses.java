@@ -18,6 +18,7 @@ import org.slf4j.event.Level;
 
 /** Reports each lost part of one table once, and counts the losses that the log has declared. For any thread. */
 public final class PartLosses {
+    static final String SPACE = "losses";
     private static final Logger LOG = LoggerFactory.getLogger(PartLosses.class);
     private static final int MAX_RANGES_TOLD = 20;
 
@@ -32,7 +33,7 @@ public final class PartLosses {
     PartLosses(ReplicaSpec spec, ReplicaContext context) {
         this.spec = spec;
         this.meter = context.meters().lost;
-        this.space = context.store().space("losses");
+        this.space = context.store().space(SPACE);
         this.key = spec.tableId().toString();
         byte[] stored = space.get(key);
         this.declaredCount = new AtomicLong(stored == null ? 0 : ByteBuffer.wrap(stored).getLong());

@@ -163,6 +163,18 @@ final class ReplicaRecoveryIT {
     }
 
     @Test
+    void aTableThatIsDroppedWhileClosedLeavesNothingToTheNextWithItsId() throws Exception {
+        TestNode first = node("a", "a");
+        insert(first, first.open());
+        close();
+        TestNode filling = node("b", "b");
+        assertThat(filling.open().firstFill().isReadable()).isFalse();
+        filling.replicas.close(TestNode.TABLE);
+        filling.replicas.drop(TestNode.TABLE, TestNode.PATH);
+        assertThat(filling.open().firstFill().isReadable()).isTrue();
+    }
+
+    @Test
     void aRunningReplicaThatWasDroppedRegistersAgain() throws Exception {
         TestNode node = node("a", "a");
         TableReplica table = node.open();
