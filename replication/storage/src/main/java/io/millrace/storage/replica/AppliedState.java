@@ -88,7 +88,8 @@ final class AppliedState {
     /** The same for a table that is not open, with its parts and other records. */
     static void deleteClosed(PartStore store, UUID tableId) {
         StoreBatch batch = new StoreBatch();
-        List.of(SPACE, FirstFill.SPACE, PartLosses.SPACE).forEach(name -> batch.delete(store.space(name), tableId.toString()));
+        List.of(SPACE, FirstFill.SPACE, PartLosses.SPACE)
+                .forEach(name -> batch.delete(store.space(name), tableId.toString()));
         ClosedTables.delete(store, tableId, batch);
     }
 

@@ -94,9 +94,10 @@ public final class CompiledMutation {
         return program.columns().stream().filter(used::contains).toList();
     }
 
-    /** Whether it reads or assigns the column. */
+    /** Whether it reads or assigns the column. A step that changes nothing stores the defaults of all columns. */
     public boolean uses(int columnId) {
-        return usedColumns().stream().anyMatch(column -> column.id() == columnId);
+        return usedColumns().stream().anyMatch(column -> column.id() == columnId)
+                || steps.stream().anyMatch(step -> !step.written().isDelete() && step.stages().isEmpty());
     }
 
     public boolean hasUpdates() {
