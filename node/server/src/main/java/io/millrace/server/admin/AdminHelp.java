@@ -35,7 +35,7 @@ final class AdminHelp {
               consumers [TABLE]                        Kafka consumers: topic partitions, offsets, lag, errors
               pause TABLE [TOPIC PARTITION]            stop fetching
               resume TABLE [TOPIC PARTITION]           resume fetching
-              seek TABLE TOPIC PARTITION OFFSET        continue at another offset
+              seek TABLE [TOPIC PARTITION] POSITION    continue at an offset, a time, earliest or latest
               tables [TABLE]                           tables and views, rows, parts and bytes
               replicas TABLE                           how far each replica is, and whether they agree
               parts TABLE                              the parts of a table on this node
@@ -118,11 +118,13 @@ final class AdminHelp {
                       millrace admin resume default.github_queue github 3 --all
                     """;
             case SEEK -> """
-                    Sets the next offset to consume for one topic partition. If you seek forward, the skipped messages
-                    are recorded as a gap and are missing in the tables. If you seek back, messages are inserted ONCE MORE. Only the
-                    node that has the topic partition can do it; --all finds it.
+                    Sets the next offset to consume, for a table or one topic partition. If you seek forward, the skipped messages
+                    are recorded as a gap and are missing in the tables. If you seek back, messages are inserted ONCE MORE. Any node
+                    can do it. A time is in UTC unless it ends with an offset such as +02:00.
 
-                      millrace admin seek default.github_queue github 3 120000 --all
+                      millrace admin seek default.github_queue github 3 120000
+                      millrace admin seek default.github_queue '2026-01-31 12:00:00'
+                      millrace admin seek default.github_queue latest
                     """;
             case TABLES -> """
                     Tables and views, detached ones included, with rows, parts and bytes as queries on the asked node see them.

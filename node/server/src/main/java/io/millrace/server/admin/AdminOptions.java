@@ -1,12 +1,16 @@
 package io.millrace.server.admin;
 
+import io.millrace.ingest.seek.SeekTarget;
+import io.millrace.ingest.settings.PositionSettings;
 import io.millrace.server.access.PasswordSource;
 import io.millrace.server.access.TlsOptions;
 import io.millrace.server.terminal.CommandLine;
 import io.millrace.server.terminal.OptionParser;
 import io.millrace.server.terminal.UsageException;
+import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -104,10 +108,27 @@ record AdminOptions(Command command, List<String> arguments, String host, int po
         }
     }
 
-    /** The fourth argument of a seek. */
-    long offset() {
-        return number("the offset", arguments.get(3), 0, Long.MAX_VALUE);
-    }
+    /** The last argument of a seek. */
+SeekTarget seekTarget() {
+String text = arguments.getLast();
+if (arguments.size() == 3) {
+throw new UsageException("wrong number of arguments; write " + command.usage());
+}
+if (text.matches("(?i)earliest|latest")) {
+return SeekTarget.Edge.valueOf(text.toUpperCase(Locale.ROOT));
+}
+if (text.indexOf('-') > 0) {
+try {
+return new SeekTarget.Since(PositionSettings.parseTime("TIME", text));
+} catch (UserException e) {
+throw new UsageException(String.valueOf(e.getMessage()));
+}
+}
+if (topicPartition().isEmpty()) {
+throw new UsageException("a whole table can move to a time, earliest or latest, not to '" + text + "'");
+}
+return new SeekTarget.At(number("the offset", text, 0, Long.MAX_VALUE));
+}
 
     private static String either(@Nullable String first,
             @Nullable String second, String otherwise) {
@@ -246,7 +267,7 @@ record AdminOptions(Command command, List<String> arguments, String host, int po
         table();
         topicPartition();
         if (command == Command.SEEK) {
-            offset();
+            seekTarget();
         }
     }
 }

@@ -11,7 +11,7 @@ enum Command {
     CONSUMERS("[TABLE]", 0, 1),
     PAUSE("TABLE [TOPIC PARTITION]", 1, 3),
     RESUME("TABLE [TOPIC PARTITION]", 1, 3),
-    SEEK("TABLE TOPIC PARTITION OFFSET", 4, 4),
+    SEEK("TABLE [TOPIC PARTITION] OFFSET|TIME|earliest|latest", 2, 4),
     TABLES("[TABLE]", 0, 1),
     REPLICAS("TABLE", 1, 1),
     PARTS("TABLE", 1, 1),

@@ -1,10 +1,12 @@
 package io.millrace.server.admin;
 
+import io.millrace.ingest.seek.SeekTarget;
 import io.millrace.server.admin.AdminOptions.TableName;
 import io.millrace.server.admin.AdminOptions.TopicAndPartition;
-import io.millrace.server.rpc.client.AdminCallException;
 import io.millrace.server.rpc.proto.ListConsumersRequest;
 import io.millrace.server.rpc.proto.ListConsumersResponse;
+import io.millrace.server.rpc.proto.LogEdge;
+import io.millrace.server.rpc.proto.MovedPartition;
 import io.millrace.server.rpc.proto.PauseConsumptionRequest;
 import io.millrace.server.rpc.proto.PauseConsumptionResponse;
 import io.millrace.server.rpc.proto.ResumeConsumptionRequest;
@@ -13,6 +15,7 @@ import io.millrace.server.rpc.proto.SeekConsumptionRequest;
 import io.millrace.server.rpc.proto.SeekConsumptionResponse;
 import io.millrace.server.rpc.proto.TopicPartition;
 import java.io.PrintStream;
+import java.time.Instant;
 import java.util.List;
 
 /** The commands that change something, and what they say. */
@@ -46,17 +49,12 @@ final class ConsumptionChange {
     }
 
     Round<SeekConsumptionResponse> seek() {
-        TopicAndPartition partition = options.topicPartition().orElseThrow();
-        SeekConsumptionRequest request = SeekConsumptionRequest.newBuilder()
-                .setDatabase(table.database())
-                .setTable(table.table())
-                .setTopicPartition(message(partition))
-                .setOffset(options.offset())
-                .build();
-        if (!options.isAll()) {
-            return nodes.ask(client -> client.seek(request));
-        }
-        // Only its owner may be asked to move, so --all means: whoever that is.
+        SeekConsumptionRequest request = seekRequest();
+if (!options.isAll() || !request.hasOffset()) {
+return nodes.askFirst(client -> client.seek(request));
+}
+// A seek is done once. With --all its owner is preferred, since an older release can seek only there.
+TopicAndPartition partition = options.topicPartition().orElseThrow();
         Round<ListConsumersResponse> found = nodes.ask(client -> client.consumers(ListConsumersRequest.newBuilder()
                 .setDatabase(table.database())
                 .setTable(table.table())
@@ -67,13 +65,19 @@ final class ConsumptionChange {
                 return new Round<>(List.of(moved), List.of());
             }
         }
-        if (!found.failures().isEmpty()) {
-            return new Round<>(List.of(), found.failures());
-        }
-        throw AdminCallException.refused("no member has " + partition + " of " + table
-                + " now; the table may not exist or not consume, or a"
-                + " rebalance is in progress. 'millrace admin consumers "
-                + table + " --all' shows the assignments");
+        return nodes.askFirst(client -> client.seek(request));
+}
+
+private SeekConsumptionRequest seekRequest() {
+SeekConsumptionRequest.Builder request = SeekConsumptionRequest.newBuilder().setDatabase(table.database()).setTable(table.table());
+options.topicPartition().ifPresent(each -> request.setTopicPartition(message(each)));
+switch (options.seekTarget()) {
+case SeekTarget.At(long offset) -> request.setOffset(offset);
+case SeekTarget.Since(Instant time) -> request.setTimestampMs(time.toEpochMilli());
+case SeekTarget.Edge.EARLIEST -> request.setEdge(LogEdge.LOG_EDGE_EARLIEST);
+case SeekTarget.Edge.LATEST -> request.setEdge(LogEdge.LOG_EDGE_LATEST);
+}
+return request.build();
     }
 
     private static boolean has(ListConsumersResponse answer, TopicAndPartition partition) {
@@ -104,14 +108,26 @@ final class ConsumptionChange {
 
     void describeSeek(List<SeekConsumptionResponse> answers) {
         for (SeekConsumptionResponse answer : answers) {
-            out.println(answer.getNode() + ": " + table + " continues with " + options.topicPartition().orElseThrow()
-                    + " at offset " + options.offset() + (answer.hasCommittedBefore()
-                            ? ", was at " + answer.getCommittedBefore()
-                            : ""));
-        }
-    }
+            for (MovedPartition moved : moved(answer)) {
+out.println(answer.getNode() + ": " + table + " continues with " + moved.getTopicPartition().getTopic() + "-" + moved.getTopicPartition().getPartition() + " at offset " + moved.getOffset() + (moved.hasCommittedBefore() ? ", was at " + moved.getCommittedBefore() : ""));
+}
+}
+}
 
-    private String scope() {
+    /** An older release does not list what it has moved. */
+private List<MovedPartition> moved(SeekConsumptionResponse answer) {
+if (answer.getMovedCount() > 0) {
+return answer.getMovedList();
+}
+SeekConsumptionRequest request = seekRequest();
+MovedPartition.Builder moved = MovedPartition.newBuilder().setTopicPartition(request.getTopicPartition()).setOffset(request.getOffset());
+if (answer.hasCommittedBefore()) {
+moved.setCommittedBefore(answer.getCommittedBefore());
+}
+return List.of(moved.build());
+}
+
+private String scope() {
         return table + ", " + options.topicPartition().map(TopicAndPartition::toString).orElse("all topic partitions");
     }
 

@@ -44,7 +44,7 @@ final class Nodes implements AutoCloseable {
     /** One answer or many; failures of single members are part of the result. */
     <T extends Message> Round<T> ask(Function<AdminClient, T> question) {
         if (!isAll) {
-            return new Round<>(List.of(question.apply(first)), List.of());
+return askFirst(question);
         }
         List<Member> members = first.members(ListMembersRequest.getDefaultInstance()).getMembersList();
         Map<Member, Future<T>> running = new LinkedHashMap<>();
@@ -72,6 +72,11 @@ final class Nodes implements AutoCloseable {
         });
         return new Round<>(answers, failures);
     }
+
+    /** Asks the node on the command line alone. */
+<T extends Message> Round<T> askFirst(Function<AdminClient, T> question) {
+return new Round<>(List.of(question.apply(first)), List.of());
+}
 
     /** Asks the member of that name alone. */
     <T> T askNamed(String node, Function<AdminClient, T> question) {

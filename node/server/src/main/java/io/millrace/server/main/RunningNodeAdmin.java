@@ -10,6 +10,8 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.consume.ConsumerCommand;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.KafkaTableConsumer;
+import io.millrace.ingest.seek.SeekOrder;
+import io.millrace.ingest.seek.TableSeek;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.rpc.AdminSource;
 import io.millrace.server.rpc.ConsumerView;
@@ -17,6 +19,7 @@ import io.millrace.server.rpc.MemberView;
 import io.millrace.server.rpc.PartView;
 import io.millrace.server.rpc.QueueEntryView;
 import io.millrace.server.rpc.ReplicaView;
+import io.millrace.server.statement.KafkaCommands;
 import io.millrace.server.table.Consumption;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.TableSource;
@@ -121,7 +124,12 @@ final class RunningNodeAdmin implements AdminSource {
     }
 
     @Override
-    public void seekConsumption(TableRef table, TopicPartitionRef topicPartition, long offset) {
+    public List<TableSeek.Moved> moveLedgers(TableRef table, SeekOrder order) {
+return new KafkaCommands(node::catalog, node.tables(), ticker).seek(entry(table).name(), order);
+}
+
+@Override
+public void seekConsumption(TableRef table, TopicPartitionRef topicPartition, long offset) {
         consumer(table).seek(topicPartition.topic(), topicPartition.topicPartition(), offset);
     }
 

@@ -1,6 +1,9 @@
 package io.millrace.server.rpc;
 
 import io.grpc.stub.StreamObserver;
+import io.millrace.ingest.seek.SeekOrder;
+import io.millrace.ingest.seek.SeekTarget;
+import io.millrace.ingest.seek.TableSeek;
 import io.millrace.server.rpc.AdminSource.PartList;
 import io.millrace.server.rpc.AdminSource.TableFilter;
 import io.millrace.server.rpc.AdminSource.TableRef;
@@ -104,29 +107,18 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     public void seekConsumption(SeekConsumptionRequest request, StreamObserver<SeekConsumptionResponse> observer) {
         answer("SeekConsumption", observer, () -> {
             TableRef table = table(request.getDatabase(), request.getTable());
-            if (!request.hasTopicPartition()) {
-                throw new UserException(ErrorCode.BAD_ARGUMENTS, "topic_partition is missing: a seek needs one");
-            }
-            TopicPartitionRef partition = topicPartition(request.getTopicPartition());
-            if (!request.hasOffset() || request.getOffset() < 0) {
-                throw new UserException(ErrorCode.BAD_ARGUMENTS, "offset "
-                        + (request.hasOffset() ? request.getOffset() + " is negative" : "is missing")
-                        + ": it is the next offset to consume, 0 or more");
-            }
-            // A consumer keeps a seek until it has the topic partition: a node that does not have it now must not get one.
-            List<AssignmentView> here = assignedHere(table, Optional.of(partition));
-            if (here.isEmpty()) {
-                requireConsumers(table);
-                throw new UserException(ErrorCode.QUERY_NOT_ALLOWED, "no consumer of " + table + " on node "
-                        + source.nodeName() + " has " + partition
-                        + " now; ask the node that has it (see ListConsumers or 'millrace admin consumers --all')");
-            }
-            SeekConsumptionResponse.Builder out = SeekConsumptionResponse.newBuilder().setNode(source.nodeName());
-            here.getFirst().committed().ifPresent(out::setCommittedBefore);
-            source.seekConsumption(table, partition, request.getOffset());
-            LOG.info("consumption of {} sent to another offset by the admin RPC: {} from {} to {}", table, partition,
-                    here.getFirst().committed(), request.getOffset());
-            return out.build();
+            SeekTarget target = SeekMessages.target(request);
+Optional<TopicPartitionRef> scope = request.hasTopicPartition() ? Optional.of(topicPartition(request.getTopicPartition())) : Optional.empty();
+List<AssignmentView> here = request.hasOffset() ? assignedHere(table, scope) : List.of();
+if (here.isEmpty()) {
+SeekOrder order = new SeekOrder(scope.map(TopicPartitionRef::topic), scope.stream().mapToInt(TopicPartitionRef::topicPartition).findFirst(), target);
+return SeekMessages.response(source.nodeName(), source.moveLedgers(table, order));
+}
+// The owner can commit what it has read first, and can seek at any format level.
+TopicPartitionRef partition = scope.orElseThrow();
+source.seekConsumption(table, partition, request.getOffset());
+LOG.info("consumption of {} sent to another offset by the admin RPC: {} from {} to {}", table, partition, here.getFirst().committed(), request.getOffset());
+return SeekMessages.response(source.nodeName(), List.of(new TableSeek.Moved(partition.topic(), partition.topicPartition(), here.getFirst().committed(), request.getOffset())));
         });
     }
 
@@ -193,16 +185,6 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         }
         observer.onNext(response);
         observer.onCompleted();
-    }
-
-    private void requireConsumers(TableRef table) {
-        if (source.consumers(only(table)).isEmpty()) {
-            boolean exists = !source.tables(only(table)).isEmpty();
-            throw exists
-                    ? new UserException(ErrorCode.QUERY_NOT_ALLOWED, "table " + table + " has no consumers on node "
-                            + source.nodeName() + ": it is not a Kafka table, is detached, or has no materialized view")
-                    : new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + table + " does not exist");
-        }
     }
 
     private List<AssignmentView> assignedHere(TableRef table, Optional<TopicPartitionRef> scope) {

@@ -1,5 +1,7 @@
 package io.millrace.server.rpc;
 
+import io.millrace.ingest.seek.SeekOrder;
+import io.millrace.ingest.seek.TableSeek;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -34,6 +36,9 @@ public interface AdminSource {
      * @param offset the next to consume, 0 or more
      */
     void seekConsumption(TableRef table, TopicPartitionRef topicPartition, long offset);
+
+    /** A seek that needs no consumer on this node. */
+List<TableSeek.Moved> moveLedgers(TableRef table, SeekOrder order);
 
     /** Tables and views, detached ones included, by database and name. */
     List<TableView> tables(TableFilter filter);

@@ -272,19 +272,19 @@ final class AdminCliTest {
     }
 
     @Test
-    void seeksAtTheOwnerAlone() {
-        assertThat(run("seek", "queue", "github", "1", "500")).isEqualTo(1);
-        assertThat(err()).contains("github-1").contains("QUERY_NOT_ALLOWED");
+    void seeksAtOneNodeAndPrefersTheOwner() {
         assertThat(run("seek", "queue", "github", "1", "500", "--all")).isZero();
         assertThat(out()).isEqualTo("node2: default.queue continues with github-1 at offset 500, was at 1000\n");
         assertThat(one.changes).isEmpty();
         assertThat(two.changes).containsExactly("seek default.queue github-1 500");
 
-        assertThat(run("seek", "queue", "github", "7", "500", "--all")).isEqualTo(1);
-        assertThat(err()).contains("no member has github-7 of default.queue now");
-        second.close();
-        assertThat(run("seek", "queue", "github", "7", "500", "--all")).isEqualTo(2);
-        assertThat(err()).contains("node2: cannot reach");
+        assertThat(run("seek", "queue", "latest", "--all")).isZero();
+assertThat(out()).isEqualTo("node1: default.queue continues with github-0 at offset 42\n");
+assertThat(run("seek", "queue", "github", "1", "2026-01-31T12:00:00.250+02:00")).isZero();
+assertThat(two.changes).hasSize(1);
+second.close();
+assertThat(run("seek", "queue", "github", "1", "500", "--all")).isZero();
+assertThat(one.changes).containsExactly("move default.queue * LATEST", "move default.queue github Since[time=2026-01-31T10:00:00.250Z]", "move default.queue github At[offset=500]");
     }
 
     @Test
@@ -393,7 +393,9 @@ final class AdminCliTest {
         "seek queue github 0 -5 | there is no option '-5'",
         "seek queue github 0 99999999999999999999 | the offset must be a whole number",
         "seek queue github 4294967296 1 | the partition must be from 0 to",
-        "pause queue --watch 1 | --watch works only with read-only commands",
+        "seek queue 5 | a whole table can move to a time",
+"seek queue 2026-02-30 | TIME must be a time such as",
+"pause queue --watch 1 | --watch works only with read-only commands",
         "members --limit 5 | --limit is for parts only",
         "parts queue --limit 0 | --limit must be from 1 to 10000",
         "members --port | --port needs a value",
@@ -416,7 +418,7 @@ final class AdminCliTest {
         assertThat(out()).contains("consumers [TABLE]").contains("--watch SECONDS").contains("Exit status");
         assertThat(out().lines()).allMatch(line -> line.length() <= 120);
         assertThat(runBare("help", "seek")).isZero();
-        assertThat(out()).startsWith("Usage: millrace admin seek TABLE TOPIC PARTITION OFFSET").contains("ONCE MORE");
+        assertThat(out()).startsWith("Usage: millrace admin seek TABLE [TOPIC PARTITION] OFFSET").contains("ONCE MORE");
         assertThat(runBare()).isEqualTo(64);
         assertThat(err()).contains("Usage: millrace admin COMMAND");
     }

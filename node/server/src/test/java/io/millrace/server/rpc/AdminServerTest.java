@@ -162,18 +162,14 @@ final class AdminServerTest {
     }
 
     @Test
-    void seeksOnlyWhereTheTopicPartitionIs() {
+    void seeksThroughItsOwnConsumerOrElseThroughTheLedger() {
         SeekConsumptionRequest request = seek("queue", 2).setOffset(0).build();
         assertThat(stub.seekConsumption(request).getCommittedBefore()).isEqualTo(1000);
         assertThat(source.changes).containsExactly("seek default.queue github-2 0");
 
-        fails(Status.Code.FAILED_PRECONDITION, "QUERY_NOT_ALLOWED", "github-9",
-                () -> stub.seekConsumption(seek("queue", 9).setOffset(5).build()));
-        fails(Status.Code.FAILED_PRECONDITION, "QUERY_NOT_ALLOWED", "has no consumers",
-                () -> stub.seekConsumption(seek("github", 0).setOffset(5).build()));
-        fails(Status.Code.NOT_FOUND, "UNKNOWN_TABLE", "default.absent",
-                () -> stub.seekConsumption(seek("absent", 0).setOffset(5).build()));
-        assertThat(source.changes).hasSize(1);
+        assertThat(stub.seekConsumption(seek("queue", 9).setOffset(5).build()).getMoved(0).getOffset()).isEqualTo(42);
+fails(Status.Code.NOT_FOUND, "UNKNOWN_TABLE", "default.absent", () -> stub.seekConsumption(seek("absent", 0).setOffset(5).build()));
+assertThat(source.changes).hasSize(2).endsWith("move default.queue github At[offset=5]");
     }
 
     @Test

@@ -11,6 +11,8 @@ import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.ingest.consume.ConsumerState;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.ingest.consume.PartitionPhase;
+import io.millrace.ingest.seek.SeekOrder;
+import io.millrace.ingest.seek.TableSeek;
 import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.ReplicaSummary;
 import io.millrace.storage.store.PartRecord;
@@ -111,7 +113,15 @@ public final class FakeAdminSource implements AdminSource {
     }
 
     @Override
-    public void seekConsumption(TableRef table, TopicPartitionRef topicPartition, long offset) {
+    public List<TableSeek.Moved> moveLedgers(TableRef table, SeekOrder order) {
+failIfAsked();
+requireKafka(table);
+changes.add("move " + table + " " + order.topic().orElse("*") + " " + order.target());
+return List.of(new TableSeek.Moved("github", order.topicPartition().orElse(0), OptionalLong.empty(), 42));
+}
+
+@Override
+public void seekConsumption(TableRef table, TopicPartitionRef topicPartition, long offset) {
         failIfAsked();
         changes.add("seek " + table + " " + topicPartition + " " + offset);
     }
