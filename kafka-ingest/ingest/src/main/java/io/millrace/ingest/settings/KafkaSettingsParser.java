@@ -37,7 +37,8 @@ final class KafkaSettingsParser {
     /** Where ClickHouse takes a bare word for a string. */
     private static final Set<String> WORDS = Set.of("kafka_group_name", "kafka_format");
 
-    private static final Set<String> OTHERS = Set.of("kafka_poll_max_batch_size", "kafka_consumer_reschedule_ms",
+    private static final Set<String> OTHERS = Set.of("kafka_auto_offset_reset", "kafka_gap_policy",
+            "kafka_start_timestamp", "kafka_poll_max_batch_size", "kafka_consumer_reschedule_ms",
             "kafka_consumers_pool_ttl_ms", "kafka_compression_codec", "kafka_compression_level",
             "kafka_security_protocol", "kafka_sasl_mechanism", "kafka_sasl_username", "kafka_sasl_password",
             "kafka_aws_region", "kafka_schema_registry_skip_bytes", "kafka_autodetect_client_rack",
@@ -91,7 +92,7 @@ final class KafkaSettingsParser {
                 (int) unsigned("kafka_schema_registry_skip_bytes", 0),
                 reading(), new OutputSettings(bool("kafka_map_virtual_columns_on_write"),
                         ViewDelivery.parse(text("kafka_view_delivery"))),
-                client(), formatSettings);
+                PositionSettings.parse(this::text), client(), formatSettings);
     }
 
     private Map<String, String> readNamed() {

@@ -42,18 +42,6 @@ public record KafkaTableSettings(String brokerList, List<String> topics, String 
     static final Duration DEFAULT_FLUSH = Duration.ofMillis(7500);
     static final Duration DEFAULT_POLL = Duration.ofMillis(500);
 
-    /** Without position settings. */
-    KafkaTableSettings(String brokerList, List<String> topics, String group, String format,
-            String formatSchema, String clientId, int consumerCount, long maxBlockRows, ErrorMode errorMode,
-            long skipBrokenMessages, int pollMaxBatch, Duration flushInterval, Duration pollTimeout,
-            Duration reschedule,
-            int maxRowsPerMessage, int skipBytes, ReadSettings reading, OutputSettings output, ClientSettings client,
-            Map<String, String> formatSettings) {
-        this(brokerList, topics, group, format, formatSchema, clientId, consumerCount, maxBlockRows, errorMode,
-                skipBrokenMessages, pollMaxBatch, flushInterval, pollTimeout, reschedule, maxRowsPerMessage, skipBytes,
-                reading, output, PositionSettings.NONE, client, formatSettings);
-    }
-
     public KafkaTableSettings {
         topics = List.copyOf(topics);
         if (!formatSchema.isEmpty()) {

@@ -109,26 +109,26 @@ record AdminOptions(Command command, List<String> arguments, String host, int po
     }
 
     /** The last argument of a seek. */
-SeekTarget seekTarget() {
-String text = arguments.getLast();
-if (arguments.size() == 3) {
-throw new UsageException("wrong number of arguments; write " + command.usage());
-}
-if (text.matches("(?i)earliest|latest")) {
-return SeekTarget.Edge.valueOf(text.toUpperCase(Locale.ROOT));
-}
-if (text.indexOf('-') > 0) {
-try {
-return new SeekTarget.Since(PositionSettings.parseTime("TIME", text));
-} catch (UserException e) {
-throw new UsageException(String.valueOf(e.getMessage()));
-}
-}
-if (topicPartition().isEmpty()) {
-throw new UsageException("a whole table can move to a time, earliest or latest, not to '" + text + "'");
-}
-return new SeekTarget.At(number("the offset", text, 0, Long.MAX_VALUE));
-}
+    SeekTarget seekTarget() {
+        String text = arguments.getLast();
+        if (arguments.size() == 3) {
+            throw new UsageException("wrong number of arguments; write " + command.usage());
+        }
+        if (text.matches("(?i)earliest|latest")) {
+            return SeekTarget.Edge.valueOf(text.toUpperCase(Locale.ROOT));
+        }
+        if (text.indexOf('-') > 0) {
+            try {
+                return new SeekTarget.Since(PositionSettings.parseTime("TIME", text));
+            } catch (UserException e) {
+                throw new UsageException(String.valueOf(e.getMessage()));
+            }
+        }
+        if (topicPartition().isEmpty()) {
+            throw new UsageException("a whole table can move to a time, earliest or latest, not to '" + text + "'");
+        }
+        return new SeekTarget.At(number("the offset", text, 0, Long.MAX_VALUE));
+    }
 
     private static String either(@Nullable String first,
             @Nullable String second, String otherwise) {

@@ -50,11 +50,11 @@ final class ConsumptionChange {
 
     Round<SeekConsumptionResponse> seek() {
         SeekConsumptionRequest request = seekRequest();
-if (!options.isAll() || !request.hasOffset()) {
-return nodes.askFirst(client -> client.seek(request));
-}
-// A seek is done once. With --all its owner is preferred, since an older release can seek only there.
-TopicAndPartition partition = options.topicPartition().orElseThrow();
+        if (!options.isAll() || !request.hasOffset()) {
+            return nodes.askFirst(client -> client.seek(request));
+        }
+        // A seek is done once. With --all its owner is preferred, since an older release can seek only there.
+        TopicAndPartition partition = options.topicPartition().orElseThrow();
         Round<ListConsumersResponse> found = nodes.ask(client -> client.consumers(ListConsumersRequest.newBuilder()
                 .setDatabase(table.database())
                 .setTable(table.table())
@@ -66,18 +66,20 @@ TopicAndPartition partition = options.topicPartition().orElseThrow();
             }
         }
         return nodes.askFirst(client -> client.seek(request));
-}
+    }
 
-private SeekConsumptionRequest seekRequest() {
-SeekConsumptionRequest.Builder request = SeekConsumptionRequest.newBuilder().setDatabase(table.database()).setTable(table.table());
-options.topicPartition().ifPresent(each -> request.setTopicPartition(message(each)));
-switch (options.seekTarget()) {
-case SeekTarget.At(long offset) -> request.setOffset(offset);
-case SeekTarget.Since(Instant time) -> request.setTimestampMs(time.toEpochMilli());
-case SeekTarget.Edge.EARLIEST -> request.setEdge(LogEdge.LOG_EDGE_EARLIEST);
-case SeekTarget.Edge.LATEST -> request.setEdge(LogEdge.LOG_EDGE_LATEST);
-}
-return request.build();
+    private SeekConsumptionRequest seekRequest() {
+        SeekConsumptionRequest.Builder request = SeekConsumptionRequest.newBuilder()
+                .setDatabase(table.database())
+                .setTable(table.table());
+        options.topicPartition().ifPresent(each -> request.setTopicPartition(message(each)));
+        switch (options.seekTarget()) {
+            case SeekTarget.At(long offset) -> request.setOffset(offset);
+            case SeekTarget.Since(Instant time) -> request.setTimestampMs(time.toEpochMilli());
+            case SeekTarget.Edge.EARLIEST -> request.setEdge(LogEdge.LOG_EDGE_EARLIEST);
+            case SeekTarget.Edge.LATEST -> request.setEdge(LogEdge.LOG_EDGE_LATEST);
+        }
+        return request.build();
     }
 
     private static boolean has(ListConsumersResponse answer, TopicAndPartition partition) {
@@ -109,25 +111,29 @@ return request.build();
     void describeSeek(List<SeekConsumptionResponse> answers) {
         for (SeekConsumptionResponse answer : answers) {
             for (MovedPartition moved : moved(answer)) {
-out.println(answer.getNode() + ": " + table + " continues with " + moved.getTopicPartition().getTopic() + "-" + moved.getTopicPartition().getPartition() + " at offset " + moved.getOffset() + (moved.hasCommittedBefore() ? ", was at " + moved.getCommittedBefore() : ""));
-}
-}
-}
+                out.println(answer.getNode() + ": " + table + " continues with " + moved.getTopicPartition().getTopic()
+                        + "-" + moved.getTopicPartition().getPartition() + " at offset " + moved.getOffset()
+                        + (moved.hasCommittedBefore() ? ", was at " + moved.getCommittedBefore() : ""));
+            }
+        }
+    }
 
     /** An older release does not list what it has moved. */
-private List<MovedPartition> moved(SeekConsumptionResponse answer) {
-if (answer.getMovedCount() > 0) {
-return answer.getMovedList();
-}
-SeekConsumptionRequest request = seekRequest();
-MovedPartition.Builder moved = MovedPartition.newBuilder().setTopicPartition(request.getTopicPartition()).setOffset(request.getOffset());
-if (answer.hasCommittedBefore()) {
-moved.setCommittedBefore(answer.getCommittedBefore());
-}
-return List.of(moved.build());
-}
+    private List<MovedPartition> moved(SeekConsumptionResponse answer) {
+        if (answer.getMovedCount() > 0) {
+            return answer.getMovedList();
+        }
+        SeekConsumptionRequest request = seekRequest();
+        MovedPartition.Builder moved = MovedPartition.newBuilder()
+                .setTopicPartition(request.getTopicPartition())
+                .setOffset(request.getOffset());
+        if (answer.hasCommittedBefore()) {
+            moved.setCommittedBefore(answer.getCommittedBefore());
+        }
+        return List.of(moved.build());
+    }
 
-private String scope() {
+    private String scope() {
         return table + ", " + options.topicPartition().map(TopicAndPartition::toString).orElse("all topic partitions");
     }
 

@@ -44,7 +44,7 @@ final class Nodes implements AutoCloseable {
     /** One answer or many; failures of single members are part of the result. */
     <T extends Message> Round<T> ask(Function<AdminClient, T> question) {
         if (!isAll) {
-return askFirst(question);
+            return askFirst(question);
         }
         List<Member> members = first.members(ListMembersRequest.getDefaultInstance()).getMembersList();
         Map<Member, Future<T>> running = new LinkedHashMap<>();
@@ -74,9 +74,9 @@ return askFirst(question);
     }
 
     /** Asks the node on the command line alone. */
-<T extends Message> Round<T> askFirst(Function<AdminClient, T> question) {
-return new Round<>(List.of(question.apply(first)), List.of());
-}
+    <T extends Message> Round<T> askFirst(Function<AdminClient, T> question) {
+        return new Round<>(List.of(question.apply(first)), List.of());
+    }
 
     /** Asks the member of that name alone. */
     <T> T askNamed(String node, Function<AdminClient, T> question) {

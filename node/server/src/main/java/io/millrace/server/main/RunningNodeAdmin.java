@@ -125,11 +125,11 @@ final class RunningNodeAdmin implements AdminSource {
 
     @Override
     public List<TableSeek.Moved> moveLedgers(TableRef table, SeekOrder order) {
-return new KafkaCommands(node::catalog, node.tables(), ticker).seek(entry(table).name(), order);
-}
+        return new KafkaCommands(node::catalog, node.tables(), ticker).seek(entry(table).name(), order);
+    }
 
-@Override
-public void seekConsumption(TableRef table, TopicPartitionRef topicPartition, long offset) {
+    @Override
+    public void seekConsumption(TableRef table, TopicPartitionRef topicPartition, long offset) {
         consumer(table).seek(topicPartition.topic(), topicPartition.topicPartition(), offset);
     }
 

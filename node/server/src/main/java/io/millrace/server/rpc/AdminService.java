@@ -108,17 +108,22 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         answer("SeekConsumption", observer, () -> {
             TableRef table = table(request.getDatabase(), request.getTable());
             SeekTarget target = SeekMessages.target(request);
-Optional<TopicPartitionRef> scope = request.hasTopicPartition() ? Optional.of(topicPartition(request.getTopicPartition())) : Optional.empty();
-List<AssignmentView> here = request.hasOffset() ? assignedHere(table, scope) : List.of();
-if (here.isEmpty()) {
-SeekOrder order = new SeekOrder(scope.map(TopicPartitionRef::topic), scope.stream().mapToInt(TopicPartitionRef::topicPartition).findFirst(), target);
-return SeekMessages.response(source.nodeName(), source.moveLedgers(table, order));
-}
-// The owner can commit what it has read first, and can seek at any format level.
-TopicPartitionRef partition = scope.orElseThrow();
-source.seekConsumption(table, partition, request.getOffset());
-LOG.info("consumption of {} sent to another offset by the admin RPC: {} from {} to {}", table, partition, here.getFirst().committed(), request.getOffset());
-return SeekMessages.response(source.nodeName(), List.of(new TableSeek.Moved(partition.topic(), partition.topicPartition(), here.getFirst().committed(), request.getOffset())));
+            Optional<TopicPartitionRef> scope = request.hasTopicPartition()
+                    ? Optional.of(topicPartition(request.getTopicPartition()))
+                    : Optional.empty();
+            List<AssignmentView> here = request.hasOffset() ? assignedHere(table, scope) : List.of();
+            if (here.isEmpty()) {
+                SeekOrder order = new SeekOrder(scope.map(TopicPartitionRef::topic),
+                        scope.stream().mapToInt(TopicPartitionRef::topicPartition).findFirst(), target);
+                return SeekMessages.response(source.nodeName(), source.moveLedgers(table, order));
+            }
+            // The owner can commit what it has read first, and can seek at any format level.
+            TopicPartitionRef partition = scope.orElseThrow();
+            source.seekConsumption(table, partition, request.getOffset());
+            LOG.info("consumption of {} sent to another offset by the admin RPC: {} from {} to {}", table, partition,
+                    here.getFirst().committed(), request.getOffset());
+            return SeekMessages.response(source.nodeName(), List.of(new TableSeek.Moved(partition.topic(),
+                    partition.topicPartition(), here.getFirst().committed(), request.getOffset())));
         });
     }
 

@@ -38,7 +38,7 @@ public interface AdminSource {
     void seekConsumption(TableRef table, TopicPartitionRef topicPartition, long offset);
 
     /** A seek that needs no consumer on this node. */
-List<TableSeek.Moved> moveLedgers(TableRef table, SeekOrder order);
+    List<TableSeek.Moved> moveLedgers(TableRef table, SeekOrder order);
 
     /** Tables and views, detached ones included, by database and name. */
     List<TableView> tables(TableFilter filter);

@@ -13,45 +13,50 @@ import java.util.List;
 
 /** Reads the request of a seek and writes its response. */
 final class SeekMessages {
-private SeekMessages() {}
+    private SeekMessages() {}
 
-static SeekTarget target(SeekConsumptionRequest request) {
-if (request.hasOffset() && !request.hasTopicPartition()) {
-throw bad("topic_partition is missing: a seek to an offset needs one");
-}
-return switch (request.getTargetCase()) {
-case OFFSET -> new SeekTarget.At(notNegative("offset", request.getOffset()));
-case TIMESTAMP_MS -> new SeekTarget.Since(Instant.ofEpochMilli(notNegative("timestamp_ms", request.getTimestampMs())));
-case EDGE -> switch (request.getEdge()) {
-case LOG_EDGE_EARLIEST -> SeekTarget.Edge.EARLIEST;
-case LOG_EDGE_LATEST -> SeekTarget.Edge.LATEST;
-case LOG_EDGE_UNSPECIFIED, UNRECOGNIZED -> throw bad("edge " + request.getEdgeValue() + " is neither earliest nor latest");
-};
-case TARGET_NOT_SET -> throw bad("offset is missing: a seek needs offset, timestamp_ms or edge");
-};
-}
+    static SeekTarget target(SeekConsumptionRequest request) {
+        if (request.hasOffset() && !request.hasTopicPartition()) {
+            throw bad("topic_partition is missing: a seek to an offset needs one");
+        }
+        return switch (request.getTargetCase()) {
+            case OFFSET -> new SeekTarget.At(notNegative("offset", request.getOffset()));
+            case TIMESTAMP_MS ->
+                new SeekTarget.Since(Instant.ofEpochMilli(notNegative("timestamp_ms", request.getTimestampMs())));
+            case EDGE -> switch (request.getEdge()) {
+                case LOG_EDGE_EARLIEST -> SeekTarget.Edge.EARLIEST;
+                case LOG_EDGE_LATEST -> SeekTarget.Edge.LATEST;
+                case LOG_EDGE_UNSPECIFIED, UNRECOGNIZED ->
+                    throw bad("edge " + request.getEdgeValue() + " is neither earliest nor latest");
+            };
+            case TARGET_NOT_SET -> throw bad("offset is missing: a seek needs offset, timestamp_ms or edge");
+        };
+    }
 
-private static long notNegative(String name, long value) {
-if (value < 0) {
-throw bad(name + " " + value + " is negative");
-}
-return value;
-}
+    private static long notNegative(String name, long value) {
+        if (value < 0) {
+            throw bad(name + " " + value + " is negative");
+        }
+        return value;
+    }
 
-private static UserException bad(String message) {
-return new UserException(ErrorCode.BAD_ARGUMENTS, message);
-}
+    private static UserException bad(String message) {
+        return new UserException(ErrorCode.BAD_ARGUMENTS, message);
+    }
 
-static SeekConsumptionResponse response(String node, List<TableSeek.Moved> moved) {
-SeekConsumptionResponse.Builder out = SeekConsumptionResponse.newBuilder().setNode(node);
-for (TableSeek.Moved each : moved) {
-MovedPartition.Builder one = MovedPartition.newBuilder().setTopicPartition(TopicPartition.newBuilder().setTopic(each.topic()).setPartition(each.topicPartition())).setOffset(each.nextOffset());
-each.previousOffset().ifPresent(one::setCommittedBefore);
-out.addMoved(one);
-}
-if (moved.size() == 1) {
-moved.getFirst().previousOffset().ifPresent(out::setCommittedBefore);
-}
-return out.build();
-}
+    static SeekConsumptionResponse response(String node, List<TableSeek.Moved> moved) {
+        SeekConsumptionResponse.Builder out = SeekConsumptionResponse.newBuilder().setNode(node);
+        for (TableSeek.Moved each : moved) {
+            MovedPartition.Builder one = MovedPartition.newBuilder()
+                    .setTopicPartition(
+                            TopicPartition.newBuilder().setTopic(each.topic()).setPartition(each.topicPartition()))
+                    .setOffset(each.nextOffset());
+            each.previousOffset().ifPresent(one::setCommittedBefore);
+            out.addMoved(one);
+        }
+        if (moved.size() == 1) {
+            moved.getFirst().previousOffset().ifPresent(out::setCommittedBefore);
+        }
+        return out.build();
+    }
 }

@@ -279,12 +279,14 @@ final class AdminCliTest {
         assertThat(two.changes).containsExactly("seek default.queue github-1 500");
 
         assertThat(run("seek", "queue", "latest", "--all")).isZero();
-assertThat(out()).isEqualTo("node1: default.queue continues with github-0 at offset 42\n");
-assertThat(run("seek", "queue", "github", "1", "2026-01-31T12:00:00.250+02:00")).isZero();
-assertThat(two.changes).hasSize(1);
-second.close();
-assertThat(run("seek", "queue", "github", "1", "500", "--all")).isZero();
-assertThat(one.changes).containsExactly("move default.queue * LATEST", "move default.queue github Since[time=2026-01-31T10:00:00.250Z]", "move default.queue github At[offset=500]");
+        assertThat(out()).isEqualTo("node1: default.queue continues with github-0 at offset 42\n");
+        assertThat(run("seek", "queue", "github", "1", "2026-01-31T12:00:00.250+02:00")).isZero();
+        assertThat(two.changes).hasSize(1);
+        second.close();
+        assertThat(run("seek", "queue", "github", "1", "500", "--all")).isZero();
+        assertThat(one.changes).containsExactly("move default.queue * LATEST",
+                "move default.queue github Since[time=2026-01-31T10:00:00.250Z]",
+                "move default.queue github At[offset=500]");
     }
 
     @Test
@@ -394,8 +396,8 @@ assertThat(one.changes).containsExactly("move default.queue * LATEST", "move def
         "seek queue github 0 99999999999999999999 | the offset must be a whole number",
         "seek queue github 4294967296 1 | the partition must be from 0 to",
         "seek queue 5 | a whole table can move to a time",
-"seek queue 2026-02-30 | TIME must be a time such as",
-"pause queue --watch 1 | --watch works only with read-only commands",
+        "seek queue 2026-02-30 | TIME must be a time such as",
+        "pause queue --watch 1 | --watch works only with read-only commands",
         "members --limit 5 | --limit is for parts only",
         "parts queue --limit 0 | --limit must be from 1 to 10000",
         "members --port | --port needs a value",

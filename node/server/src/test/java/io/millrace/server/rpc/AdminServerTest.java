@@ -168,8 +168,9 @@ final class AdminServerTest {
         assertThat(source.changes).containsExactly("seek default.queue github-2 0");
 
         assertThat(stub.seekConsumption(seek("queue", 9).setOffset(5).build()).getMoved(0).getOffset()).isEqualTo(42);
-fails(Status.Code.NOT_FOUND, "UNKNOWN_TABLE", "default.absent", () -> stub.seekConsumption(seek("absent", 0).setOffset(5).build()));
-assertThat(source.changes).hasSize(2).endsWith("move default.queue github At[offset=5]");
+        fails(Status.Code.NOT_FOUND, "UNKNOWN_TABLE", "default.absent",
+                () -> stub.seekConsumption(seek("absent", 0).setOffset(5).build()));
+        assertThat(source.changes).hasSize(2).endsWith("move default.queue github At[offset=5]");
     }
 
     @Test

@@ -114,14 +114,14 @@ public final class FakeAdminSource implements AdminSource {
 
     @Override
     public List<TableSeek.Moved> moveLedgers(TableRef table, SeekOrder order) {
-failIfAsked();
-requireKafka(table);
-changes.add("move " + table + " " + order.topic().orElse("*") + " " + order.target());
-return List.of(new TableSeek.Moved("github", order.topicPartition().orElse(0), OptionalLong.empty(), 42));
-}
+        failIfAsked();
+        requireKafka(table);
+        changes.add("move " + table + " " + order.topic().orElse("*") + " " + order.target());
+        return List.of(new TableSeek.Moved("github", order.topicPartition().orElse(0), OptionalLong.empty(), 42));
+    }
 
-@Override
-public void seekConsumption(TableRef table, TopicPartitionRef topicPartition, long offset) {
+    @Override
+    public void seekConsumption(TableRef table, TopicPartitionRef topicPartition, long offset) {
         failIfAsked();
         changes.add("seek " + table + " " + topicPartition + " " + offset);
     }
