@@ -33,6 +33,15 @@ groups:
         annotations:
           summary: "Topic {{ $labels.topic }} will soon delete messages of partition {{ $labels.partition }} that {{ $labels.database }}.{{ $labels.table }} has not read. Raise the topic's retention.ms and retention.bytes now, then find out why the consumer is behind."
 
+      # Over all nodes, because a gap is often found by the next owner of the topic partition.
+      - alert: MillraceMessagesMissed
+        expr: >-
+          max without (instance) (millrace_kafka_messages_total{outcome="missed"})
+          - min without (instance) (min_over_time(millrace_kafka_messages_total{outcome="missed"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.database }}.{{ $labels.table }} has not read some messages of partition {{ $labels.partition }} of {{ $labels.topic }}. Look at gaps.reason in system.kafka_ledger to see whether retention or a seek was the cause."
+
       - alert: MillraceZooKeeperAway
         expr: ClickHouseMetrics_ZooKeeperSession == 0
         for: 2m

@@ -50,6 +50,18 @@ tests:
           - {labels: '{alertname="MillracePartsLost"}', value: 1}
           - {labels: '{alertname="MillraceCertificateEnds"}', value: 1}
 
+  - name: the next owner of a topic partition finds a gap
+    interval: 1m
+    input_series:
+      - {series: 'millrace_kafka_messages_total{outcome="missed", topic="t", instance="a"}', values: '0x10'}
+      - {series: 'millrace_kafka_messages_total{outcome="missed", topic="t", instance="b"}', values: '_x20 7x40'}
+      - {series: 'millrace_kafka_messages_total{outcome="missed", topic="old", instance="a"}', values: '7x60'}
+    promql_expr_test:
+      - expr: 'count by (alertname, topic) (ALERTS{alertstate="firing"})'
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="MillraceMessagesMissed", topic="t"}', value: 1}
+
   - name: a topic that deletes by size comes closer to a consumer that is behind
     interval: 1m
     input_series:

@@ -73,41 +73,49 @@ final class KafkaOffsetsIT extends BrokerFixture {
 
     @Test
     void aPausedTableStartsByTimeShowsItsLagAndFollowsItsOwnGapPolicy() throws Exception {
-broker.createTopic(topic, 2);
-long startMs = InstantSource.system().millis() - 600_000;
-try (KafkaProducer<String, byte[]> producer = broker.producer(Map.of("transactional.id", "tx" + topic))) {
-producer.initTransactions();
-// Each transaction takes two offsets. The second one is aborted, and partition 1 has only the first two.
-for (int i = 0; i < 3; i++) {
-producer.beginTransaction();
-for (int p = 0; p < (i < 2 ? 2 : 1); p++) {
-producer.send(new ProducerRecord<>(topic, p, startMs + i - 1, "k", "{}".getBytes(StandardCharsets.UTF_8))).get();
-}
-if (i == 1) {
-producer.abortTransaction();
-} else {
-producer.commitTransaction();
-}
-}
-}
-KafkaTableConsumer table = node.table("queue", broker.bootstrap(), topic, group, Map.of("kafka_start_timestamp", Instant.ofEpochMilli(startMs).toString(), "kafka_gap_policy", "error"), Map.of());
-table.pause();
-table.start();
-Supplier<List<ConsumerStatus.Assignment>> shown = () -> table.status().getFirst().assignments();
-await(() -> shown.get().stream().flatMap(a -> a.standing().lagMessages().stream()).toList().equals(List.of(2L, 0L)));
-assertThat(shown.get().getFirst().standing().lagSeconds(startMs + 1001)).hasValue(1.0);
-assertThat(shown.get().getFirst().standing().retentionLeftSeconds(startMs + 1001)).hasValue(7 * 86_400 - 1.0);
+        broker.createTopic(topic, 2);
+        long startMs = InstantSource.system().millis() - 600_000;
+        try (KafkaProducer<String, byte[]> producer = broker.producer(Map.of("transactional.id", "tx" + topic))) {
+            producer.initTransactions();
+            // Each transaction takes two offsets. The second one is aborted, and partition 1 has only the first two.
+            for (int i = 0; i < 3; i++) {
+                producer.beginTransaction();
+                for (int p = 0; p < (i < 2 ? 2 : 1); p++) {
+                    producer.send(
+                            new ProducerRecord<>(topic, p, startMs + i - 1, "k", "{}".getBytes(StandardCharsets.UTF_8)))
+                            .get();
+                }
+                if (i == 1) {
+                    producer.abortTransaction();
+                } else {
+                    producer.commitTransaction();
+                }
+            }
+        }
+        KafkaTableConsumer table = node.table("queue", broker.bootstrap(), topic, group,
+                Map.of("kafka_start_timestamp", Instant.ofEpochMilli(startMs).toString(), "kafka_gap_policy", "error"),
+                Map.of());
+        table.pause();
+        table.start();
+        Supplier<List<ConsumerStatus.Assignment>> shown = () -> table.status().getFirst().assignments();
+        await(() -> shown.get()
+                .stream()
+                .flatMap(a -> a.standing().lagMessages().stream())
+                .toList()
+                .equals(List.of(2L, 0L)));
+        assertThat(shown.get().getFirst().standing().lagSeconds(startMs + 1001)).hasValue(1.0);
+        assertThat(shown.get().getFirst().standing().retentionLeftSeconds(startMs + 1001)).hasValue(7 * 86_400 - 1.0);
 
-try (Admin admin = broker.admin()) {
-admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(4))).all().get();
-}
-table.resume();
-await(() -> exceptions(table).contains("kafka_gap_policy does not allow skipping"));
-assertThat(store.rowCount()).isZero();
-}
+        try (Admin admin = broker.admin()) {
+            admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(4))).all().get();
+        }
+        table.resume();
+        await(() -> exceptions(table).contains("kafka_gap_policy does not allow skipping"));
+        assertThat(store.rowCount()).isZero();
+    }
 
-@Test
-void aRecreatedTopicIsReadFromItsBeginning() throws Exception {
+    @Test
+    void aRecreatedTopicIsReadFromItsBeginning() throws Exception {
         broker.createTopic(topic, 1);
         produce(1, 0, 10);
         KafkaTableConsumer table = node.table("queue", broker.bootstrap(), topic, group, FAST, Map.of());
