@@ -17,10 +17,8 @@ import io.millrace.server.table.engine.TableEngine;
 import io.millrace.server.table.insert.InsertPlan;
 import io.millrace.server.table.insert.InsertPlanner;
 import io.millrace.server.table.insert.TableWriter;
-import io.millrace.server.table.mergetree.MergeTreeDefinition;
 import io.millrace.server.table.small.ReplicaCatchUp;
 import io.millrace.server.table.small.ShardCheck;
-import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
@@ -36,10 +34,6 @@ import io.millrace.storage.store.DiskRoom;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
-import io.millrace.values.registry.DataTypes;
-import io.millrace.values.type.DataType;
-import io.millrace.values.type.Field;
-import io.millrace.values.type.Schema;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -121,12 +115,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     @Override
     public boolean sharePlace(TableEntry one, TableEntry other) {
-        List<String> paths = Stream.of(one, other)
-                .flatMap(table -> MergeTreeDefinition.path(table, services.macros()).stream())
-                .map(path -> path.path() + "/")
-                .sorted()
-                .toList();
-        return one.uuid().equals(other.uuid()) || (paths.size() == 2 && paths.getLast().startsWith(paths.getFirst()));
+return new StepCheck(services, this).sharePlace(one, other);
     }
 
     /** A new engine, not open. */
@@ -136,14 +125,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     @Override
     public TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> columns) {
-        Schema schema = new Schema(columns.stream()
-                .map(c -> new Field(c.name(), DataTypes.parse(String.valueOf(c.type()))))
-                .toList());
-        DataType type = CompiledExpressions.compile(List.of(expression), schema, services.contexts())
-                .fields()
-                .getFirst()
-                .type();
-        return SqlParser.parseType(type.text());
+return new StepCheck(services, this).typeOf(expression, columns);
     }
 
     @Override
@@ -180,7 +162,6 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
                         consumption.stop(kafka.entry().uuid(), Departure.RETURN);
                         next.takeOutboxOf(kafka);
                         tables.put(kafka.entry().uuid(), next);
-                        plans = new ConcurrentHashMap<>();
                         plans = new ConcurrentHashMap<>();
                         kafka.close();
                         LOG.info("{} reconnects to Kafka with the new configuration", kafka.entry().name());

@@ -18,9 +18,20 @@ import io.millrace.server.table.engine.TableEngine;
 import io.millrace.server.table.insert.InsertPlanner;
 import io.millrace.server.table.mergetree.MergeTreeDefinition;
 import io.millrace.server.table.ttl.TableTtl;
+import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.TypeName;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Checks, before a statement is logged, that the tables which it creates or changes could run. */
 record StepCheck(TableServices services, LiveTables tables) {
@@ -85,4 +96,24 @@ record StepCheck(TableServices services, LiveTables tables) {
     private TableEngine engineOf(TableEntry entry) {
         return TableEngine.of(entry, services, tables);
     }
+
+boolean sharePlace(TableEntry one, TableEntry other) {
+        List<String> paths = Stream.of(one, other)
+                .flatMap(table -> MergeTreeDefinition.path(table, services.macros()).stream())
+                .map(path -> path.path() + "/")
+                .sorted()
+                .toList();
+        return one.uuid().equals(other.uuid()) || (paths.size() == 2 && paths.getLast().startsWith(paths.getFirst()));
+}
+
+TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> columns) {
+        Schema schema = new Schema(columns.stream()
+                .map(c -> new Field(c.name(), DataTypes.parse(String.valueOf(c.type()))))
+                .toList());
+        DataType type = CompiledExpressions.compile(List.of(expression), schema, services.contexts())
+                .fields()
+                .getFirst()
+                .type();
+        return SqlParser.parseType(type.text());
+}
 }
