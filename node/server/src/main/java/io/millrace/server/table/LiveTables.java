@@ -115,7 +115,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     @Override
     public boolean sharePlace(TableEntry one, TableEntry other) {
-return new StepCheck(services, this).sharePlace(one, other);
+        return new StepCheck(services, this).sharePlace(one, other);
     }
 
     /** A new engine, not open. */
@@ -125,7 +125,7 @@ return new StepCheck(services, this).sharePlace(one, other);
 
     @Override
     public TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> columns) {
-return new StepCheck(services, this).typeOf(expression, columns);
+        return new StepCheck(services, this).typeOf(expression, columns);
     }
 
     @Override

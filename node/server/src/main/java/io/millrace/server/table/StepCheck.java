@@ -97,16 +97,16 @@ record StepCheck(TableServices services, LiveTables tables) {
         return TableEngine.of(entry, services, tables);
     }
 
-boolean sharePlace(TableEntry one, TableEntry other) {
+    boolean sharePlace(TableEntry one, TableEntry other) {
         List<String> paths = Stream.of(one, other)
                 .flatMap(table -> MergeTreeDefinition.path(table, services.macros()).stream())
                 .map(path -> path.path() + "/")
                 .sorted()
                 .toList();
         return one.uuid().equals(other.uuid()) || (paths.size() == 2 && paths.getLast().startsWith(paths.getFirst()));
-}
+    }
 
-TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> columns) {
+    TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> columns) {
         Schema schema = new Schema(columns.stream()
                 .map(c -> new Field(c.name(), DataTypes.parse(String.valueOf(c.type()))))
                 .toList());
@@ -115,5 +115,5 @@ TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> colum
                 .getFirst()
                 .type();
         return SqlParser.parseType(type.text());
-}
+    }
 }
