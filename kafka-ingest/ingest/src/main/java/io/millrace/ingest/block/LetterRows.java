@@ -36,7 +36,7 @@ import org.apache.kafka.common.header.internals.RecordHeaders;
 public final class LetterRows {
     /** The expressions that {@link #read} needs. */
     public static final String SELECTED = "toString(letter_id) AS id, view_path, raw_message, kafka_topic_name, kafka_partition, kafka_offset, kafka_key,"
-            + " kafka_timestamp_ms, kafka_header_names, kafka_header_values";
+            + " kafka_timestamp_ms, kafka_header_names, kafka_header_values, toInt64(kafka_tombstone) AS tombstone";
 
     private static final DataType TEXTS = new ArrayType(StringType.STRING);
 
@@ -69,6 +69,7 @@ public final class LetterRows {
         rows.array("kafka_header_names", (letter, to) -> headers(letter).forEach(header -> to.append(header.key())));
         rows.array("kafka_header_values", (letter, to) -> headers(letter)
                 .forEach(header -> to.append(Objects.requireNonNullElse(header.value(), new byte[0]))));
+        rows.number("kafka_tombstone", message -> message.content().hasValue() ? 0 : 1);
         rows.array("view_path", (letter, to) -> letter.viewPath().forEach(to::append));
         rows.text("letter_id", letter -> {
             KeptMessage m = letter.message();
@@ -123,7 +124,8 @@ public final class LetterRows {
         }
         StringColumn path = elements(row, "view_path");
         Message content = KeptMessage.content(integer(row, "kafka_offset"), integer(row, "kafka_timestamp_ms"),
-                string(row, "kafka_key").copyBytesAt(0), string(row, "raw_message").copyBytesAt(0), headers);
+                string(row, "kafka_key").copyBytesAt(0),
+                integer(row, "tombstone") != 0 ? null : string(row, "raw_message").copyBytesAt(0), headers);
         return new Letter(string(row, "id").stringAt(0),
                 IntStream.range(0, path.rowCount()).mapToObj(path::stringAt).toList(),
                 new KeptMessage(string(row, "kafka_topic_name").stringAt(0), (int) integer(row, "kafka_partition"),

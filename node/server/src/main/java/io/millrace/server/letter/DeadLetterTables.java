@@ -29,7 +29,7 @@ public final class DeadLetterTables {
                 rabbitmq_exchange_name String, rabbitmq_message_id String, rabbitmq_message_timestamp DateTime,
                 rabbitmq_message_redelivered UInt8, rabbitmq_message_delivery_tag UInt64, rabbitmq_channel_id String,
                 kafka_timestamp_ms Int64, kafka_header_names Array(String), kafka_header_values Array(String),
-                view_path Array(String), letter_id UUID)
+                kafka_tombstone UInt8, view_path Array(String), letter_id UUID)
             ENGINE = MergeTree PARTITION BY toYYYYMM(event_date) ORDER BY (event_date, event_time)""");
 
     private DeadLetterTables() {}

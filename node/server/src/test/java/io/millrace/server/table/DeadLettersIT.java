@@ -175,7 +175,8 @@ final class DeadLettersIT {
         for (String text : messages) {
             Message message = Message
                     .of(new ConsumerRecord<>("events", 3, nextOffset++, 1234, TimestampType.CREATE_TIME, 0, 0,
-                            StandardCharsets.UTF_8.encode("key"), StandardCharsets.UTF_8.encode(text),
+                            StandardCharsets.UTF_8.encode("key"),
+                            text == null ? null : StandardCharsets.UTF_8.encode(text),
                             new RecordHeaders().add("h", new byte[] {'v'}), Optional.empty()));
             try {
                 trace.add(partition, message, rows.add("events", 3, message));
@@ -273,6 +274,17 @@ final class DeadLettersIT {
         assertThat(replay()).isEqualTo(new LetterReplay.Report(0, 0, ""));
         assertThat(all("id", "t") + all("id", "u") + all("id", "w")).isEqualTo("[1,2,3,4][1,2,3,4][4,21]");
         assertThat(all("about", "u WHERE id = 2")).isEqualTo("['keyv1970-01-01 00:00:01.234']");
+    }
+
+    @Test
+    void aTombstoneIsReplayedAsATombstone() {
+        start("CREATE TABLE t (id UInt64, CONSTRAINT c CHECK id > 0)" + STORED,
+                "ALTER TABLE q MODIFY SETTING kafka_read_tombstones = 1",
+                "CREATE MATERIALIZED VIEW v TO t AS SELECT id FROM q" + LETTERS);
+        assertThat(commit(block(true, "1,1", null))).hasSize(1);
+        apply("ALTER TABLE default.t DROP CONSTRAINT c");
+        assertThat(replay().replayed()).isOne();
+        assertThat(all("id", "t")).isEqualTo("[0,1]");
     }
 
     @Test
