@@ -156,20 +156,24 @@ final class KafkaPipelinesIT {
     }
 
     @Test
-void aTableIsStoppedAndMovedBeforeItHasAView() throws Exception {
-broker.createTopic("seek", 1);
-run("CREATE TABLE q (n UInt8) ENGINE = Kafka(local, kafka_topic_list = 'seek')", "INSERT INTO q VALUES (1), (2), (3)", "SYSTEM STOP q");
-assertThat(answer("SYSTEM SEEK q TO TIMESTAMP '2000-01-01'")).isEqualTo("seek\t0\t\t0");
-assertThat(answer("SYSTEM SEEK q TO OFFSET 1")).isEqualTo("seek\t0\t0\t1");
-run("CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY n AS SELECT n FROM q");
-await("SELECT state, assignments.committed_offset FROM system.kafka_consumers WHERE database = currentDatabase()", "PAUSED\t[1]");
-run("SYSTEM START q");
-await("SELECT n FROM v ORDER BY n", "2\n3");
-assertThat(answer("SYSTEM SEEK q TO EARLIEST")).isEqualTo("seek\t0\t3\t0");
-await("SELECT next_offset, consumed, inserted, gap, gaps.next_offset FROM system.kafka_ledger WHERE database = currentDatabase()", "3\t6\t5\t1\t[0,1,0]");
-await("SELECT a.lag_messages, a.lag_seconds < 5 FROM system.kafka_consumers ARRAY JOIN assignments AS a WHERE database = currentDatabase()", "0\t1");
-run("SYSTEM PAUSE q");
-}
+    void aTableIsStoppedAndMovedBeforeItHasAView() throws Exception {
+        broker.createTopic("seek", 1);
+        run("CREATE TABLE q (n UInt8) ENGINE = Kafka(local, kafka_topic_list = 'seek')",
+                "INSERT INTO q VALUES (1), (2), (3)", "SYSTEM STOP q");
+        assertThat(answer("SYSTEM SEEK q TO TIMESTAMP '2000-01-01'")).isEqualTo("seek\t0\t\t0");
+        assertThat(answer("SYSTEM SEEK q TO OFFSET 1")).isEqualTo("seek\t0\t0\t1");
+        run("CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY n AS SELECT n FROM q");
+        await("SELECT state, assignments.committed_offset FROM system.kafka_consumers WHERE database = currentDatabase()",
+                "PAUSED\t[1]");
+        run("SYSTEM START q");
+        await("SELECT n FROM v ORDER BY n", "2\n3");
+        assertThat(answer("SYSTEM SEEK q TO EARLIEST")).isEqualTo("seek\t0\t3\t0");
+        await("SELECT next_offset, consumed, inserted, gap, gaps.next_offset FROM system.kafka_ledger WHERE database = currentDatabase()",
+                "3\t6\t5\t1\t[0,1,0]");
+        await("SELECT a.lag_messages, a.lag_seconds < 5 FROM system.kafka_consumers ARRAY JOIN assignments AS a WHERE database = currentDatabase()",
+                "0\t1");
+        run("SYSTEM PAUSE q");
+    }
 
     /** Each message is a key, a tab and a value. A key alone is a tombstone. */
     private static void send(String topic, String... messages) throws Exception {
