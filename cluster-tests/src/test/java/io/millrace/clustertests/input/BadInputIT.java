@@ -13,7 +13,6 @@ import io.millrace.mock.MockRegistry;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -182,40 +181,6 @@ class BadInputIT {
             Await.until("the rest arrives", TIMEOUT, () -> sql.rows(query).size() >= 3);
             assertThat(sql.rows(query)).containsExactly(List.of("2", "b"), List.of("3", ""), List.of("4", "written"));
             assertThat(registry.requests()).contains("/subjects/avro-value/versions");
-        }
-    }
-
-    @Test
-    @Timeout(900)
-    void aMissingSchemaFileDelaysMessagesAndBreaksNone() throws Exception {
-        Topics.create(cluster.bootstrap(), "proto", 1);
-        createTarget("proto");
-        sql.run("CREATE TABLE proto_queue (id UInt64, name String) ENGINE = Kafka('" + cluster.bootstrap()
-                + "', 'proto', 'proto', 'ProtobufSingle')"
-                + " SETTINGS kafka_flush_interval_ms = 300, kafka_handle_error_mode = 'stream', kafka_schema = 'row:Row'");
-        createView("proto");
-        try (Messages messages = new Messages(cluster.bootstrap(), "proto")) {
-            messages.send(0, new byte[] {8, 1, 18, 1, 'a'});
-            messages.flush();
-        }
-        Await.until("the message waits", TIMEOUT, () -> exceptions("proto_queue").contains("row.proto does not exist"));
-        writeProtoFiles("uint64 id = 1;");
-        awaitCounts("proto", List.of(List.of("0", "1")));
-
-        writeProtoFiles("uint64 id = 1; string name = 2;");
-        for (Node node : nodes) {
-            node.sql().run("SYSTEM DROP FORMAT SCHEMA CACHE");
-        }
-        sql.run("INSERT INTO proto_queue VALUES (2, 'b')");
-        awaitCounts("proto", List.of(List.of("0", "2")));
-        assertThat(sql.rows("SELECT id, name FROM proto ORDER BY id")).containsExactly(List.of("1", ""),
-                List.of("2", "b"));
-    }
-
-    private void writeProtoFiles(String fields) throws IOException {
-        for (Node node : nodes) {
-            Files.writeString(Files.createDirectories(node.data().resolve("format_schemas")).resolve("row.proto"),
-                    "syntax = 'proto3'; message Row { " + fields + " }");
         }
     }
 

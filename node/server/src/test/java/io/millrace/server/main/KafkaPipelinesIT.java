@@ -103,6 +103,26 @@ final class KafkaPipelinesIT {
     }
 
     @Test
+    void aMissingProtoFileDelaysMessagesAndBreaksNone() throws Exception {
+        broker.createTopic("proto", 1);
+        // In this mode, a message that was taken for broken would become a row.
+        run("CREATE TABLE q (id UInt64, name String) ENGINE = Kafka('" + broker.bootstrap()
+                + "', 'proto', 'proto', 'ProtobufSingle')"
+                + " SETTINGS kafka_handle_error_mode = 'stream', kafka_schema = 'row:Row'",
+                "CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY id AS SELECT id, name FROM q");
+        send("proto", "\t\10\1\22\1a");
+        await("SELECT count() FROM system.kafka_consumers WHERE toString(exceptions.text) LIKE '%row.proto does not exist%'",
+                "1");
+        Path file = Files.writeString(dir.resolve("schemas/row.proto"),
+                "syntax = 'proto3'; message Row { uint64 id = 1; }");
+        await("SELECT id FROM v", "1");
+
+        Files.writeString(file, "syntax = 'proto3'; message Row { uint64 id = 1; string name = 2; }");
+        run("SYSTEM DROP FORMAT SCHEMA CACHE", "INSERT INTO q VALUES (2, 'b')");
+        await("SELECT id, name FROM v ORDER BY id", "1\t\n2\tb");
+    }
+
+    @Test
     void aRunningTableFollowsItsCollection() throws Exception {
         broker.createTopic("follow", 1);
         Files.writeString(dir.resolve("schemas/row"), "<${n:CSV}>");
