@@ -119,7 +119,7 @@ final class OutboxCells {
         Topics.create(rig.cluster().bootstrap(), topic, PARTITIONS);
         sql.run("CREATE TABLE out_rows (s String) ENGINE = ReplicatedMergeTree ORDER BY tuple()");
         sql.run("CREATE TABLE out_queue (s String, _key String, `_headers.name` Array(String), `_headers.value` Array(String), _tombstone Bool)"
-                + " ENGINE = Kafka('{broker}', '" + topic + "', 'out', 'RawBLOB')"
+                + " ENGINE = Kafka('{broker}', '" + topic + "', 'out', 'TSV')"
                 + " SETTINGS kafka_map_virtual_columns_on_write = 1, kafka_compression_codec = 'zstd'");
         sql.run("CREATE MATERIALIZED VIEW out_mv TO out_queue AS SELECT s, 'k' AS _key, ['h'] AS `_headers.name`, ['v'] AS `_headers.value`,"
                 + " s = '' AS _tombstone FROM out_rows");
@@ -151,7 +151,7 @@ final class OutboxCells {
 
         List<ConsumerRecord<String, String>> sent = read(rig, topic);
         assertThat(sent).extracting(message -> message.serializedValueSize())
-                .containsExactly(1, -1, 1, -1, 2_000_000, 4, 3);
+                .containsExactly(2, -1, 2, -1, 2_000_001, 5, 4);
         assertThat(sent)
                 .allMatch(message -> message.key().equals("k") && message.headers().lastHeader("h").value()[0] == 'v');
         sql.run("DROP TABLE out_mv, out_queue, out_rows SYNC");
