@@ -14,7 +14,7 @@
  * <li>Commit. One ZooKeeper transaction covers all parts and ledgers. Then the rows are visible.
  * </ol>
  *
- * <h2>After a crash</h2> Rows for a Kafka table are sent before the commit, since Kafka cannot take part in it: after a crash between the
+ * <h2>After a crash</h2> Rows for a Kafka table that go through no outbox are sent before the commit: after a crash between the
  * two they are sent again. Rows for a Memory table are added after the commit and live as long as the process.
  */
 @NullMarked
