@@ -69,6 +69,7 @@ public final class InputFormats {
         add(NativeReader::new, "Native");
         add(AvroReader::container, "Avro");
         add(AvroReader::confluent, "AvroConfluent");
+        add(ColumnarReader::parquet, "Parquet");
         BY_NAME.put("Values", ValuesReader::new);
     }
 

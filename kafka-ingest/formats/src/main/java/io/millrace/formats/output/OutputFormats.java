@@ -2,6 +2,7 @@ package io.millrace.formats.output;
 
 import io.millrace.formats.layout.JsonColumnsKind;
 import io.millrace.formats.output.DelimitedEncoder.Notation;
+import io.millrace.formats.parquet.ParquetWriter;
 import io.millrace.formats.protobuf.ProtobufFraming;
 import io.millrace.formats.tagged.BsonOutput;
 import io.millrace.formats.tagged.MsgPackOutput;
@@ -34,7 +35,8 @@ public final class OutputFormats {
     /** Whether rows stand for themselves, so that a message may hold any number of them; else a block makes one message. */
     public static boolean isRowBased(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
-        return !lower.startsWith("pretty") && !lower.contains("columns") && !lower.equals("native");
+        return !lower.startsWith("pretty") && !lower.contains("columns") && !lower.equals("native")
+                && !lower.equals("parquet");
     }
 
     /**
@@ -107,6 +109,7 @@ public final class OutputFormats {
                 new PrettyEncoder(schema, settings, PrettyGrid.Style.SPACE, false);
             case "avro" -> new AvroEncoder(schema, settings);
             case "avroconfluent" -> new AvroConfluentEncoder(schema, settings);
+            case "parquet" -> new ColumnarEncoder(new ParquetWriter(schema, settings));
             case "native" -> new NativeEncoder(schema, settings, 0);
             default -> throw unknown(name);
         };

@@ -1,0 +1,84 @@
+package io.millrace.formats.columnar;
+
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdException;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
+import net.jpountz.lz4.LZ4Factory;
+import net.jpountz.lz4.LZ4FrameOutputStream;
+import org.xerial.snappy.Snappy;
+
+/** Compression of pages and buffers. */
+public enum ColumnarCodec {
+    NONE, SNAPPY, GZIP, ZSTD, LZ4_BLOCK, LZ4_FRAME;
+
+    /** @param in a slice that has not been read from */
+    public ByteBuffer unpack(ByteBuffer in, long sizeBytes, UnpackBudget budget) {
+        if (this == NONE || sizeBytes == 0) {
+            return ColumnarBytes.slice(in, 0, sizeBytes);
+        }
+        byte[] out = new byte[budget.reserve(sizeBytes)];
+        try {
+            if (unpackInto(in, out) != sizeBytes) {
+                throw ColumnarBytes.damaged(this + " data does not decompress to the stated " + sizeBytes + " bytes");
+            }
+        } catch (IOException | ZstdException e) {
+            throw new UserException(ErrorCode.INCORRECT_DATA,
+                    "Cannot decompress " + this + " data: " + Objects.toString(e.getMessage(), "it ends early"), e);
+        }
+        return ColumnarBytes.wrap(out);
+    }
+
+    private long unpackInto(ByteBuffer in, byte[] out) throws IOException {
+        byte[] b = in.array();
+        int from = in.arrayOffset();
+        int length = in.limit();
+        return switch (this) {
+            case NONE -> throw new IllegalStateException("nothing to decompress");
+            // Snappy does not check the size of its target.
+            case SNAPPY ->
+                Snappy.uncompressedLength(b, from, length) == out.length ? Snappy.uncompress(b, from, length, out, 0)
+                        : -1;
+            case GZIP -> {
+                try (InputStream gzip = new GZIPInputStream(new ByteArrayInputStream(b, from, length))) {
+                    int count = gzip.readNBytes(out, 0, out.length);
+                    yield gzip.read() < 0 ? count : -1;
+                }
+            }
+            case ZSTD -> Zstd.decompressByteArray(out, 0, out.length, b, from, length);
+            case LZ4_BLOCK -> LinkedLz4.block(in, out, 0);
+            case LZ4_FRAME -> LinkedLz4.frame(in, out);
+        };
+    }
+
+    public byte[] pack(byte[] data) {
+        try {
+            return switch (this) {
+                case NONE -> data;
+                case SNAPPY -> Snappy.compress(data);
+                case ZSTD -> Zstd.compress(data);
+                case LZ4_BLOCK -> LZ4Factory.safeInstance().fastCompressor().compress(data);
+                case GZIP, LZ4_FRAME -> {
+                    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+                    try (OutputStream out = this == GZIP ? new GZIPOutputStream(packed)
+                            : new LZ4FrameOutputStream(packed, LZ4FrameOutputStream.BLOCKSIZE.SIZE_64KB)) {
+                        out.write(data);
+                    }
+                    yield packed.toByteArray();
+                }
+            };
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

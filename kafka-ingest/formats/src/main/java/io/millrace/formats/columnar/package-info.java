@@ -1,0 +1,8 @@
+/**
+ * What formats that store data by column have in common. A file is a series of batches, and a batch is a tree of fields. For each batch,
+ * the columns of the table are matched to fields, and rows are copied through cursors. Fields without a column are never decompressed.
+ */
+@NullMarked
+package io.millrace.formats.columnar;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,76 @@
+package io.millrace.formats.input;
+
+import io.millrace.formats.columnar.ColumnarBytes;
+import io.millrace.formats.columnar.ColumnarFile;
+import io.millrace.formats.columnar.ColumnarRows;
+import io.millrace.formats.parquet.ParquetFile;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Schema;
+import java.nio.ByteBuffer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Formats that store data by column. Waits for the whole input, because a file's index is at its end. */
+final class ColumnarReader extends RowReader {
+    private final FieldReaders fields;
+    private final ColumnarRows rows;
+    private final Function<ByteBuffer, ColumnarFile> format;
+    private @Nullable ColumnarFile file;
+
+    private ColumnarReader(Schema schema, FormatSettings settings, ColumnarRows.Matching matching,
+            Function<ByteBuffer, ColumnarFile> format) {
+        this.fields = new FieldReaders(schema, settings);
+        this.rows = new ColumnarRows(schema, settings, matching, fields::appendOmitted);
+        this.format = format;
+    }
+
+    static ColumnarReader parquet(Schema schema, FormatSettings settings) {
+        var matching = new ColumnarRows.Matching(
+                settings.isOn(FormatSetting.INPUT_FORMAT_PARQUET_ALLOW_MISSING_COLUMNS),
+                settings.isOn(FormatSetting.INPUT_FORMAT_PARQUET_CASE_INSENSITIVE_COLUMN_MATCHING));
+        return new ColumnarReader(schema, settings, matching,
+                data -> new ParquetFile(data, settings.isOn(FormatSetting.INPUT_FORMAT_PARQUET_VERIFY_CHECKSUMS)));
+    }
+
+    @Override
+    void bind(BlockBuilder target) {
+        fields.bind(target);
+        rows.bind(target::column);
+    }
+
+    @Override
+    int prefix(byte[] b, int p, int end) {
+        file = null;
+        rows.reset();
+        return p;
+    }
+
+    @Override
+    int row(byte[] b, int p, int end, long rowNumber) {
+        int maxBytes = StreamDecoder.Limits.DEFAULT.rowSizeBytes();
+        if (end - p > maxBytes) {
+            throw new UserException(ErrorCode.TOO_LARGE_STRING_SIZE, "The input has more than " + maxBytes
+                    + " bytes, the most that this node reads in this format. Split it into smaller files");
+        }
+        if (mayContinue) {
+            return end; // asks for more bytes
+        }
+        if (file == null) {
+            file = format.apply(ColumnarBytes.slice(ByteBuffer.wrap(b), p, end - p));
+        }
+        if (p < end && rows.read(file, rowNumber)) {
+            return p;
+        }
+        file = null;
+        at = end;
+        return NO_ROW;
+    }
+
+    @Override
+    boolean canResync() {
+        return false;
+    }
+}

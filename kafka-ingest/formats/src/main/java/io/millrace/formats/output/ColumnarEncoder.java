@@ -1,0 +1,34 @@
+package io.millrace.formats.output;
+
+import io.millrace.formats.columnar.ColumnarWriter;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.type.Block;
+
+/** Formats that store data by column. */
+final class ColumnarEncoder implements BlockEncoder {
+    private final ColumnarWriter file;
+
+    ColumnarEncoder(ColumnarWriter file) {
+        this.file = file;
+    }
+
+    @Override
+    public void begin(ByteSink out) {
+        file.begin(out);
+    }
+
+    @Override
+    public void write(Block block, ByteSink out) {
+        file.write(block.columns(), block.rowCount(), out);
+    }
+
+    @Override
+    public void end(OutputStatistics statistics, ByteSink out) {
+        file.end(out);
+    }
+
+    @Override
+    public String contentType() {
+        return "application/octet-stream";
+    }
+}

@@ -1,0 +1,15 @@
+package io.millrace.formats.parquet;
+
+import io.millrace.formats.columnar.ColumnarField;
+import io.millrace.formats.columnar.ColumnarKind;
+import io.millrace.formats.columnar.FieldCursor;
+import java.util.List;
+import java.util.function.Function;
+
+record ParquetField(String name, ColumnarKind kind, int scale, List<ParquetField> children,
+        Function<List<FieldCursor>, FieldCursor> opener) implements ColumnarField {
+    @Override
+    public FieldCursor open(List<FieldCursor> inner) {
+        return opener.apply(inner);
+    }
+}

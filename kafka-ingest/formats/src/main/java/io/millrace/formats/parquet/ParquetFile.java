@@ -1,0 +1,81 @@
+package io.millrace.formats.parquet;
+
+import io.millrace.formats.columnar.ColumnarBytes;
+import io.millrace.formats.columnar.ColumnarField;
+import io.millrace.formats.columnar.ColumnarFile;
+import io.millrace.formats.columnar.UnpackBudget;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.apache.parquet.format.ColumnMetaData;
+import org.apache.parquet.format.FileMetaData;
+import org.apache.parquet.format.RowGroup;
+
+/** Reads the row groups of a file in memory. Owned by one thread. */
+public final class ParquetFile implements ColumnarFile {
+    static final int MAGIC = 'P' | 'A' << 8 | 'R' << 16 | '1' << 24;
+
+    final UnpackBudget budget = new UnpackBudget();
+    final boolean verifiesChecksums;
+    private final ByteBuffer data;
+    private final FileMetaData footer = new FileMetaData();
+    private final List<ParquetChunk> openChunks = new ArrayList<>();
+    private List<ParquetField> fields = List.of();
+    private long footerHeldBytes;
+    private int group = -1;
+
+    public ParquetFile(ByteBuffer data, boolean verifiesChecksums) {
+        this.data = data;
+        this.verifiesChecksums = verifiesChecksums;
+    }
+
+    @Override
+    public int nextBatch() {
+        if (group < 0) {
+            readFooter();
+        }
+        ColumnarBytes.require(openChunks.stream().noneMatch(ParquetChunk::hasEntry),
+                "a column has more rows than its row group");
+        openChunks.clear();
+        budget.release(budget.heldBytes() - footerHeldBytes);
+        group++;
+        return group == footer.row_groups.size() ? -1
+                : ColumnarBytes.upTo(Integer.MAX_VALUE, footer.row_groups.get(group).num_rows, "the number of rows");
+    }
+
+    private void readFooter() {
+        int end = data.limit() - 2 * Integer.BYTES;
+        ColumnarBytes.require(end > 0 && data.getInt(0) == MAGIC, "it does not begin with PAR1");
+        ColumnarBytes.require(data.getInt(end + Integer.BYTES) == MAGIC,
+                "it does not end with PAR1. The file may be cut off");
+        long length = data.getInt(end);
+        ParquetThrift.read(ColumnarBytes.slice(data, end - length, length), footer, budget);
+        if (footer.isSetEncryption_algorithm()) {
+            throw ColumnarBytes.unsupported("Encryption");
+        }
+        ColumnarBytes.require(footer.row_groups.stream().mapToLong(RowGroup::getNum_rows).sum() >= footer.num_rows,
+                "the row groups have fewer rows than the file");
+        footerHeldBytes = budget.heldBytes();
+        fields = new ParquetSchema(this, footer.schema).fields();
+    }
+
+    ParquetChunk openChunk(int leaf, ParquetValues values, int definition, int repetition) {
+        ColumnMetaData meta = footer.row_groups.get(group).columns.get(leaf).meta_data;
+        ColumnarBytes.require(meta != null, "a column has no metadata");
+        long start = meta.dictionary_page_offset > 0 ? Math.min(meta.dictionary_page_offset, meta.data_page_offset)
+                : meta.data_page_offset;
+        openChunks.add(new ParquetChunk(this, meta, ColumnarBytes.slice(data, start, meta.total_compressed_size),
+                values, definition, repetition));
+        return openChunks.getLast();
+    }
+
+    @Override
+    public List<? extends ColumnarField> fields() {
+        return fields;
+    }
+
+    @Override
+    public String place() {
+        return group < 0 ? "Parquet footer" : "Parquet row group " + (group + 1);
+    }
+}
