@@ -137,10 +137,10 @@ class TutorialIT {
         for (Node node : nodes) {
             assertThat(node.sql().run("SYSTEM STOP kafka_user_events")).isEmpty();
         }
-        assertThat(sql.rows("SYSTEM SEEK kafka_user_events TO TIMESTAMP '2000-01-01'")).extracting(List::getLast)
-                .containsExactly("0", "0", "0");
-        assertThat(sql.rows("SYSTEM SEEK kafka_user_events PARTITION 1 TO OFFSET 100"))
-                .containsExactly(List.of("user_events_topic", "1", "0", "100"));
+        assertThat(sql.run("SYSTEM SEEK kafka_user_events TO TIMESTAMP '2000-01-01'").lines()).hasSize(USER_PARTITIONS)
+                .allMatch(row -> row.endsWith("\t0"));
+        assertThat(sql.run("SYSTEM SEEK kafka_user_events PARTITION 1 TO OFFSET 100"))
+                .isEqualTo("user_events_topic\t1\t0\t100\n");
         Await.until("the stopped consumers show their lag", INGEST_TIMEOUT, () -> {
             long lag = 0;
             for (Node node : nodes) {
