@@ -94,6 +94,28 @@ final class KafkaPipelinesIT {
         }
     }
 
+    @Test
+    void aViewWritesEachRowOfItsSourceToKafkaOnce() throws Exception {
+        broker.createTopic("outbound", 2);
+        String engine = " ENGINE = Kafka('" + broker.bootstrap() + "', 'outbound', 'outbound', 'TSV')";
+        String insert = "INSERT INTO t VALUES ('a'), ('b')";
+        run("CREATE TABLE t (s String) ENGINE = ReplicatedMergeTree ORDER BY tuple()",
+                "CREATE TABLE q (s String, _key String, `_headers.name` Array(String), `_headers.value` Array(String))"
+                        + engine + " SETTINGS kafka_map_virtual_columns_on_write = 1",
+                "CREATE MATERIALIZED VIEW v TO q AS SELECT s, 'k' AS _key, ['h'] AS `_headers.name`, ['x'] AS `_headers.value` FROM t",
+                insert, insert, "TRUNCATE TABLE t", "DETACH TABLE q", "ATTACH TABLE q", insert,
+                "ALTER TABLE q MODIFY SETTING kafka_view_delivery = 'exactly_once'",
+                "INSERT INTO t SELECT toString(number) FROM numbers(20000)");
+        assertThat(answer(database,
+                "SELECT delivery, unsent_messages FROM system.kafka_outboxes WHERE database = currentDatabase()"))
+                .startsWith("exactly_once\t0");
+        assertThat(answer(database, "INSERT INTO t SELECT repeat('xy', 1000000)")).contains("max.message.bytes");
+        run("ALTER TABLE q MODIFY SETTING kafka_view_delivery = 'at_least_once'", "INSERT INTO t VALUES ('c')",
+                "DROP TABLE v, q SYNC", "CREATE TABLE back (s String)" + engine);
+        await("SELECT count(), countIf(s = 'a'), any(_key), any(_headers.value) FROM back" + DIRECT,
+                "20005\t2\tk\t['x']");
+    }
+
     private static String[] statements(String section) throws IOException {
         String page = Files.readString(Path.of("../../docs/cdc.md"));
         int from = page.indexOf("```sql", page.indexOf("## " + section)) + "```sql".length();
