@@ -41,6 +41,7 @@
 
     <antlr.version>4.13.2</antlr.version>
     <archunit.version>1.5.0</archunit.version>
+    <arrow.version>18.3.0</arrow.version>
     <assertj.version>3.27.7</assertj.version>
     <commons-io.version>2.20.0</commons-io.version>
     <curator.version>5.9.0</curator.version>
@@ -253,6 +254,11 @@
             <artifactId>javax.annotation-api</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.arrow</groupId>
+        <artifactId>arrow-format</artifactId>
+        <version>${arrow.version}</version>
       </dependency>
       <!-- The LZ4 and ZSTD that the Kafka client uses. -->
       <dependency>

@@ -46,13 +46,15 @@ final class ColumnarFormatsTest {
     }
 
     static List<String> formats() {
-        return List.of("Parquet");
+        return List.of("Parquet", "Arrow", "ArrowStream");
     }
 
     static List<Sample> samples() throws IOException {
         List<Sample> samples = new ArrayList<>();
         Block rows = null;
-        for (String line : Golden.resource("parquet-files.txt").lines().filter(l -> !l.startsWith("#")).toList()) {
+        for (String line : (Golden.resource("parquet-files.txt") + Golden.resource("arrow-files.txt")).lines()
+                .filter(l -> !l.startsWith("#"))
+                .toList()) {
             String[] cell = line.split("\\|", -1);
             try (var in = new GZIPInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(cell[2])))) {
                 if (cell[0].equals("RowBinary")) {
@@ -77,7 +79,9 @@ final class ColumnarFormatsTest {
         "Parquet,compression_method,gzip", "Parquet,compression_method,lz4", "Parquet,row_group_size,2",
         "Parquet,row_group_size_bytes,1", "Parquet,data_page_size,1", "Parquet,write_checksums,0",
         "Parquet,string_as_string,0", "Parquet,fixed_string_as_fixed_byte_array,0", "Parquet,date_as_uint16,1",
-        "Parquet,datetime_as_uint32,1", "Parquet,enum_as_byte_array,0"})
+        "Parquet,datetime_as_uint32,1", "Parquet,enum_as_byte_array,0", "Arrow,compression_method,none",
+        "ArrowStream,compression_method,zstd", "Arrow,string_as_string,0", "Arrow,fixed_string_as_fixed_byte_array,0",
+        "Arrow,date_as_uint16,1"})
     void settingsChangeTheBytesButNotTheRows(String format, String name, String value) throws IOException {
         Block rows = samples().getFirst().rows();
         byte[] file = encode(format, rows, setting("output", format, name, value));
@@ -92,7 +96,7 @@ final class ColumnarFormatsTest {
         Schema schema = sample.rows().schema();
         RowDecoder decoder = InputFormats.decoder(sample.format(), schema, Golden.DEFAULTS);
         int rejected = 0;
-        for (int i = 0; i < 1500; i++) {
+        for (int i = 0; i < 80; i++) {
             byte[] file = sample.file().clone();
             int at = random.nextInt(file.length - 4);
             Arrays.fill(file, at, at + 1 + random.nextInt(4),

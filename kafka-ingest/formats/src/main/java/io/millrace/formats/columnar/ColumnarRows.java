@@ -61,8 +61,9 @@ public final class ColumnarRows {
         firstSizeBytes = sizeBytes();
     }
 
-    /** Call before each file. */
+    /** Forgets the current file. Call before each one. */
     public void reset() {
+        copies.clear();
         row = 0;
         rowCount = 0;
         uncheckedBytes = 0;

@@ -1,5 +1,6 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.arrow.ArrowFile;
 import io.millrace.formats.columnar.ColumnarBytes;
 import io.millrace.formats.columnar.ColumnarFile;
 import io.millrace.formats.columnar.ColumnarRows;
@@ -35,6 +36,12 @@ final class ColumnarReader extends RowReader {
                 data -> new ParquetFile(data, settings.isOn(FormatSetting.INPUT_FORMAT_PARQUET_VERIFY_CHECKSUMS)));
     }
 
+    static ColumnarReader arrow(Schema schema, FormatSettings settings, boolean isStream) {
+        var matching = new ColumnarRows.Matching(settings.isOn(FormatSetting.INPUT_FORMAT_ARROW_ALLOW_MISSING_COLUMNS),
+                settings.isOn(FormatSetting.INPUT_FORMAT_ARROW_CASE_INSENSITIVE_COLUMN_MATCHING));
+        return new ColumnarReader(schema, settings, matching, data -> new ArrowFile(data, isStream));
+    }
+
     @Override
     void bind(BlockBuilder target) {
         fields.bind(target);
@@ -61,12 +68,17 @@ final class ColumnarReader extends RowReader {
         if (file == null) {
             file = format.apply(ColumnarBytes.slice(ByteBuffer.wrap(b), p, end - p));
         }
-        if (p < end && rows.read(file, rowNumber)) {
-            return p;
+        boolean hasRow = false;
+        try {
+            hasRow = p < end && rows.read(file, rowNumber);
+        } finally {
+            if (!hasRow) { // an idle decoder must not hold the pages of a broken message
+                file = null;
+                rows.reset();
+            }
         }
-        file = null;
         at = end;
-        return NO_ROW;
+        return hasRow ? p : NO_ROW;
     }
 
     @Override

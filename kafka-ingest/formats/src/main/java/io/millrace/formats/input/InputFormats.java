@@ -70,6 +70,8 @@ public final class InputFormats {
         add(AvroReader::container, "Avro");
         add(AvroReader::confluent, "AvroConfluent");
         add(ColumnarReader::parquet, "Parquet");
+        add((schema, settings) -> ColumnarReader.arrow(schema, settings, false), "Arrow");
+        add((schema, settings) -> ColumnarReader.arrow(schema, settings, true), "ArrowStream");
         BY_NAME.put("Values", ValuesReader::new);
     }
 

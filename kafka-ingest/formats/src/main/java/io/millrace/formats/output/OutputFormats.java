@@ -1,5 +1,6 @@
 package io.millrace.formats.output;
 
+import io.millrace.formats.arrow.ArrowWriter;
 import io.millrace.formats.layout.JsonColumnsKind;
 import io.millrace.formats.output.DelimitedEncoder.Notation;
 import io.millrace.formats.parquet.ParquetWriter;
@@ -36,7 +37,7 @@ public final class OutputFormats {
     public static boolean isRowBased(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         return !lower.startsWith("pretty") && !lower.contains("columns") && !lower.equals("native")
-                && !lower.equals("parquet");
+                && !lower.equals("parquet") && !lower.startsWith("arrow");
     }
 
     /**
@@ -110,6 +111,9 @@ public final class OutputFormats {
             case "avro" -> new AvroEncoder(schema, settings);
             case "avroconfluent" -> new AvroConfluentEncoder(schema, settings);
             case "parquet" -> new ColumnarEncoder(new ParquetWriter(schema, settings));
+            case "arrow", "arrowstream" ->
+                new ColumnarEncoder(new ArrowWriter(schema.fields().stream().map(Field::name).toList(),
+                        schema.fields().stream().map(Field::type).toList(), settings, lower.equals("arrowstream")));
             case "native" -> new NativeEncoder(schema, settings, 0);
             default -> throw unknown(name);
         };

@@ -124,6 +124,18 @@ final class KafkaPipelinesIT {
                 .split(";", -1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"Parquet", "ArrowStream"})
+    void aBlockTravelsAsOneColumnarMessage(String format) throws Exception {
+        broker.createTopic(format, 1);
+        send(format, "\tnot a file");
+        run("CREATE TABLE q (a Array(UInt8)) ENGINE = Kafka('%s', '%s', '%s', '%s') SETTINGS kafka_handle_error_mode = 'stream'"
+                .formatted(broker.bootstrap(), format, format, format),
+                "CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY o AS SELECT _offset AS o, a, _error != '' AS bad FROM q",
+                "INSERT INTO q VALUES ([1]), ([2, 3])");
+        await("SELECT * FROM v ORDER BY o, a", "0\t[]\t1\n1\t[1]\t0\n1\t[2,3]\t0");
+    }
+
     @Test
     void aMissingProtoFileDelaysMessagesAndBreaksNone() throws Exception {
         broker.createTopic("proto", 1);
