@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -133,16 +134,17 @@ final class OutboxCells {
         sql.run("INSERT INTO out_rows SELECT repeat('xy', 1000000)");
         requireCode(sql, "INSERT INTO out_rows SELECT repeat('01234567890123456789', 1000000)", 131);
 
-        limitMessages(rig, topic, 10);
-        requireCode(sql, "INSERT INTO out_rows SETTINGS max_execution_time = 3 VALUES ('discarded')", 319);
+        limitMessages(rig, topic, 200); // the marker that aborts a transaction must still fit
+        String noise = random.ints(1000, 'a', 'z').mapToObj(Character::toString).collect(Collectors.joining());
+        requireCode(sql, "INSERT INTO out_rows SETTINGS max_execution_time = 3 VALUES ('discarded" + noise + "')", 319);
         rig.fired();
         requireCode(sql, "DROP TABLE out_queue", 305);
         sql.run("TRUNCATE TABLE out_queue");
-        requireCode(sql, "INSERT INTO out_rows SETTINGS max_execution_time = 3 VALUES ('late')", 319);
+        requireCode(sql, "INSERT INTO out_rows SETTINGS max_execution_time = 3 VALUES ('" + noise + "')", 319);
         Await.until("the reason is shown", TIMEOUT,
                 () -> status(sender(rig.nodes()), "reason").contains("larger than"));
         sql.run("DETACH TABLE out_queue");
-        limitMessages(rig, topic, 1000);
+        limitMessages(rig, topic, 10_000);
         sql.run("ATTACH TABLE out_queue");
         awaitSent(rig);
         sql.run("ALTER TABLE out_queue MODIFY SETTING kafka_view_delivery = 'at_least_once'");
@@ -151,7 +153,7 @@ final class OutboxCells {
 
         List<ConsumerRecord<String, String>> sent = read(rig, topic);
         assertThat(sent).extracting(message -> message.serializedValueSize())
-                .containsExactly(2, -1, 2, -1, 2_000_001, 5, 4);
+                .containsExactly(2, -1, 2, -1, 2_000_001, 1001, 4);
         assertThat(sent)
                 .allMatch(message -> message.key().equals("k") && message.headers().lastHeader("h").value()[0] == 'v');
         sql.run("DROP TABLE out_mv, out_queue, out_rows SYNC");
