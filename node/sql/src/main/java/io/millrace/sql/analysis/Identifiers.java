@@ -104,11 +104,12 @@ final class Identifiers {
         if (joinedColumn != null) {
             return joinedColumn;
         }
-        for (ScopeTable table : from.tables()) {
-            Optional<NamedColumn> here = table.column(joined);
-            if (here.isPresent()) {
-                return here.get().value().get();
-            }
+        Optional<NamedColumn> unqualified = from.tables()
+                .stream()
+                .flatMap(table -> table.column(joined).stream())
+                .reduce((first, next) -> first.isFallback() && !next.isFallback() ? next : first);
+        if (unqualified.isPresent()) {
+            return unqualified.get().value().get();
         }
         for (ScopeTable table : from.tables()) {
             int length = table.qualifierLength(parts);

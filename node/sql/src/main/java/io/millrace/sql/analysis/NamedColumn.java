@@ -9,5 +9,14 @@ import java.util.function.Supplier;
  *
  * @param inStar whether {@code *} includes it
  * @param value makes (once) what it stands for: asking is what has the column read
+ * @param isFallback whether a column of this name in a joined table comes first
  */
-record NamedColumn(String name, DataType type, boolean inStar, Supplier<Bound> value) {}
+record NamedColumn(String name, DataType type, boolean inStar, Supplier<Bound> value, boolean isFallback) {
+    NamedColumn(String name, DataType type, boolean inStar, Supplier<Bound> value) {
+        this(name, type, inStar, value, false);
+    }
+
+    NamedColumn asFallback() {
+        return new NamedColumn(name, type, inStar, value, true);
+    }
+}

@@ -29,10 +29,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the columns that a query reads of one table, and computes ALIAS columns from others. */
 final class ScanColumns {
+    /** Virtual columns that earlier releases lack. They must not change what a name in an existing JOIN means. */
+    private static final Set<String> FALLBACKS = Set.of("_part", "_partition_id");
+
     private final Analyzer analyzer;
     private final TableSource source;
     private final boolean isFinal;
@@ -57,7 +61,8 @@ final class ScanColumns {
             }
         }
         for (Field f : definition.virtualColumns()) {
-            columns.add(stored(f.name(), f.type(), false, qualifier));
+            NamedColumn column = stored(f.name(), f.type(), false, qualifier);
+            columns.add(FALLBACKS.contains(f.name()) ? column.asFallback() : column);
         }
         if (source.samplingKey().isPresent() && definition.column("_sample_factor").isEmpty()) {
             columns.add(new NamedColumn("_sample_factor", NumberType.FLOAT64, false,
