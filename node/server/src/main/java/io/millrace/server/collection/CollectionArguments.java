@@ -9,6 +9,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,28 @@ public final class CollectionArguments {
     public static List<Setting> overrides(DdlStatement.Engine engine) {
         return name(engine).isEmpty() ? List.of()
                 : engine.argumentList().stream().skip(1).map(CollectionArguments::override).toList();
+    }
+
+    /** For {@code allow_named_collection_override_by_default = 0}. As in ClickHouse, the SETTINGS clause is not checked. */
+    public static void requireOverridable(DdlStatement statement, Map<String, NamedCollection> collections) {
+        DdlStatement.Engine engine = switch (statement) {
+            case DdlStatement.CreateTable s -> s.storage().engine();
+            case DdlStatement.CreateMaterializedView s -> s.storage().engine();
+            default -> null;
+        };
+        if (engine != null) {
+            name(engine).map(collections::get)
+                    .ifPresent(collection -> overrides(engine)
+                            .forEach(setting -> requireOverridable(collection, setting.name())));
+        }
+    }
+
+    private static void requireOverridable(NamedCollection collection, String key) {
+        var entry = collection.entries().get(key);
+        if (entry == null || !Boolean.TRUE.equals(entry.overridable())) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Named collection " + collection.name() + ": the key "
+                    + key + " is not marked OVERRIDABLE, and allow_named_collection_override_by_default is 0");
+        }
     }
 
     private static Setting override(Expression argument) {

@@ -3,6 +3,7 @@ package io.millrace.server.statement;
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.server.catalog.NestedColumns;
 import io.millrace.server.catalog.TableArguments;
+import io.millrace.server.collection.CollectionArguments;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.ddl.DdlService;
 import io.millrace.server.query.EffectiveSettings;
@@ -33,6 +34,9 @@ record DdlRun(CatalogHolder catalog, DdlService ddl, LiveTables tables, Inserts 
         boolean isThere = statement instanceof DdlStatement.CreateTable create && create.ifNotExists()
                 && catalog.catalog().entry(create.name().inDatabase(database)).isPresent();
         new DropLimits(tables, settings).check(statement, catalog.catalog(), database);
+        if (!isThere && !isOn(settings, "allow_named_collection_override_by_default")) {
+            CollectionArguments.requireOverridable(statement, tables.collections());
+        }
         NestedColumns nested = new NestedColumns(catalog.catalog(), database,
                 StatementRunner.text(settings, NestedColumns.SETTING));
         Consumer<DdlStatement> run = each -> ddl.execute(nested.flatten(TableArguments.qualify(each, database)),
@@ -42,14 +46,17 @@ record DdlRun(CatalogHolder catalog, DdlService ddl, LiveTables tables, Inserts 
             replacement.get().run(database, run, (table, query) -> inserts.fill(table, query, effective, context));
             return;
         }
-        boolean isSync = Set.of("1", "true")
-                .contains(StatementRunner.text(settings, "database_atomic_wait_for_drop_and_detach_synchronously"));
+        boolean isSync = isOn(settings, "database_atomic_wait_for_drop_and_detach_synchronously");
         run.accept(
                 statement instanceof DdlStatement.Drop drop && (isSync || isDiskFull()) ? drop.withSync() : statement);
         if (!isThere && statement instanceof DdlStatement.CreateTable create
                 && create.as() instanceof DdlStatement.CreateSource.OfQuery query) {
             inserts.fill(create.name().inDatabase(database), query.query(), effective, context);
         }
+    }
+
+    private static boolean isOn(Map<String, String> settings, String name) {
+        return Set.of("1", "true").contains(StatementRunner.text(settings, name));
     }
 
     /** Then a DROP must make room at once, and keeps nothing for UNDROP. */
