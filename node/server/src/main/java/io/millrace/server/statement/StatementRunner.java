@@ -118,8 +118,9 @@ public final class StatementRunner implements QueryService {
             requireReadOnly(parsed.statement(), "to make changes, use HTTP POST and a user that may write");
         }
         Allowance allowance = allowance(settings);
-        QueryContext context = context(request, settings, allowance);
-        if (request.readOnly() || isReadOnly || isReadOnly(profile) || isReadOnly(request.session().settings())) {
+        isReadOnly |= request.readOnly() || isReadOnly(profile) || isReadOnly(request.session().settings());
+        QueryContext context = context(request, settings, allowance, isReadOnly);
+        if (isReadOnly) {
             settings.put("readonly", "1"); // for the output format, whatever the query's SETTINGS say
         }
         if (running.putIfAbsent(request.queryId(), context) != null) {
@@ -214,7 +215,8 @@ public final class StatementRunner implements QueryService {
         }
     }
 
-    private QueryContext context(QueryRequest request, Map<String, String> settings, Allowance allowance) {
+    private QueryContext context(QueryRequest request, Map<String, String> settings, Allowance allowance,
+            boolean isReadOnly) {
         String zone = settings.getOrDefault("session_timezone", "");
         return QueryContext.builder()
                 .now(Instant.now())
@@ -228,6 +230,7 @@ public final class StatementRunner implements QueryService {
                 .parameters(request.parameters())
                 .macros(config.get().macros())
                 .allowance(allowance)
+                .readOnly(isReadOnly)
                 .build();
     }
 

@@ -9,6 +9,7 @@ import io.millrace.server.config.ConfigFiles;
 import io.millrace.server.config.ConfigInForce;
 import java.io.IOException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -196,6 +197,11 @@ final class KafkaPipelinesIT {
         run("CREATE TABLE q (n UInt8) ENGINE = Kafka(local, kafka_topic_list = 'select', kafka_commit_on_select = 1)",
                 "CREATE TABLE twin AS q", "INSERT INTO q VALUES (1)");
         assertThat(answer(database + "&readonly=2", select)).contains("Code: 164");
+        URI get = URI.create("http://127.0.0.1:" + node.httpPort() + "/?database=" + database + "&query="
+                + URLEncoder.encode(select, StandardCharsets.UTF_8));
+        assertThat(client.send(HttpRequest.newBuilder(get).build(), HttpResponse.BodyHandlers.ofString()).body())
+                .contains("Code: 164");
+        assertThat(answer(database + "&readonly=2", select + ", readonly = 0")).contains("Code: 164");
         assertThat(answer(select)).isEqualTo("1");
         assertThat(answer(select)).isEmpty();
         run("CREATE TABLE t (n UInt8) ORDER BY n", "CREATE MATERIALIZED VIEW v TO t AS SELECT n FROM q",

@@ -60,6 +60,11 @@ public final class QueryContext implements FunctionContext {
                 .build();
     }
 
+    /** Whether the statement must change nothing. No SETTINGS clause lifts this. */
+    public boolean isReadOnly() {
+        return made.isReadOnly;
+    }
+
     /** Memory and time of the query. */
     public Allowance allowance() {
         return made.allowance;
@@ -174,6 +179,7 @@ public final class QueryContext implements FunctionContext {
         private String hostName = "localhost";
         private String queryId = "";
         private long uptimeSeconds;
+        private boolean isReadOnly;
         private Map<String, String> settings = Map.of();
         private Map<String, String> parameters = Map.of();
         private Map<String, String> macros = Map.of();
@@ -228,6 +234,11 @@ public final class QueryContext implements FunctionContext {
 
         public Builder macros(Map<String, String> value) {
             this.macros = Map.copyOf(value);
+            return this;
+        }
+
+        public Builder readOnly(boolean value) {
+            this.isReadOnly = value;
             return this;
         }
 

@@ -223,7 +223,7 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
     }
 
     private void requireMayCommit(QueryContext context) {
-        if (!context.setting("readonly").orElse("0").equals("0")) {
+        if (context.isReadOnly() || !context.setting("readonly").orElse("0").equals("0")) {
             throw new UserException(ErrorCode.READONLY,
                     "Cannot read " + table + " in readonly mode: it has kafka_commit_on_select = 1");
         }
