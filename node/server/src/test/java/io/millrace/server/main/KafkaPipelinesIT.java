@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.consume.EmbeddedBroker;
+import io.millrace.mock.MockRegistry;
 import io.millrace.server.config.ConfigFiles;
 import io.millrace.server.config.ConfigInForce;
 import java.io.IOException;
@@ -233,6 +234,50 @@ final class KafkaPipelinesIT {
         await("SELECT a.lag_messages, a.lag_seconds < 5 FROM system.kafka_consumers ARRAY JOIN assignments AS a WHERE database = currentDatabase()",
                 "0\t1");
         run("SYSTEM PAUSE q");
+    }
+
+    @Test
+    void aSeekPassesAMessageThatTheTargetTopicRefuses() throws Exception {
+        broker.createTopic("sizes", 1);
+        broker.createTopic("texts", 1);
+        run("CREATE TABLE q (n UInt32) ENGINE = Kafka(local, kafka_topic_list = 'sizes')",
+                "CREATE TABLE texts (s String) ENGINE = Kafka(local, kafka_topic_list = 'texts')",
+                "CREATE MATERIALIZED VIEW v TO texts AS SELECT repeat('xy', n) AS s FROM q",
+                "INSERT INTO q VALUES (1000000), (1)");
+        await("SELECT count() FROM system.kafka_consumers WHERE toString(exceptions.text) LIKE '%max.message.bytes%'",
+                "1");
+        assertThat(answer("SYSTEM SEEK q TO OFFSET 1")).isEqualTo("sizes\t0\t0\t1");
+        await("SELECT s FROM texts" + DIRECT, "xy");
+    }
+
+    @Test
+    void deadLettersReachATopicThroughTheRegistryWhileItsTableChanges() throws Exception {
+        broker.createTopic("prices", 1);
+        broker.createTopic("letters", 1);
+        try (MockRegistry registry = new MockRegistry()) {
+            String letters = " (raw_message String) ENGINE = Kafka(local, kafka_topic_list = 'letters', kafka_format = 'ProtobufConfluent', format_avro_schema_registry_url = '"
+                    + registry.url() + "')";
+            run("CREATE TABLE q (price String) ENGINE = Kafka(local, kafka_topic_list = 'prices')",
+                    "CREATE TABLE t (n UInt8) ORDER BY n",
+                    "CREATE MATERIALIZED VIEW v TO t AS SELECT toUInt8(price) AS n FROM q SETTINGS materialized_view_error_mode = 'dead_letter_queue'",
+                    "CREATE TABLE letters" + letters
+                            + " SETTINGS output_format_avro_confluent_subject = 'letters-value'",
+                    "CREATE MATERIALIZED VIEW letters_mv TO letters AS SELECT raw_message FROM system.dead_letter_queue",
+                    "CREATE TABLE back" + letters + " SETTINGS kafka_group_name = 'back'",
+                    "CREATE MATERIALIZED VIEW seen ENGINE = MergeTree ORDER BY tuple() AS SELECT raw_message FROM back");
+            send("prices", "\t1", "\ta", "\t2");
+            await("SELECT * FROM seen", "a");
+            run("RENAME TABLE letters TO away", "RENAME TABLE away TO letters", "DROP TABLE letters");
+            send("prices", "\tbb");
+            run("UNDROP TABLE letters", "ALTER TABLE letters ADD COLUMN error String");
+            send("prices", "\tccc");
+            await("SELECT * FROM seen ORDER BY 1", "a\nbb\nccc");
+            assertThat(answer("SHOW CREATE TABLE letters")).contains("[HIDDEN]").doesNotContain(MockRegistry.PASSWORD);
+            run("ALTER TABLE v MODIFY QUERY SELECT 10 * length(price) AS n FROM q");
+            assertThat(answer("SYSTEM REPLAY DEAD LETTERS q")).isEqualTo("3\t0");
+            await("SELECT n FROM t ORDER BY n", "1\n2\n10\n20\n30");
+            run("DROP TABLE letters_mv");
+        }
     }
 
     /** Each message is a key, a tab and a value. A key alone is a tombstone. */

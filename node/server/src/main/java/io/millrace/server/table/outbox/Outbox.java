@@ -136,15 +136,16 @@ public final class Outbox {
      * Makes the messages of a view's rows. Empty if the caller has to send the rows itself, at least once.
      *
      * @param encoder the definition that the rows were made for
-     * @throws UserException      the rows cannot be encoded; or, for an INSERT, they are refused
+     * @throws UserException      the rows cannot be encoded or do not fit the topic; or an INSERT is refused
      * @throws RetriableException a block from Kafka is refused
      */
     public Optional<Admitted> admit(OutboxTopic encoder, Block rows, List<SourceRange> ranges) {
         boolean isFromKafka = !ranges.isEmpty();
         return refusing(isFromKafka, () -> choose(isFromKafka ? CONSUMER_PATIENCE : INSERT_PATIENCE)).map(open -> {
             InsertRows packed = pack(encoder, rows, ranges);
+            // Not retriable: a consumer must give this block up, or no seek could pass it.
+            topic.requireSendable(packed.block());
             return refusing(isFromKafka, () -> {
-                topic.requireSendable(packed.block());
                 services.replicas().diskRoom().refusal(packed.block().sizeBytes(), 0).ifPresent(why -> {
                     throw new UserException(ErrorCode.NOT_ENOUGH_SPACE,
                             "Cannot write to the outbox of " + topic.table() + ". " + why);
@@ -159,7 +160,7 @@ public final class Outbox {
         return OutboxTable.rowsOf(encoder.pack(rows), ranges);
     }
 
-    /** A consumer must not take the state of the outbox or its topic for a broken message. */
+    /** A consumer must not take the state of the outbox for a broken message. */
     private static <T> T refusing(boolean isFromKafka, Supplier<T> step) {
         try {
             return step.get();
