@@ -6,6 +6,7 @@ import io.millrace.server.catalog.DroppedTable;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.TableDefinition;
@@ -92,7 +93,7 @@ final class CatalogTables {
         Optional<TableDefinition> definition = node.definition(t);
         Optional<NodeFacts.RowsAndBytes> size = node.size(t);
         sink.row(t.database(), t.name().name(), t.uuid(), t.engineName(), 0, shown.line(t), shown.engineFull(t),
-                t.query().map(query -> ShownStatements.line(SqlText.format(query))).orElse(""),
+                t.query().map(query -> ShownStatements.line(SecretText.hideInUrls(SqlText.format(query)))).orElse(""),
                 definition.map(d -> text(d.partitionKey())).orElse(""),
                 definition.map(d -> list(d.sortingKey())).orElse(""),
                 definition.map(d -> list(d.primaryKey())).orElse(""), text(t.storage().sampleBy()),

@@ -40,7 +40,7 @@ public final class ShownStatements {
     /** What SHOW CREATE prints, over several lines. */
     public String text(TableEntry table) {
         UnreadDefinition unread = table.unread();
-        return unread == null ? SqlText.format(shown(table))
+        return unread == null ? SecretText.hideInUrls(SqlText.format(shown(table)))
                 : SecretText.hide(unread.create());
     }
 

@@ -151,13 +151,17 @@ final class PasswordsIT {
                 + ", kafka_sasl_username = 'u', kafka_sasl_password = 'hush-table'";
         assertThat(ask(ADMIN, "CREATE TABLE q (a UInt8) " + kafka).body()).isEmpty();
         assertThat(ask(ADMIN, "CREATE TABLE t (a UInt8) ENGINE = Memory").body()).isEmpty();
-        assertThat(ask(ADMIN, "CREATE MATERIALIZED VIEW v TO t AS SELECT a FROM q").body()).isEmpty();
+        assertThat(ask(ADMIN,
+                "CREATE MATERIALIZED VIEW v TO t AS SELECT a FROM q SETTINGS format_avro_schema_registry_url = 'http://u:hush-view@localhost'")
+                .body()).isEmpty();
         assertThat(ask(ADMIN, "SHOW CREATE TABLE q").body()).contains("kafka_sasl_password = \\'[HIDDEN]\\'");
         assertThat(ask(ADMIN, "ALTER TABLE q MODIFY SETTING kafka_sasl_password = 'hush-alter'").body()).isEmpty();
         for (String refused : List.of("CREATE TABLE q (a UInt8) " + kafka, "CREATE TABLE r (a Odd) " + kafka,
                 "CREATE TABLE r (a UInt8) " + kafka + ", kafka_odd = 1", "CREATE TABLE r (a UInt8) " + kafka + " odd",
                 "CREATE TABLE r (a UInt8) " + kafka.replace("'hush-table'", "'hush-table"),
                 "CREATE TABLE r (a UInt8) " + kafka.replace("Kafka", "MergeTree"),
+                "CREATE TABLE r (a UInt8) " + kafka.replace("hush-table", "hush-{odd}"),
+                "CREATE TABLE r (a UInt8) " + kafka.replace("hush-registry", "hush-{odd}"),
                 "SET kafka_sasl_password = 'hush-set'")) {
             assertThat(ask(ADMIN, refused).statusCode()).as(refused).isNotEqualTo(200);
         }

@@ -17,6 +17,9 @@ public final class SecretText {
     /** Scheme and user of a URL, and then all up to the last {@code @}. */
     private static final Pattern URL_PASSWORD = Pattern.compile("(?s)^((?:\\w++://)?+(?:[^:@]*+:)?).*@");
 
+    private static final Pattern FORMATTED_URL = Pattern
+            .compile("(?i)(format_avro_schema_registry_url) = '((?:[^'\\\\]++|\\\\.)++)");
+
     private static final Pattern COLLECTION = Pattern.compile("(?i)\\bNAMED\\s++COLLECTION\\b");
     /** In a named collection every value may be a secret. */
     private static final Pattern ANY_VALUE = Pattern
@@ -57,6 +60,12 @@ public final class SecretText {
 
     public static String hide(String statement) {
         return secrets(statement).replaceAll("$1[HIDDEN]");
+    }
+
+    /** For formatted SQL, whose queries may have SETTINGS at any depth. All but the passwords stays readable. */
+    public static String hideInUrls(String formatted) {
+        return FORMATTED_URL.matcher(formatted)
+                .replaceAll(url -> "$1 = '" + Matcher.quoteReplacement(shown(url.group(1), url.group(2))));
     }
 
     /** With every byte in its place, for who counts them. */

@@ -26,12 +26,21 @@ public final class Macros {
         return node.getOrDefault("replica", "");
     }
 
-    /** @throws UserException SYNTAX_ERROR (62) naming a macro that is not configured, as ClickHouse does */
-    public String expand(String text, TableEntry table) {
+    public boolean knowsAllIn(String text, TableEntry table) {
+        return MACRO.matcher(text).results().map(macro -> macro.group(1)).allMatch(of(table)::containsKey);
+    }
+
+    private Map<String, String> of(TableEntry table) {
         Map<String, String> all = new HashMap<>(node);
         all.put("database", table.database());
         all.put("table", table.name().name());
         all.put("uuid", table.uuid().toString());
+        return all;
+    }
+
+    /** @throws UserException SYNTAX_ERROR (62) naming a macro that is not configured, as ClickHouse does */
+    public String expand(String text, TableEntry table) {
+        Map<String, String> all = of(table);
         Matcher matcher = MACRO.matcher(text);
         StringBuilder out = new StringBuilder();
         while (matcher.find()) {

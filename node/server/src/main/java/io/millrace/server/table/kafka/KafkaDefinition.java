@@ -13,6 +13,8 @@ import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.Setting;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,6 +81,11 @@ public final class KafkaDefinition {
     }
 
     private static SettingValue setting(String name, Expression value, TableEntry table, Macros macros) {
+        if (value instanceof Literal.StringLiteral text && !SecretText.shown(name, text.value()).equals(text.value())
+                && !macros.knowsAllIn(text.value(), table)) {
+            throw new UserException(ErrorCode.SYNTAX_ERROR, "The secret in " + name
+                    + " has a {macro} that is not configured. If the braces belong to the password, put it into a named collection");
+        }
         return VERBATIM.matcher(name).matches() ? SettingValue.string(Settings.text(value))
                 : value(value, table, macros);
     }
