@@ -12,6 +12,7 @@ import io.millrace.coordination.failure.NotConnectedException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.znode.SessionState;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.CatalogStep;
 import io.millrace.sql.parser.SqlParser;
@@ -26,6 +27,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +55,10 @@ public final class DdlApplier implements Runnable {
     private final Semaphore wakes = new Semaphore(0);
     private final Deque<Unpublished> unpublished = new ArrayDeque<>();
     private final AtomicBoolean hasNewConfiguration = new AtomicBoolean();
+    /** Counts the times that ZooKeeper was out of reach. Statements do not wait for a node without a session. */
+    private final AtomicLong absences = new AtomicLong();
+    /** That count, as it was before the last read that found the end of the log. */
+    private volatile long absencesMadeUp = -1;
     private volatile boolean stopping;
     /** The index that the cluster was told last; none until the end of the log was reached once. */
     private OptionalLong told = OptionalLong.empty();
@@ -77,6 +83,20 @@ public final class DdlApplier implements Runnable {
     /** Makes it look at the log now. */
     public void wake() {
         wakes.release();
+    }
+
+    /** For any thread. */
+    public void sessionChanged(SessionState state) {
+        if (state.isConnected()) {
+            wake();
+        } else {
+            absences.incrementAndGet();
+        }
+    }
+
+    /** Whether the tables have all statements that were logged while this node was stopped or cut off. For any thread. */
+    public boolean hasCaughtUp() {
+        return absencesMadeUp == absences.get();
     }
 
     /** Makes the tables follow the configuration, on the thread that they are owned by. */
@@ -143,7 +163,11 @@ public final class DdlApplier implements Runnable {
     /** Applies what the log has. @return how many statements */
     public int step() {
         publish();
+        long absencesBefore = absences.get();
         List<IndexedStatement> statements = log.read(holder.catalog().ddlIndex(), BATCH);
+        if (statements.isEmpty()) {
+            absencesMadeUp = absencesBefore;
+        }
         for (IndexedStatement statement : statements) {
             if (stopping) {
                 return 0;

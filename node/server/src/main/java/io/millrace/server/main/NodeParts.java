@@ -229,13 +229,15 @@ final class NodeParts {
         // step 5
         queries.waitingFor("the tables are being opened");
         keep.accept(tables);
+        DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, stored, tables, end, failpoints);
+        znodes.addSessionListener(applier::sessionChanged);
+        tables.consumption().holdBlocksUnless(applier::hasCaughtUp);
         // The disk may be full, and opening puts right what the last run has left.
         patient.untilDone("the tables cannot be opened yet", () -> {
             tables.start(catalog.catalog());
             return tables;
         });
-        DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, stored, tables, end,
-                failpoints);
+        
         Thread ddl = Thread.ofPlatform().daemon().name("ddl").start(applier);
         inForce.follow(_ -> applier::configurationChanged);
         keep.accept(() -> {

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,7 @@ public final class Consumption implements AutoCloseable {
     private final Map<UUID, KafkaTableConsumer> replaced = new ConcurrentHashMap<>();
 
     private volatile Catalog catalog = Catalog.EMPTY;
+    private volatile BooleanSupplier hasCaughtUp = () -> true;
 
     /** Tables that a SYSTEM statement has stopped, perhaps before they had a view. Guarded by this. */
     private final Set<UUID> halted = new HashSet<>();
@@ -59,6 +61,11 @@ public final class Consumption implements AutoCloseable {
     Consumption(TableServices services, Function<TableEntry, InsertPlan> plans) {
         this.services = services;
         this.plans = plans;
+    }
+
+    /** Call before the first consumer starts; see {@link CaughtUpSink}. */
+    public void holdBlocksUnless(BooleanSupplier isCaughtUp) {
+        hasCaughtUp = isCaughtUp;
     }
 
     /** Starts and stops consumers so that they fit the catalog. */
@@ -96,7 +103,7 @@ public final class Consumption implements AutoCloseable {
 
     private void start(KafkaEngine table) {
         KafkaTableConsumer consumer = table.newConsumer(
-                sinkOf(table.entry()));
+                new CaughtUpSink(sinkOf(table.entry()), hasCaughtUp));
         if (!table.access().config().withoutEffect().isEmpty()) {
             LOG.warn(
                     "The Java client does not have these settings of the"

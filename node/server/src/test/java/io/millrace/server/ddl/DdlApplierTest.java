@@ -8,6 +8,7 @@ import io.millrace.coordination.ddl.LoggedStatement;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.memory.MultiFault;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.znode.SessionState;
 import io.millrace.server.catalog.Catalogs;
 import io.millrace.server.ddl.Cluster.Node;
 import io.millrace.values.error.ErrorCode;
@@ -50,6 +51,19 @@ final class DdlApplierTest {
         assertThat(a.catalog().ddlIndex()).isEqualTo(last);
         assertThat(a.tables.effects).hasSize(5).isEqualTo(b.tables.effects);
         assertThat(Catalogs.table(a.catalog(), "v").columns()).hasSize(2);
+    }
+
+    @Test
+    void aNodeThatWasAwayHasCaughtUpOnlyAtTheEndOfTheLog() {
+        assertThat(a.applier.hasCaughtUp()).isFalse();
+        assertThat(a.caughtUp().applier.hasCaughtUp()).isTrue();
+
+        a.applier.sessionChanged(SessionState.SUSPENDED);
+        log(b, TABLE);
+        a.applier.sessionChanged(SessionState.RECONNECTED);
+        assertThat(a.applier.hasCaughtUp()).isFalse();
+        assertThat(a.caughtUp().applier.hasCaughtUp()).isTrue();
+        assertThat(a.tables.effects).hasSize(1);
     }
 
     @Test
