@@ -17,7 +17,8 @@ final class AlterCells {
     static List<Cell> all() {
         return List.of(new Cell("O12", "ALTER of the Kafka table and its target, with one node late and one killed",
                 false, AlterCells::altered),
- new Cell("O13", "a view is created while a node is away; it returns and learns of the view late", true, AlterCells::missedView));
+                new Cell("O13", "a view is created while a node is away; it returns and learns of the view late", true,
+                        AlterCells::missedView));
     }
 
     private static void missedView(Rig rig, RandomGenerator random) throws Exception {
@@ -25,10 +26,10 @@ final class AlterCells {
         Node first = rig.others(away).getFirst();
         rig.settle();
         first.sql().run("CREATE TABLE missed_rows (sequence UInt64) ENGINE = MergeTree ORDER BY sequence");
-long rowsBefore = Rig.rows(first);
+        long rowsBefore = Rig.rows(first);
         Rig.arm(away, "ddl.3.before=pause:120000");
         away.process().suspend();
-rig.fired();
+        rig.fired();
         first.sql().run("CREATE MATERIALIZED VIEW missed TO missed_rows AS SELECT sequence FROM " + Rig.QUEUE);
         away.process().resume();
         rig.awaitHeld(away, "ddl.3.before");
@@ -38,7 +39,8 @@ rig.fired();
         Rig.disarm(away, "ddl.3.before");
         rig.settle();
         first.sql().run("SYSTEM SYNC REPLICA missed_rows");
-        assertThat(first.sql().number("SELECT count() FROM missed_rows")).isEqualTo(Rig.rows(first) - rowsBefore).isPositive();
+        assertThat(first.sql().number("SELECT count() FROM missed_rows")).isEqualTo(Rig.rows(first) - rowsBefore)
+                .isPositive();
         first.sql().run("DROP TABLE missed, missed_rows SYNC");
     }
 

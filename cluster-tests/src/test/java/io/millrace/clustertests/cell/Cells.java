@@ -10,9 +10,10 @@ final class Cells {
     private Cells() {}
 
     static List<Cell> all() {
-        List<Cell> all = new ArrayList<>(KillCells.all());
+        List<Cell> all = new ArrayList<>(RecoveryCells.all());
+        all.addAll(AlterCells.all());
+        all.addAll(KillCells.all());
         all.addAll(MergeCells.all());
-        all.addAll(RecoveryCells.all());
         all.addAll(MutationCells.all());
         all.addAll(PartitionCells.all());
         all.addAll(NetworkCells.all());
@@ -22,7 +23,6 @@ final class Cells {
         all.addAll(DamageCells.all());
         all.addAll(DataCells.all());
         all.addAll(PoisonCells.all());
-        all.addAll(AlterCells.all());
         all.addAll(QuorumCells.all());
         all.addAll(OutboxCells.all());
         all.addAll(TtlCells.all());

@@ -237,7 +237,7 @@ final class NodeParts {
             tables.start(catalog.catalog());
             return tables;
         });
-        
+
         Thread ddl = Thread.ofPlatform().daemon().name("ddl").start(applier);
         inForce.follow(_ -> applier::configurationChanged);
         keep.accept(() -> {

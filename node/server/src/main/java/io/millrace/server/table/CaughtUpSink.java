@@ -19,7 +19,8 @@ record CaughtUpSink(BlockSink views, BooleanSupplier hasCaughtUp) implements Blo
     @Override
     public PreparedInsert prepare(SourceBlock block) {
         if (!hasCaughtUp.getAsBoolean()) {
-            throw new RetriableException("this node was stopped or cut off from ZooKeeper, and has not reached the end of the DDL log since");
+            throw new RetriableException(
+                    "this node was stopped or cut off from ZooKeeper, and has not reached the end of the DDL log since");
         }
         return views.prepare(block);
     }
