@@ -14,8 +14,10 @@ public final class FormatLevel {
     public static final int THIRD = 3;
     /** Mutations, changed columns, codecs, skip indexes and more engines. */
     public static final int FOURTH = 4;
+    /** The JSON and Dynamic types, window functions and more kinds of views. */
+    public static final int FIFTH = 5;
     /** Of this release. */
-    public static final int CURRENT = FOURTH;
+    public static final int CURRENT = FIFTH;
 
     private FormatLevel() {}
 }

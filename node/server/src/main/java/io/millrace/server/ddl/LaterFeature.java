@@ -23,6 +23,14 @@ record LaterFeature(String name, int formatLevel) {
         return isUsed ? since(FormatLevel.THIRD, name) : Stream.empty();
     }
 
+    static Stream<LaterFeature> fourth(boolean isUsed, String name) {
+        return isUsed ? fourth(name) : Stream.empty();
+    }
+
+    static Stream<LaterFeature> fourth(String name) {
+        return since(FormatLevel.FOURTH, name);
+    }
+
     /** For everything that no older level is known to have. */
     static Stream<LaterFeature> newest(boolean isUsed, String name) {
         return isUsed ? newest(name) : Stream.empty();

@@ -1,5 +1,6 @@
 package io.millrace.server.ddl;
 
+import static io.millrace.server.ddl.LaterFeature.fourth;
 import static io.millrace.server.ddl.LaterFeature.newest;
 import static io.millrace.server.ddl.LaterFeature.second;
 import static io.millrace.server.ddl.LaterFeature.third;
@@ -37,6 +38,8 @@ final class LaterFeatures {
     private static final Set<String> ENGINES = Set.of("MergeTree", "ReplicatedMergeTree", "Kafka", "Null", "Memory");
     private static final Pattern THIRD_ENGINES = Pattern
             .compile("(Replicated)?(Replacing|Summing|Aggregating|Collapsing|VersionedCollapsing)MergeTree");
+    private static final Set<String> FOURTH_ENGINES = Set.of("Log", "TinyLog", "StripeLog", "Set", "Join",
+            "EmbeddedRocksDB", "KeeperMap", "Dictionary", "Buffer", "Distributed");
     private static final Map<String, Set<String>> TABLE_SETTINGS = Map.of("index_granularity", Set.of("8192"),
             "non_replicated_deduplication_window", Set.of("0", "10000"),
             "replicated_deduplication_window", Set.of("0", "10000"));
@@ -87,27 +90,27 @@ final class LaterFeatures {
                 s.temporary() ? newest("TEMPORARY") : table(s.definition(), s.storage());
             case DdlStatement.CreateView s -> columns(s.definition().columns().stream());
             case DdlStatement.CreateMaterializedView s ->
-                s.populate() ? newest("POPULATE")
+                s.populate() ? fourth("POPULATE")
                         : Stream.concat(source(s.query()), table(s.definition(), s.storage()));
-            case DdlStatement.Drop s when s.kind() == EntityKind.DICTIONARY -> newest("DROP DICTIONARY");
+            case DdlStatement.Drop s when s.kind() == EntityKind.DICTIONARY -> fourth("DROP DICTIONARY");
             case DdlStatement.Drop s -> Stream.empty();
             case DdlStatement.Detach s -> database(s.kind(), "DETACH DATABASE");
             case DdlStatement.Attach s -> database(s.kind(), "ATTACH DATABASE");
             case DdlStatement.Rename s -> Stream.empty();
             case DdlStatement.AlterTable s -> s.actions().stream().flatMap(LaterFeatures::of);
-            case DdlStatement.Truncate s -> newest("TRUNCATE");
-            case DdlStatement.Undrop s -> newest("UNDROP TABLE");
-            case DdlStatement.Exchange s -> newest("EXCHANGE TABLES");
-            case DdlStatement.Optimize s -> newest("OPTIMIZE");
-            case DdlStatement.DeleteFrom s -> newest("DELETE FROM");
-            case DdlStatement.CreateNamedCollection s -> newest("CREATE NAMED COLLECTION");
-            case DdlStatement.AlterNamedCollection s -> newest("ALTER NAMED COLLECTION");
-            case DdlStatement.DropNamedCollection s -> newest("DROP NAMED COLLECTION");
+            case DdlStatement.Truncate s -> fourth("TRUNCATE");
+            case DdlStatement.Undrop s -> fourth("UNDROP TABLE");
+            case DdlStatement.Exchange s -> fourth("EXCHANGE TABLES");
+            case DdlStatement.Optimize s -> fourth("OPTIMIZE");
+            case DdlStatement.DeleteFrom s -> fourth("DELETE FROM");
+            case DdlStatement.CreateNamedCollection s -> fourth("CREATE NAMED COLLECTION");
+            case DdlStatement.AlterNamedCollection s -> fourth("ALTER NAMED COLLECTION");
+            case DdlStatement.DropNamedCollection s -> fourth("DROP NAMED COLLECTION");
         };
     }
 
     private static Stream<LaterFeature> database(EntityKind kind, String statement) {
-        return kind == EntityKind.DATABASE ? newest(statement) : newest(kind == EntityKind.DICTIONARY, "DICTIONARY");
+        return kind == EntityKind.DATABASE ? fourth(statement) : fourth(kind == EntityKind.DICTIONARY, "DICTIONARY");
     }
 
     private static Stream<LaterFeature> of(AlterAction action) {
@@ -121,7 +124,7 @@ final class LaterFeatures {
             return third(true, "ALTER TABLE … " + words(action));
         }
         boolean isKnown = action instanceof AlterAction.CommentColumn;
-        return isKnown ? Stream.empty() : newest("ALTER TABLE … " + words(action));
+        return isKnown ? Stream.empty() : fourth("ALTER TABLE … " + words(action));
     }
 
     private static boolean keepsRows(List<DdlStatement.TtlElement> rules) {
@@ -142,7 +145,7 @@ final class LaterFeatures {
 
     private static Stream<LaterFeature> source(Query query) {
         return Stream.concat(second(ViewSources.isInWith(query), "a materialized view that reads from a WITH element"),
-                newest(ViewErrorMode.of(query).isPresent(), "the error mode of a materialized view"));
+                fourth(ViewErrorMode.of(query).isPresent(), "the error mode of a materialized view"));
     }
 
     /** {@code DropColumn}: {@code DROP COLUMN}. */
@@ -152,10 +155,10 @@ final class LaterFeatures {
 
     private static Stream<LaterFeature> table(TableElements definition, Storage storage) {
         return Stream.of(
-                newest(!definition.indexes().isEmpty(), "INDEX"),
-                newest(!definition.constraints().isEmpty(), "CONSTRAINT"),
-                newest(storage.sampleBy() != null, "SAMPLE BY"),
-                third(!storage.ttl().isEmpty(), "TTL"), newest(keepsRows(storage.ttl()), "TTL with TO or RECOMPRESS"),
+                fourth(!definition.indexes().isEmpty(), "INDEX"),
+                fourth(!definition.constraints().isEmpty(), "CONSTRAINT"),
+                fourth(storage.sampleBy() != null, "SAMPLE BY"),
+                third(!storage.ttl().isEmpty(), "TTL"), fourth(keepsRows(storage.ttl()), "TTL with TO or RECOMPRESS"),
                 engine(storage),
                 second(storage.orderBy() != null && storage.orderBy().hasDescending(), "DESC in a sorting key"),
                 columns(definition.columns().stream()))
@@ -169,7 +172,8 @@ final class LaterFeatures {
         }
         boolean isThird = THIRD_ENGINES.matcher(engine.name()).matches();
         if (!isThird && !ENGINES.contains(engine.name())) {
-            return newest("ENGINE = " + engine.name());
+            String name = "ENGINE = " + engine.name();
+            return FOURTH_ENGINES.contains(engine.name()) ? fourth(name) : newest(name);
         }
         return Stream.concat(third(isThird, "ENGINE = " + engine.name()), settings(engine, storage));
     }

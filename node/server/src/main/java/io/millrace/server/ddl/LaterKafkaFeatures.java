@@ -1,17 +1,19 @@
 package io.millrace.server.ddl;
 
+import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.values.text.FormatSettings;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What Kafka tables have at format level 3. Everything else needs the newest level, so these lists never change. */
+/** What Kafka tables have at format levels 3 and 4. Everything else needs the newest level, so these lists never change. */
 final class LaterKafkaFeatures {
     private static final Set<String> SETTINGS = Set.of("""
             kafka_autodetect_client_rack kafka_aws_region kafka_broker_list kafka_client_id kafka_commit_every_batch
@@ -53,6 +55,8 @@ final class LaterKafkaFeatures {
             output_format_pretty_single_large_number_tip_threshold output_format_tsv_crlf_end_of_line
             output_format_values_escape_quote_with_quote output_format_write_statistics session_timezone"""
             .split("\\s+"));
+    private static final Set<String> FOURTH = Set.copyOf(ReleaseLists.lines("level-4-kafka.txt"));
+
     private static final String OFF = "(?i)0|false";
     /** Patterns for the settings of which level 3 has only some values. */
     private static final Map<String, String> VALUES = Map.of(
@@ -75,7 +79,7 @@ final class LaterKafkaFeatures {
 
     static Stream<LaterFeature> in(List<Expression> arguments, List<Setting> settings) {
         if (!arguments.isEmpty() && arguments.getFirst() instanceof Expression.Identifier) {
-            return LaterFeature.newest("a named collection in a Kafka table");
+            return LaterFeature.fourth("a named collection in a Kafka table");
         }
         Map<String, Expression> given = new TreeMap<>();
         POSITIONS.forEach((position, name) -> {
@@ -95,9 +99,16 @@ final class LaterKafkaFeatures {
         String pattern = VALUES.get(name);
         if (pattern != null) {
             String text = value instanceof Expression.Identifier word ? word.joined() : Settings.text(value);
-            return LaterFeature.newest(!text.matches(pattern), name + " = '" + text + "'");
+            int level = name.equals("kafka_format") ? levelOf("format " + text) : FormatLevel.FOURTH;
+            return text.matches(pattern) ? Stream.empty() : LaterFeature.since(level, name + " = '" + text + "'");
         }
         boolean hasEffect = name.startsWith("kafka_") ? KafkaTableSettings.isKnown(name) : FormatSettings.isKnown(name);
-        return LaterFeature.newest(hasEffect && !SETTINGS.contains(name), "the setting " + name + " of a Kafka table");
+        return hasEffect && !SETTINGS.contains(name)
+                ? LaterFeature.since(levelOf("setting " + name), "the setting " + name + " of a Kafka table")
+                : Stream.empty();
+    }
+
+    private static int levelOf(String line) {
+        return FOURTH.contains(line.toLowerCase(Locale.ROOT)) ? FormatLevel.FOURTH : FormatLevel.CURRENT;
     }
 }

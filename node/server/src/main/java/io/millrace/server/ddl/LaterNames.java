@@ -157,6 +157,8 @@ final class LaterNames {
         } else if (tree instanceof ColumnDefinition column) {
             // Not its codecs: they look like calls, but are no functions.
             collect(Arrays.asList(column.type(), column.defaultExpression(), column.ttl()), nodes);
+        } else if (tree instanceof DdlStatement.IndexDefinition index) {
+            collect(index.expression(), nodes); // nor is its type
         } else if (tree instanceof TypeName type && STATE_TYPES.contains(type.name().toUpperCase(Locale.ROOT))) {
             nodes.add(type);
             List<TypeName> inner = type.arguments()
@@ -165,7 +167,7 @@ final class LaterNames {
                     .toList();
             inner.stream().limit(1).forEach(function -> nodes.add(Expression.FunctionCall.of(function.name())));
             inner.stream().skip(1).forEach(argument -> collect(argument, nodes));
-        } else if (tree instanceof Record node) {
+        } else if (tree instanceof Record node && !(node instanceof DdlStatement.TtlDestination)) {
             nodes.add(node);
             for (RecordComponent component : node.getClass().getRecordComponents()) {
                 try {

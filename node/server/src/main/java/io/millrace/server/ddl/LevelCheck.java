@@ -46,7 +46,7 @@ final class LevelCheck {
                 && after.kind() != TableKind.MERGE_TREE && after.kind() != TableKind.NULL) {
             boolean isNew = after.kind().isView() ? !after.columns().equals(before.columns())
                     : after.nextColumnId() != before.nextColumnId();
-            return LaterFeature.newest(isNew, "Changing the columns of a " + after.engineName() + " table");
+            return LaterFeature.fourth(isNew, "Changing the columns of a " + after.engineName() + " table");
         }
         return Stream.empty();
     }

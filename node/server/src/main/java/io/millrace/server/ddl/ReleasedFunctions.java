@@ -1,14 +1,9 @@
 package io.millrace.server.ddl;
 
 import io.millrace.coordination.codec.FormatLevel;
-import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Stream;
 
 /** The functions and table functions that each released format level added. The lists describe past releases: never add to them. */
@@ -20,6 +15,7 @@ final class ReleasedFunctions {
         // Levels 1 and 2 share a list.
         add(FormatLevel.FIRST, "level-2-functions.txt", "OrNull", "OrDefault", "If", "Distinct", "Array");
         add(FormatLevel.THIRD, "level-3-functions.txt", "ForEach", "Map", "Resample", "Merge", "SimpleState", "State");
+        add(FormatLevel.FOURTH, "level-4-functions.txt");
     }
 
     private ReleasedFunctions() {}
@@ -45,10 +41,6 @@ final class ReleasedFunctions {
 
     private static void add(int level, String resource, String... combinators) {
         Stream.of(combinators).forEach(suffix -> COMBINATORS.put(suffix, level));
-        try (InputStream in = Objects.requireNonNull(ReleasedFunctions.class.getResourceAsStream(resource), resource)) {
-            new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().forEach(line -> LINES.put(line, level));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        ReleaseLists.lines(resource).forEach(line -> LINES.put(line, level));
     }
 }

@@ -154,7 +154,27 @@ final class LevelCheckTest {
     @Test
     void afterTheUpgradeItIsLoggedWithTheLevelThatItNeeds() {
         register("n1", FormatLevel.CURRENT);
-        assertThat(require("TRUNCATE TABLE t")).isEqualTo(FormatLevel.CURRENT);
+        assertThat(require("CREATE VIEW v AS SELECT notInventedYet(1)")).isEqualTo(FormatLevel.CURRENT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TRUNCATE TABLE t", "CREATE TABLE t (a UInt8) ENGINE = Log", "ALTER TABLE t DROP COLUMN a",
+        "CREATE VIEW v AS SELECT dictGetString('d', 'a', 1)",
+        "CREATE TABLE t (a UInt8, INDEX i a TYPE bloom_filter(0.1), INDEX j a TYPE set(5)) ENGINE = MergeTree ORDER BY a",
+        "CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(TABLE t)) LIFETIME(0) LAYOUT(FLAT)",
+        "ALTER TABLE t MODIFY TTL d RECOMPRESS CODEC(ZSTD(3))",
+        "CREATE TABLE t (a UInt8) ENGINE = Kafka('b', 't', 'g', AvroConfluent) SETTINGS format_avro_schema_registry_url = 'http://r'"})
+    void whatLevelFourKnowsGoesOnDuringAnUpgrade(String statement) {
+        register("n1", FormatLevel.FOURTH);
+        assertThat(require(statement)).isEqualTo(FormatLevel.FOURTH);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CREATE TABLE t (a JSON) ENGINE = Log",
+        "CREATE TABLE t (a UInt8) ENGINE = Kafka('b', 't', 'g', ORC)"})
+    void whatLevelFourLacksWaitsForItsUpgrade(String statement) {
+        register("n1", FormatLevel.FOURTH);
+        assertThatThrownBy(() -> require(statement)).hasMessageContaining("format level 4");
     }
 
     @ParameterizedTest
