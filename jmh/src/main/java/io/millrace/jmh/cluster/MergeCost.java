@@ -29,6 +29,8 @@ public final class MergeCost {
     private static final Workload WORKLOAD = Workload.GITHUB;
     private static final String TOPIC = "events";
     private static final Duration DEADLINE = Duration.ofMinutes(15);
+    /** Under load, merges begin at 50 parts. With the default blocks that is near the end of the topic. */
+    private static final int BLOCK_ROWS = 65_536;
     private static final double TARGET = 0.8;
     /** If merges are under way for less of the ingestion, the rate says nothing about them. */
     private static final double LEAST_OVERLAP = 0.5;
@@ -111,7 +113,7 @@ public final class MergeCost {
                 WORKLOAD.createTarget("$target")
                         + (hasMerges ? "" : " SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0"),
                 Workload.createQueue("$queue", WORKLOAD.columns(), cluster.bootstrap(), TOPIC, table, "JSONEachRow",
-                        List.of("kafka_flush_interval_ms = 1000")),
+                        List.of("kafka_flush_interval_ms = 1000", "kafka_max_block_size = " + BLOCK_ROWS)),
                 rowCount, DEADLINE);
         reading.prepare(sql);
         long rowsBefore = mergedRows();
