@@ -123,7 +123,7 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
         return new Catalog(databases, ddlIndex, level, dropped, collections);
     }
 
-    Catalog withDropped(List<DroppedTable> tables) {
+    public Catalog withDropped(List<DroppedTable> tables) {
         return new Catalog(databases, ddlIndex, formatLevel, tables, collections);
     }
 

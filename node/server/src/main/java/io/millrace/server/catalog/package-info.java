@@ -17,7 +17,7 @@
  *
  * <h2>After a crash</h2> Before 2 nothing has happened. After 2 the statement happens, on every node, whoever crashes. Between
  * 3 and 4: at start the effects of the whole catalog are carried out anew (tables are opened, consumers
- * started). A final drop is not repeated, so that table's parts stay on this node's disk.
+ * started). Tables that are dropped for good are noted before 3, so their deletion is repeated too.
  *
  * <p>Step 5 does not wait for a node that is stopped or has no session. When it returns, it holds its Kafka blocks until it has applied
  * the log to its end; otherwise their rows would miss new views.

@@ -1,6 +1,8 @@
 package io.millrace.server.ddl;
 
 import io.millrace.server.catalog.Catalog;
+import io.millrace.server.catalog.TableEntry;
+import java.util.List;
 import java.util.Optional;
 
 /** Where a node keeps its catalog. */
@@ -9,4 +11,10 @@ public interface CatalogStore {
 
     /** Durable when it returns. */
     void save(Catalog catalog);
+
+    /** The tables of the last {@link #saveUnfinishedDrops}. */
+    List<TableEntry> loadUnfinishedDrops();
+
+    /** Durable when it returns. */
+    void saveUnfinishedDrops(List<TableEntry> tables);
 }

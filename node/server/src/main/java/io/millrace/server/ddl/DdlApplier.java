@@ -49,6 +49,7 @@ public final class DdlApplier implements Runnable {
     private final DdlProgress progress;
     private final CatalogHolder holder;
     private final CatalogStore store;
+    private final UnfinishedDrops drops;
     private final TableHost host;
     private final FaultHandler faults;
     private final Failpoints failpoints;
@@ -60,6 +61,7 @@ public final class DdlApplier implements Runnable {
     /** That count, as it was before the last read that found the end of the log. */
     private volatile long absencesMadeUp = -1;
     private volatile boolean stopping;
+    private boolean hasRepeatedDrops;
     /** The index that the cluster was told last; none until the end of the log was reached once. */
     private OptionalLong told = OptionalLong.empty();
     /** What was logged last, so that a lasting failure is told once. */
@@ -75,6 +77,7 @@ public final class DdlApplier implements Runnable {
         this.progress = progress;
         this.holder = holder;
         this.store = store;
+        this.drops = new UnfinishedDrops(store);
         this.host = host;
         this.faults = faults;
         this.failpoints = failpoints;
@@ -162,6 +165,10 @@ public final class DdlApplier implements Runnable {
 
     /** Applies what the log has. @return how many statements */
     public int step() {
+        if (!hasRepeatedDrops) {
+            hasRepeatedDrops = true;
+            repeatDrops();
+        }
         publish();
         long absencesBefore = absences.get();
         List<IndexedStatement> statements = log.read(holder.catalog().ddlIndex(), BATCH);
@@ -177,6 +184,18 @@ public final class DdlApplier implements Runnable {
         }
         tellProgress(statements.isEmpty());
         return statements.size();
+    }
+
+    private void repeatDrops() {
+        CatalogStep remainder = drops.remainder(holder.catalog());
+        if (!remainder.effects().isEmpty()) {
+            try {
+                host.follow(remainder);
+                drops.finish(remainder);
+            } catch (UserException e) {
+                LOG.warn("The data of dropped tables stays until the next start: {}", e.describe());
+            }
+        }
     }
 
     /** What all nodes have told may be deleted from the log. */
@@ -202,12 +221,14 @@ public final class DdlApplier implements Runnable {
             holder.replace(moved);
             return new DdlResult(e.code().number(), String.valueOf(e.getMessage()));
         }
+        drops.begin(step);
         failpoints.reach(DdlFailpoints.BEFORE_STORE);
         store.save(step.next());
         failpoints.reach(DdlFailpoints.AFTER_STORE);
         holder.replace(step.next());
         try {
             host.follow(step);
+            drops.finish(step);
             failpoints.reach(DdlFailpoints.AFTER_EFFECTS);
             return DdlResult.OK;
         } catch (UserException e) {

@@ -2,13 +2,18 @@ package io.millrace.server.main;
 
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.CatalogCodec;
+import io.millrace.server.catalog.DroppedTable;
+import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.ddl.CatalogStore;
 import io.millrace.storage.store.MetaSpace;
+import java.util.List;
 import java.util.Optional;
 
 /** The catalog in the node's store. */
 final class StoredCatalog implements CatalogStore {
     private static final String KEY = "catalog";
+    /** Holds a catalog that has only dropped tables. */
+    private static final String DROPS_KEY = "unfinished-drops";
 
     private final MetaSpace space;
 
@@ -24,5 +29,18 @@ final class StoredCatalog implements CatalogStore {
     @Override
     public void save(Catalog catalog) {
         space.put(KEY, CatalogCodec.encode(catalog));
+    }
+
+    @Override
+    public List<TableEntry> loadUnfinishedDrops() {
+        byte[] stored = space.get(DROPS_KEY);
+        return stored == null ? List.of()
+                : CatalogCodec.decode(stored).dropped().stream().map(DroppedTable::table).toList();
+    }
+
+    @Override
+    public void saveUnfinishedDrops(List<TableEntry> tables) {
+        space.put(DROPS_KEY, CatalogCodec
+                .encode(Catalog.EMPTY.withDropped(tables.stream().map(table -> new DroppedTable(table, 0)).toList())));
     }
 }

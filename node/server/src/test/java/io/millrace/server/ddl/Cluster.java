@@ -25,6 +25,7 @@ import io.millrace.server.catalog.CatalogCodec;
 import io.millrace.server.catalog.CatalogStep;
 import io.millrace.server.catalog.CatalogStep.Effect;
 import io.millrace.server.catalog.Catalogs;
+import io.millrace.server.catalog.TableEntry;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.TypeName;
@@ -94,6 +95,7 @@ final class Cluster implements Ticker {
     static final class Disk implements CatalogStore {
         final String installation = UUID.randomUUID().toString();
         private byte @Nullable [] stored;
+        private List<TableEntry> unfinishedDrops = List.of();
         boolean isFull;
 
         void wipe() {
@@ -111,6 +113,16 @@ final class Cluster implements Ticker {
                 throw new RetriableException("no space left");
             }
             stored = CatalogCodec.encode(catalog);
+        }
+
+        @Override
+        public List<TableEntry> loadUnfinishedDrops() {
+            return unfinishedDrops;
+        }
+
+        @Override
+        public void saveUnfinishedDrops(List<TableEntry> tables) {
+            unfinishedDrops = tables;
         }
     }
 

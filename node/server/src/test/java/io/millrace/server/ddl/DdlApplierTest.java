@@ -9,7 +9,9 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.memory.MultiFault;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.SessionState;
+import io.millrace.server.catalog.CatalogStep;
 import io.millrace.server.catalog.Catalogs;
+import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.ddl.Cluster.Node;
 import io.millrace.values.error.ErrorCode;
 import java.time.Duration;
@@ -97,6 +99,31 @@ final class DdlApplierTest {
         assertThat(again.catalog().tables()).hasSize(1);
         assertThat(again.applier.step()).isZero();
         assertThat(result(index, b)).isNull();
+    }
+
+    @Test
+    void aDropThatACrashInterruptedIsRepeatedOnce() {
+        log(a, TABLE);
+        TableEntry table = Catalogs.table(b.caughtUp().catalog(), "t");
+        log(a, "DROP TABLE default.t");
+        b.tables.nextFailure = new IllegalStateException("crash");
+        assertThatThrownBy(b.applier::step).hasMessage("crash");
+
+        Node again = cluster.restarted(b, "b-2").caughtUp();
+        assertThat(again.tables.effects).containsExactly(new CatalogStep.Effect.Dropped(table));
+        assertThat(cluster.restarted(again, "b-3").caughtUp().tables.effects).isEmpty();
+    }
+
+    @Test
+    void aDropThatWasNotStoredDeletesNothing() {
+        log(a, TABLE);
+        b.caughtUp().disk.isFull = true;
+        log(a, "DROP TABLE default.t");
+        b.applier.round();
+
+        Node again = cluster.restarted(b, "b-2");
+        again.applier.round();
+        assertThat(again.tables.effects).isEmpty();
     }
 
     @Test
