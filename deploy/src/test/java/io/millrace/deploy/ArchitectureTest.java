@@ -72,7 +72,7 @@ final class ArchitectureTest {
                     "aggregate expression table", "plan", "operator", "analysis", "execution"),
             new MavenModule("node/server", "coordination values storage formats ingest sql",
                     "collection", "config meter query catalog terminal", "letter",
-                    "access ddl schema system", "table", "statement initial watch failpoint", "http rpc", "cli admin",
+                    "access ddl schema system", "table", "statement initial watch failpoint", "wire", "http rpc", "cli admin",
                     "main"),
             new MavenModule("deploy", "coordination values storage formats ingest sql server", "cli events",
                     "broker zookeeper",

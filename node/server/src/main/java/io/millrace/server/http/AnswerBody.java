@@ -1,5 +1,6 @@
 package io.millrace.server.http;
 
+import io.millrace.server.wire.ResponseChannel;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.netty.buffer.Unpooled;

@@ -1,6 +1,7 @@
 package io.millrace.server.http;
 
 import io.millrace.server.query.QueryProgress;
+import io.millrace.server.wire.ErrorReport;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.DefaultLastHttpContent;

@@ -1,6 +1,7 @@
 package io.millrace.server.http;
 
 import com.github.luben.zstd.ZstdInputStream;
+import io.millrace.server.wire.NativeFrames;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.IOException;

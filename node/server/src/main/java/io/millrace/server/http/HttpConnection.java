@@ -2,6 +2,8 @@ package io.millrace.server.http;
 
 import io.millrace.server.http.ClientPace.Awaited;
 import io.millrace.server.http.RequestTarget.Route;
+import io.millrace.server.wire.RequestBody;
+import io.millrace.server.wire.ResponseChannel;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.netty.buffer.Unpooled;

@@ -1,5 +1,7 @@
 package io.millrace.server.http;
 
+import io.millrace.server.wire.RequestBody;
+import io.millrace.server.wire.ResponseChannel;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;

@@ -4,6 +4,8 @@ import io.millrace.server.config.ConfigException;
 import io.millrace.server.http.RequestTarget.Route;
 import io.millrace.server.meter.MeterList;
 import io.millrace.server.query.QueryService;
+import io.millrace.server.wire.ClientGoneException;
+import io.millrace.server.wire.ErrorReport;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.netty.bootstrap.ServerBootstrap;

@@ -1,5 +1,6 @@
 package io.millrace.server.http;
 
+import io.millrace.server.wire.UnpackedBlocks;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +56,7 @@ final class Lz4Frames extends UnpackedBlocks {
 
     /** A block, or the head of a frame; false at the end of the last frame. */
     @Override
-    boolean next() throws IOException {
+    protected boolean next() throws IOException {
         if (!isInFrame) {
             return frame();
         }

@@ -3,11 +3,9 @@
  *
  * <p><b>Terms.</b> An <i>exchange</i> is one request and its answer. A <i>worker</i> is the thread that runs a statement; an
  * <i>event loop</i> moves bytes for many connections and never waits. A <i>session</i> is what {@code session_id} names. A
- * <i>frame</i> is ClickHouse's own compressed block.
+ * <i>frame</i> is ClickHouse's own compressed block; see {@link io.millrace.server.wire}.
  *
- * <p><b>Layout.</b> A frame, little-endian: CityHash128 (release 1.0.2) of all that follows, 16 bytes, low half first; method,
- * 1 byte: {@code 0x82} LZ4 block, {@code 0x90} ZSTD, {@code 0x02} none; compressed size with these 9 bytes, 4 bytes; plain
- * size, 4 bytes; payload. A late failure, inside the body: <pre>
+ * <p><b>Layout.</b> A late failure, inside the body: <pre>
  * \r\n__exception__\r\nTAG\r\nCode: N. DB::Exception: ...\nLENGTH TAG\r\n__exception__\r\n
  * </pre> TAG is the header X-ClickHouse-Exception-Tag, LENGTH counts the message with its newline.
  *

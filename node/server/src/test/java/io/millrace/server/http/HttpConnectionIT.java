@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.server.config.ConfigException;
 import io.millrace.server.http.RawClient.Answer;
+import io.millrace.server.wire.NativeFrames;
+import io.millrace.server.wire.RequestBody;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.ByteArrayInputStream;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.server.http.RawClient.Answer;
 import io.millrace.server.query.QueryRequest;
+import io.millrace.server.wire.NativeFrames;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.ByteArrayInputStream;

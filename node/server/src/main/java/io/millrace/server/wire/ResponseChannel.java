@@ -1,4 +1,4 @@
-package io.millrace.server.http;
+package io.millrace.server.wire;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
@@ -13,14 +13,14 @@ import java.util.concurrent.locks.ReentrantLock;
  * From a worker to the socket, with back-pressure: {@link #send} waits while the socket's buffer is full. One worker sends;
  * the event loop wakes it.
  */
-final class ResponseChannel {
+public final class ResponseChannel {
     private final Channel channel;
     private final Duration sendTimeout;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private volatile boolean lost;
 
-    ResponseChannel(Channel channel, Duration sendTimeout) {
+    public ResponseChannel(Channel channel, Duration sendTimeout) {
         this.channel = channel;
         this.sendTimeout = sendTimeout;
     }
@@ -30,7 +30,7 @@ final class ResponseChannel {
      *
      * @throws ClientGoneException when the connection is gone, or took nothing for the time-out and was closed
      */
-    void send(Object message) {
+    public void send(Object message) {
         try {
             awaitWritable();
         } catch (ClientGoneException e) {
@@ -41,24 +41,24 @@ final class ResponseChannel {
     }
 
     /** The client's; the loopback address where a channel has none, as within one process. */
-    InetAddress clientAddress() {
+    public InetAddress clientAddress() {
         return channel.remoteAddress() instanceof InetSocketAddress socket && socket.getAddress() != null
                 ? socket.getAddress()
                 : InetAddress.getLoopbackAddress();
     }
 
-    boolean isLost() {
+    public boolean isLost() {
         return lost || !channel.isActive();
     }
 
     /** The connection is closed. Event loop. */
-    void lose() {
+    public void lose() {
         lost = true;
         wake();
     }
 
     /** Writability may have changed. Event loop. */
-    void wake() {
+    public void wake() {
         lock.lock();
         try {
             changed.signalAll();

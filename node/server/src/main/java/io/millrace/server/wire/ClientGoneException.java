@@ -1,10 +1,10 @@
-package io.millrace.server.http;
+package io.millrace.server.wire;
 
 /** Nobody is there to take the answer: the connection is closed, or was not read for too long. */
-final class ClientGoneException extends RuntimeException {
+public final class ClientGoneException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    ClientGoneException(String message) {
+    public ClientGoneException(String message) {
         super(message);
     }
 }

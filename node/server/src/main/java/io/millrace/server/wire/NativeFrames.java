@@ -1,4 +1,4 @@
-package io.millrace.server.http;
+package io.millrace.server.wire;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * ClickHouse's own compressed frames, which {@code compress=1} and {@code decompress=1} ask for. The layout is in the package
  * description. Each stream is owned by one thread.
  */
-final class NativeFrames {
+public final class NativeFrames {
     private static final int CHECKSUM_BYTES = 16;
     private static final int HEADER_BYTES = 9;
     private static final byte NONE = 0x02;
@@ -33,12 +33,12 @@ final class NativeFrames {
     private NativeFrames() {}
 
     /** Frames to plain bytes. Broken frames are a {@link UserException}, 40 or 271. */
-    static InputStream reader(InputStream frames) {
+    public static InputStream reader(InputStream frames) {
         return new Reader(frames);
     }
 
     /** Plain bytes to LZ4 frames of at most 1 MiB each. Nothing written is no frame. Closing passes on the rest. */
-    static OutputStream writer(OutputStream frames) {
+    public static OutputStream writer(OutputStream frames) {
         return new Writer(frames);
     }
 
@@ -50,7 +50,7 @@ final class NativeFrames {
         }
 
         @Override
-        boolean next() throws IOException {
+        protected boolean next() throws IOException {
             byte[] head = new byte[CHECKSUM_BYTES + HEADER_BYTES];
             int got = in.readNBytes(head, 0, head.length);
             if (got == 0) {

@@ -1,4 +1,4 @@
-package io.millrace.server.http;
+package io.millrace.server.wire;
 
 import io.millrace.server.query.EffectiveSettings;
 import io.millrace.sql.settings.SettingType;
@@ -7,13 +7,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The rows of an answer that the settings {@code offset} and {@code limit} leave. Used by one thread. */
-final class RowWindow {
+public final class RowWindow {
     private final Supplier<@Nullable Block> rows;
     private long toSkip;
     private long toSend;
 
     /** @param rows the answer, block by block; asked no more once there is enough */
-    RowWindow(EffectiveSettings settings, Supplier<@Nullable Block> rows) {
+    public RowWindow(EffectiveSettings settings, Supplier<@Nullable Block> rows) {
         this.rows = rows;
         this.toSkip = settings.text("offset").map(SettingType.Whole::toLong).orElse(0L);
         long limit = settings.text("limit").map(SettingType.Whole::toLong).orElse(0L);
@@ -21,8 +21,7 @@ final class RowWindow {
     }
 
     /** Null at the end. */
-    @Nullable
-    Block next() {
+    public @Nullable Block next() {
         while (toSend > 0) {
             Block block = rows.get();
             if (block == null) {

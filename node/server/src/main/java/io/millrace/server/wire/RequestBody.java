@@ -1,4 +1,4 @@
-package io.millrace.server.http;
+package io.millrace.server.wire;
 
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A body that cannot be had whole never looks like one that ends early: reading it throws.
  */
-final class RequestBody extends InputStream {
-    static final int HIGH_BYTES = 1 << 20;
+public final class RequestBody extends InputStream {
+    public static final int HIGH_BYTES = 1 << 20;
     private static final int LOW_BYTES = HIGH_BYTES / 2;
 
     private final Runnable onFirstRead;
@@ -40,14 +40,14 @@ final class RequestBody extends InputStream {
      * @param onRoom runs on the worker, without a lock, when the event loop may read again
      * @param waitLimit backstop; the event loop's own time-out is shorter
      */
-    RequestBody(Runnable onFirstRead, Runnable onRoom, Duration waitLimit) {
+    public RequestBody(Runnable onFirstRead, Runnable onRoom, Duration waitLimit) {
         this.onFirstRead = onFirstRead;
         this.onRoom = onRoom;
         this.waitLimitNs = waitLimit.toNanos();
     }
 
     /** Takes ownership. Event loop. @return whether there is room for more */
-    boolean offer(ByteBuf chunk) {
+    public boolean offer(ByteBuf chunk) {
         lock.lock();
         try {
             if (discarding || failure != null || !chunk.isReadable()) {
@@ -65,7 +65,7 @@ final class RequestBody extends InputStream {
     }
 
     /** The last chunk was offered. Event loop. */
-    void complete() {
+    public void complete() {
         lock.lock();
         try {
             complete = true;
@@ -75,7 +75,7 @@ final class RequestBody extends InputStream {
         }
     }
 
-    boolean isComplete() {
+    public boolean isComplete() {
         lock.lock();
         try {
             return complete;
@@ -85,7 +85,7 @@ final class RequestBody extends InputStream {
     }
 
     /** The rest will not come; readers get {@code why}, even before chunks that are still queued. */
-    void fail(UserException why) {
+    public void fail(UserException why) {
         lock.lock();
         try {
             if (!complete && failure == null) {
@@ -98,7 +98,7 @@ final class RequestBody extends InputStream {
     }
 
     /** Nobody reads any more: releases what is queued and all that still comes. Reading afterwards throws. */
-    void discard() {
+    public void discard() {
         boolean roomNow;
         lock.lock();
         try {

@@ -1,22 +1,22 @@
-package io.millrace.server.http;
+package io.millrace.server.wire;
 
 import java.io.IOException;
 import java.io.InputStream;
 
 /** Bytes that are unpacked block by block. Owned by one thread. */
-abstract class UnpackedBlocks extends InputStream {
-    final InputStream in;
-    byte[] plain = {};
+public abstract class UnpackedBlocks extends InputStream {
+    protected final InputStream in;
+    protected byte[] plain = {};
     /** What is left of the block: {@code plain[position, end)}. */
-    int position;
-    int end;
+    protected int position;
+    protected int end;
 
-    UnpackedBlocks(InputStream in) {
+    protected UnpackedBlocks(InputStream in) {
         this.in = in;
     }
 
     /** Unpacks what comes next, which may be nothing. @return false at the end */
-    abstract boolean next() throws IOException;
+    protected abstract boolean next() throws IOException;
 
     @Override
     public final int read() throws IOException {

@@ -1,4 +1,4 @@
-package io.millrace.server.http;
+package io.millrace.server.wire;
 
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
@@ -11,9 +11,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 
 /** A failure as the client sees it: {@code Code: N. DB::Exception: … (NAME) (version …)}, one line and a newline. */
-record ErrorReport(int code, String text) {
+public record ErrorReport(int code, String text) {
 
-    static ErrorReport of(Throwable failure, boolean withStackTrace) {
+    public static ErrorReport of(Throwable failure, boolean withStackTrace) {
         UserException user = asUserException(failure);
         StringBuilder text = new StringBuilder(user.describe()).append(" (")
                 .append(ServerVersion.describe())
@@ -27,7 +27,7 @@ record ErrorReport(int code, String text) {
     }
 
     /** Whether the failure is the user's or the system's state, rather than a bug. */
-    static boolean isExpected(Throwable failure) {
+    public static boolean isExpected(Throwable failure) {
         return failure instanceof UserException || failure instanceof StackOverflowError
                 || failure instanceof RetriableException || failure instanceof UnknownOutcomeException;
     }

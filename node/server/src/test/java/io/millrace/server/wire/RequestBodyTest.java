@@ -1,4 +1,4 @@
-package io.millrace.server.http;
+package io.millrace.server.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
