@@ -4,34 +4,24 @@ import io.millrace.server.config.ConfigException;
 import io.millrace.server.http.RequestTarget.Route;
 import io.millrace.server.meter.MeterList;
 import io.millrace.server.query.QueryService;
+import io.millrace.server.wire.Admission;
 import io.millrace.server.wire.ClientGoneException;
 import io.millrace.server.wire.ErrorReport;
+import io.millrace.server.wire.ListenPort;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
-import java.net.BindException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,11 +33,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,14 +61,12 @@ public final class HttpServer {
     private final SessionRegistry sessions = new SessionRegistry(System::nanoTime);
     private final EventLoopGroup loops;
     private final ThreadPoolExecutor workers;
-    /** A permit for each statement that may run; back before the end of the answer, since whoever has seen that may ask again. */
-    private final Semaphore statements;
+    private final Admission admission;
     /** Meters ask the disk, and every table. Holds one request of a connection at most. */
     private final ThreadPoolExecutor meterReader;
     private final ScheduledExecutorService upkeep;
     private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
     private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-    private final AtomicInteger open = new AtomicInteger();
     private final Optional<HttpsPort> https;
     /** By the words of {@link #ports}. Complete once the server has started. */
     private final Map<String, Channel> listeners = new LinkedHashMap<>();
@@ -99,7 +85,7 @@ public final class HttpServer {
         // Platform threads: a statement waits in native code, which would hold a virtual thread's carrier.
         this.workers = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 60, TimeUnit.SECONDS,
                 new SynchronousQueue<>(), new DefaultThreadFactory("http-query"));
-        this.statements = new Semaphore(options.limits().maxStatements());
+        this.admission = new Admission(options.limits());
         this.meterReader = new ThreadPoolExecutor(1, 1, 60, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
                 new DefaultThreadFactory("http-meters", true));
         this.meterReader.allowCoreThreadTimeOut(true);
@@ -137,68 +123,21 @@ public final class HttpServer {
     }
 
     private void bind(String scheme, int port, Optional<HttpsPort> secure) {
-        ServerBootstrap bootstrap = new ServerBootstrap().group(loops)
-                .channel(NioServerSocketChannel.class)
-                .option(ChannelOption.SO_BACKLOG, 1024)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childOption(ChannelOption.SO_KEEPALIVE, true)
-                .childOption(ChannelOption.AUTO_READ, false)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, new WriteBufferWaterMark(1 << 17, 1 << 19))
-                .childHandler(new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel channel) {
-                        ClientPace pace = new ClientPace(options.limits(), System::nanoTime);
-                        secure.ifPresent(tls -> channel.pipeline().addLast(tls.newHandler()));
-                        channel.pipeline()
-                                .addLast(pace)
-                                .addLast(new HttpRequestDecoder(new HttpDecoderConfig()
-                                        .setMaxInitialLineLength(options.limits().maxLineBytes())
-                                        .setMaxHeaderSize(options.limits().maxHeaderBytes())
-                                        .setMaxChunkSize(CHUNK_BYTES)))
-                                .addLast(new HeadOnlyResponse.Encoder())
-                                .addLast(requests.newHandler())
-                                .addLast(new HttpConnection(HttpServer.this, pace));
-                    }
-                });
-        ChannelFuture bound = bootstrap.bind(address(port)).awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw cannotBind(scheme + "_port", port, bound.cause());
-        }
-        listeners.put(scheme, bound.channel());
+        Channel listener = new ListenPort(scheme + "_port", options.listenHost(), port).bind(loops, channel -> {
+            ClientPace pace = new ClientPace(options.limits(), System::nanoTime);
+            secure.ifPresent(tls -> channel.pipeline().addLast(tls.newHandler()));
+            channel.pipeline()
+                    .addLast(pace)
+                    .addLast(new HttpRequestDecoder(new HttpDecoderConfig()
+                            .setMaxInitialLineLength(options.limits().maxLineBytes())
+                            .setMaxHeaderSize(options.limits().maxHeaderBytes())
+                            .setMaxChunkSize(CHUNK_BYTES)))
+                    .addLast(new HeadOnlyResponse.Encoder())
+                    .addLast(requests.newHandler())
+                    .addLast(new HttpConnection(HttpServer.this, pace));
+        });
+        listeners.put(scheme, listener);
         LOG.info("HTTP interface at {}://{}:{}", scheme, options.listenHost(), ports().get(scheme));
-    }
-
-    private InetSocketAddress address(int port) {
-        try {
-            return new InetSocketAddress(InetAddress.getByName(options.listenHost()), port);
-        } catch (UnknownHostException e) {
-            throw new ConfigException("listen_host is '" + options.listenHost()
-                    + "', which does not resolve. Set it to an address of this host, 127.0.0.1 or 0.0.0.0", e);
-        }
-    }
-
-    private ConfigException cannotBind(String key, int port, Throwable cause) {
-        String where = "Port " + port + " of " + options.listenHost();
-        if (!(cause instanceof BindException)) {
-            return new ConfigException(
-                    where + " cannot be opened: " + cause + ". It is set by " + key + " and listen_host",
-                    cause);
-        }
-        InetAddress address = address(port).getAddress();
-        try {
-            if (!address.isAnyLocalAddress() && NetworkInterface.getByInetAddress(address) == null) {
-                return new ConfigException("listen_host is '" + options.listenHost()
-                        + "', but no network interface of this host has that address. Set it"
-                        + " to an address of this host, 127.0.0.1 or 0.0.0.0", cause);
-            }
-        } catch (SocketException e) {
-            cause.addSuppressed(e);
-        }
-        return new ConfigException(where + " is taken by another process"
-                + (port < 1024 ? " or, as it is below 1024, needs privileges" : "")
-                + ". Set " + key + " in the configuration to a free port (0 takes any), or stop the other process",
-                cause);
     }
 
     /** The ports that are bound, also when 0 was asked for: {@code http}, {@code https}, or both. */
@@ -264,6 +203,11 @@ public final class HttpServer {
         }
     }
 
+    /** The counts that other SQL ports share. */
+    public Admission admission() {
+        return admission;
+    }
+
     HttpServerOptions options() {
         return options;
     }
@@ -276,23 +220,24 @@ public final class HttpServer {
     boolean admit(HttpConnection connection, Channel channel) {
         connections.add(connection);
         channels.add(channel);
-        return open.incrementAndGet() <= options.limits().maxConnections();
+        return admission.addConnection();
     }
 
     void forget(HttpConnection connection) {
         if (connections.remove(connection)) {
-            open.decrementAndGet();
+            admission.removeConnection();
         }
     }
 
     /** Event loop: a worker takes over. @return the answer if none does, else empty */
     List<HttpObject> run(HttpExchange exchange, HttpConnection connection) {
-        if (!statements.tryAcquire()) {
-            return refusal(exchange, new UserException(ErrorCode.TOO_MANY_SIMULTANEOUS_QUERIES,
-                    "Too many simultaneous queries. Maximum: " + options.limits().maxStatements()));
+        try {
+            admission.beginStatement();
+        } catch (UserException e) {
+            return refusal(exchange, e);
         }
         StatementExchange statement = new StatementExchange(exchange, options, queries, encodings, sessions,
-                statements::release);
+                admission::endStatement);
         try {
             workers.execute(() -> {
                 Duration delay = Duration.ZERO;
@@ -310,7 +255,7 @@ public final class HttpServer {
             });
             return List.of();
         } catch (RejectedExecutionException e) {
-            statements.release();
+            admission.endStatement();
             return refusal(exchange, new UserException(ErrorCode.ABORTED, "The server is stopping", e));
         }
     }

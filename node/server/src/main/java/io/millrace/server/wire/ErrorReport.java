@@ -32,7 +32,8 @@ public record ErrorReport(int code, String text) {
                 || failure instanceof RetriableException || failure instanceof UnknownOutcomeException;
     }
 
-    private static UserException asUserException(Throwable failure) {
+    /** The code and the message that a client gets. */
+    public static UserException asUserException(Throwable failure) {
         return switch (failure) {
             case UserException user -> user;
             case StackOverflowError deep -> new UserException(ErrorCode.TOO_DEEP_RECURSION,

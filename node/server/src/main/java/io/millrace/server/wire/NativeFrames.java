@@ -2,9 +2,11 @@ package io.millrace.server.wire;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.hash.CityHash;
+import io.millrace.values.text.ByteSink;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -17,8 +19,8 @@ import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * ClickHouse's own compressed frames, which {@code compress=1} and {@code decompress=1} ask for. The layout is in the package
- * description. Each stream is owned by one thread.
+ * ClickHouse's own compressed frames: for the native protocol, and for {@code compress=1} and {@code decompress=1} over HTTP.
+ * The layout is in the package description. Each stream is owned by one thread.
  */
 public final class NativeFrames {
     private static final int CHECKSUM_BYTES = 16;
@@ -40,6 +42,48 @@ public final class NativeFrames {
     /** Plain bytes to LZ4 frames of at most 1 MiB each. Nothing written is no frame. Closing passes on the rest. */
     public static OutputStream writer(OutputStream frames) {
         return new Writer(frames);
+    }
+
+    /**
+     * Appends the first {@code length} bytes as frames of at most 1 MiB each.
+     *
+     * @param zstdLevel counts only for ZSTD
+     */
+    public static void pack(byte[] plain, int length, Packing packing, int zstdLevel, ByteSink out) {
+        LZ4Compressor lz4 = LZ4Factory.fastestInstance().fastCompressor();
+        for (int from = 0; from < length; from += WRITE_BYTES) {
+            int count = Math.min(WRITE_BYTES, length - from);
+            int room = packing == Packing.ZSTD ? (int) Zstd.compressBound(count) : lz4.maxCompressedLength(count);
+            byte[] frame = out.reserve(CHECKSUM_BYTES + HEADER_BYTES + room);
+            int header = out.length() + CHECKSUM_BYTES;
+            int payload = header + HEADER_BYTES;
+            int packed = HEADER_BYTES + switch (packing) {
+                case LZ4 -> lz4.compress(plain, from, count, frame, payload, room);
+                case ZSTD -> (int) Zstd.compressByteArray(frame, payload, room, plain, from, count, zstdLevel);
+                case NONE -> {
+                    System.arraycopy(plain, from, frame, payload, count);
+                    yield count;
+                }
+            };
+            ByteBuffer fields = ByteBuffer.wrap(frame).order(ByteOrder.LITTLE_ENDIAN);
+            fields.put(header, packing.code).putInt(header + 1, packed).putInt(header + 5, count);
+            long[] hash = CityHash.hash128(frame, header, packed);
+            fields.putLong(out.length(), hash[0]).putLong(out.length() + 8, hash[1]);
+            out.advance(CHECKSUM_BYTES + packed);
+        }
+    }
+
+    /** How a frame's payload is compressed. */
+    public enum Packing {
+        NONE(NativeFrames.NONE),
+        LZ4(NativeFrames.LZ4),
+        ZSTD(NativeFrames.ZSTD);
+
+        private final byte code;
+
+        Packing(byte code) {
+            this.code = code;
+        }
     }
 
     private static final class Reader extends UnpackedBlocks {
@@ -71,7 +115,7 @@ public final class NativeFrames {
                                 + " frames");
             }
             if (frame.length < packedBytes) {
-                frame = new byte[packedBytes];
+                frame = new byte[Allowance.arrayLength(packedBytes, 1)];
             }
             System.arraycopy(head, CHECKSUM_BYTES, frame, 0, HEADER_BYTES);
             int payload = packedBytes - HEADER_BYTES;
@@ -96,7 +140,7 @@ public final class NativeFrames {
 
         private void unpack(int payload, int plainBytes) {
             if (plain.length < plainBytes) {
-                plain = new byte[plainBytes];
+                plain = new byte[Allowance.arrayLength(plainBytes, 1)];
             }
             switch (frame[0]) {
                 case NONE -> {
@@ -148,10 +192,8 @@ public final class NativeFrames {
 
     private static final class Writer extends OutputStream {
         private final OutputStream out;
-        private final LZ4Compressor compressor = LZ4Factory.fastestInstance().fastCompressor();
         private final byte[] plain = new byte[WRITE_BYTES];
-        private final byte[] frame = new byte[CHECKSUM_BYTES + HEADER_BYTES
-                + compressor.maxCompressedLength(WRITE_BYTES)];
+        private final ByteSink frame = new ByteSink(0);
         private int length;
 
         Writer(OutputStream out) {
@@ -186,13 +228,9 @@ public final class NativeFrames {
             if (length == 0) {
                 return;
             }
-            int start = CHECKSUM_BYTES + HEADER_BYTES;
-            int packed = HEADER_BYTES + compressor.compress(plain, 0, length, frame, start, frame.length - start);
-            ByteBuffer header = ByteBuffer.wrap(frame).order(ByteOrder.LITTLE_ENDIAN);
-            header.put(CHECKSUM_BYTES, LZ4).putInt(CHECKSUM_BYTES + 1, packed).putInt(CHECKSUM_BYTES + 5, length);
-            long[] hash = CityHash.hash128(frame, CHECKSUM_BYTES, packed);
-            header.putLong(0, hash[0]).putLong(8, hash[1]);
-            out.write(frame, 0, CHECKSUM_BYTES + packed);
+            frame.clear();
+            pack(plain, length, Packing.LZ4, 0, frame);
+            out.write(frame.array(), 0, frame.length());
             length = 0;
         }
 

@@ -24,7 +24,7 @@ public final class RequestBody extends InputStream {
 
     private final Runnable onFirstRead;
     private final Runnable onRoom;
-    private final long waitLimitNs;
+    private volatile long waitLimitNs;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final Deque<ByteBuf> chunks = new ArrayDeque<>();
@@ -59,6 +59,21 @@ public final class RequestBody extends InputStream {
             full = queuedBytes >= HIGH_BYTES;
             changed.signal();
             return !full;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** How long later reads wait for a byte. */
+    public void limitWait(Duration waitLimit) {
+        waitLimitNs = waitLimit.toNanos();
+    }
+
+    /** Whether a read would get bytes without waiting. */
+    public boolean hasQueued() {
+        lock.lock();
+        try {
+            return queuedBytes > 0;
         } finally {
             lock.unlock();
         }

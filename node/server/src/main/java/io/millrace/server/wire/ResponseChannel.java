@@ -15,7 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class ResponseChannel {
     private final Channel channel;
-    private final Duration sendTimeout;
+    private volatile Duration sendTimeout;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private volatile boolean lost;
@@ -45,6 +45,16 @@ public final class ResponseChannel {
         return channel.remoteAddress() instanceof InetSocketAddress socket && socket.getAddress() != null
                 ? socket.getAddress()
                 : InetAddress.getLoopbackAddress();
+    }
+
+    /** How long later sends wait for room. */
+    public void limitWait(Duration timeout) {
+        sendTimeout = timeout;
+    }
+
+    /** Whether {@link #send} would go on without waiting. */
+    public boolean hasRoom() {
+        return channel.isWritable();
     }
 
     public boolean isLost() {
