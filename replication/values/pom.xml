@@ -13,6 +13,13 @@
   <artifactId>millrace-values</artifactId>
   <name>Millrace: values</name>
 
+  <dependencies>
+    <dependency>
+      <groupId>com.google.re2j</groupId>
+      <artifactId>re2j</artifactId>
+    </dependency>
+  </dependencies>
+
   <build>
     <plugins>
       <!-- The test jar is made early: the modules above must resolve it even in a build that stops at "compile". -->

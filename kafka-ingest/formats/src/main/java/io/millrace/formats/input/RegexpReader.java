@@ -2,13 +2,13 @@ package io.millrace.formats.input;
 
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
-import com.google.re2j.PatternSyntaxException;
 import io.millrace.formats.layout.EscapingRule;
 import io.millrace.formats.layout.RuleScanner;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.LinearPatterns;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ValueReader;
 import io.millrace.values.type.Schema;
@@ -16,12 +16,6 @@ import java.util.Arrays;
 
 /** Regexp: each line is a row, each group a column. RE2 needs linear time, so no message can stall a consumer. */
 final class RegexpReader extends RowReader {
-    /** RE2/J has no limits of its own: it compiles by recursion, and copies what is repeated. */
-    private static final int MAX_LENGTH = 2000;
-    private static final int MAX_GROUP_REPEATS = 1000;
-    private static final int MAX_SIZE = 1_000_000;
-    private static final Pattern REPEAT = Pattern.compile("(\\))?\\{(?:\\d+,)?(\\d+),?\\}");
-
     private final FieldReaders fields;
     private final Matcher matcher;
     private final EscapingRule rule;
@@ -42,25 +36,7 @@ final class RegexpReader extends RowReader {
         if (text.isEmpty()) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "The format Regexp needs the setting format_regexp");
         }
-        double groupRepeats = 1;
-        double size = text.length();
-        for (Matcher repeat = REPEAT.matcher(text); repeat.find();) {
-            double count = Math.max(1, Double.parseDouble(repeat.group(2)));
-            if (repeat.group(1) == null) {
-                size += count;
-            } else {
-                groupRepeats *= count;
-            }
-        }
-        if (text.length() > MAX_LENGTH || groupRepeats > MAX_GROUP_REPEATS || size * groupRepeats > MAX_SIZE) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "format_regexp is too large: it may have " + MAX_LENGTH
-                    + " characters and repeat groups " + MAX_GROUP_REPEATS + " times");
-        }
-        try {
-            return Pattern.compile(text);
-        } catch (PatternSyntaxException e) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Invalid format_regexp: " + e.getMessage(), e);
-        }
+        return LinearPatterns.compile(text, "format_regexp", ErrorCode.BAD_ARGUMENTS);
     }
 
     @Override
