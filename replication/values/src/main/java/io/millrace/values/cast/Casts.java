@@ -8,6 +8,7 @@ import io.millrace.values.column.FixedBytesColumn;
 import io.millrace.values.column.NullableColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.type.CastContext;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
@@ -18,6 +19,9 @@ import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.dynamic.DynamicCasts;
+import io.millrace.values.type.dynamic.DynamicType;
+import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.string.FixedStringType;
@@ -75,6 +79,12 @@ public final class Casts {
     }
 
     private static Conversion wrapped(DataType from, DataType to, Context context) {
+        if (to instanceof DynamicType) {
+            return toDynamic(from, to, context);
+        }
+        if (from instanceof DynamicType) {
+            return DynamicCasts.fromDynamic(to, context);
+        }
         if (to instanceof LowCardinalityType lc) {
             if (from instanceof LowCardinalityType fromLc) {
                 // The dictionary is converted, not the rows.
@@ -102,6 +112,15 @@ public final class Casts {
             };
         }
         return plain(from, to, context);
+    }
+
+    private static Conversion toDynamic(DataType from, DataType to, Context context) {
+        if (TypeTraits.plain(from) != StringType.STRING || !"1".equals(
+                context.formatSettings().get(FormatSetting.CAST_STRING_TO_DYNAMIC_USE_INFERENCE.settingName()))) {
+            return DynamicCasts.toDynamic(from);
+        }
+        Conversion infer = TextCasts.fromText(to, context.serverZone(), context.formatSettings());
+        return column -> skippingNulls(ColumnShapes.flat(column), infer, to);
     }
 
     private static Conversion plain(DataType from, DataType to, Context context) {
@@ -133,6 +152,11 @@ public final class Casts {
                 }
                 return out.build();
             };
+        }
+        if (to.inner() instanceof JsonType) {
+            // Unlike for other types, a text that cannot be read is an error.
+            Conversion inner = of(TypeTraits.plain(from), to.inner(), context);
+            return column -> skippingNulls(column, inner, to);
         }
         if (from instanceof NullableType fromNullable) {
             // CAST(Nullable(String) AS Nullable(T)): what cannot be read becomes NULL, and NULLs are not looked at.
@@ -166,7 +190,7 @@ public final class Casts {
     }
 
     /** For conversions that may reject the meaningless values at NULLs: those rows are not converted. */
-    private static Column skippingNulls(Column column, Conversion conversion, NullableType to) {
+    private static Column skippingNulls(Column column, Conversion conversion, DataType to) {
         int[] rows = new int[column.rowCount()];
         int n = 0;
         for (int i = 0; i < rows.length; i++) {
@@ -175,7 +199,7 @@ public final class Casts {
             }
         }
         Column values = Columns.full(conversion.apply(ColumnShapes.withoutNulls(column).gather(rows, n)));
-        Column masked = ColumnShapes.withMask(values, null);
+        Column masked = to.isNullable() ? ColumnShapes.withMask(values, null) : values;
         ColumnBuilder out = to.newBuilder(column.rowCount());
         int next = 0;
         for (int i = 0; i < column.rowCount(); i++) {

@@ -42,6 +42,11 @@ public abstract class ValueWriter {
         text(c, row, out);
     }
 
+    /** Whether {@link #prettyJson} writes an object on several lines, though the type has no inner types. */
+    public boolean writesObjects() {
+        return false;
+    }
+
     /** As RowBinary. */
     public abstract void binary(Column c, int row, ByteSink out);
 }

@@ -2,6 +2,7 @@ package io.millrace.values.type;
 
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +93,15 @@ public final class DataTypeParser {
         }
         at = start;
         return null;
+    }
+
+    /** Names joined by dots; each may be in quotes. */
+    public String path() {
+        StringJoiner path = new StringJoiner(".");
+        do {
+            path.add(peek('`') || peek('"') ? quotedBy(text.charAt(at)) : word());
+        } while (skip('.'));
+        return path.toString();
     }
 
     private String word() {

@@ -15,7 +15,7 @@ final class ArrayWriter extends ValueWriter {
     /** {@code nested}: elements are arrays too. */
     ArrayWriter(ValueWriter element, boolean nested) {
         this.element = element;
-        this.nested = nested;
+        this.nested = nested || element.writesObjects();
     }
 
     @Override

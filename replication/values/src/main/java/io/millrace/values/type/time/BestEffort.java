@@ -30,6 +30,7 @@ public final class BestEffort {
     private int hour;
     private int minute;
     private int second;
+    private boolean hasWholeDate;
     private boolean hasTime;
     private boolean hasOffset;
     private int offsetSeconds;
@@ -60,6 +61,19 @@ public final class BestEffort {
         } catch (ParseFailure e) {
             return false; // no time: what the caller asks
         }
+    }
+
+    /** Whether the text named year, month and day. */
+    public boolean hasWholeDate() {
+        return hasWholeDate;
+    }
+
+    public boolean hasTime() {
+        return hasTime;
+    }
+
+    public boolean hasFraction() {
+        return fractionDigits > 0;
     }
 
     public long epochSecond() {
@@ -106,6 +120,7 @@ public final class BestEffort {
         hour = 0;
         minute = 0;
         second = 0;
+        hasWholeDate = false;
         hasTime = false;
         hasOffset = false;
         offsetSeconds = 0;
@@ -408,6 +423,7 @@ public final class BestEffort {
     }
 
     private void finish() {
+        hasWholeDate = year != 0 && month != 0 && day != 0;
         if (year == 0 && month == 0 && day == 0 && !hasTime) {
             throw bad("neither Date nor Time was parsed successfully");
         }

@@ -105,11 +105,12 @@ public record TupleType(List<DataType> elements, List<String> names) implements 
     }
 
     private String label(int index) {
-        if (!hasNames()) {
-            return "";
-        }
-        String name = names.get(index);
-        return (BARE_NAME.matcher(name).matches() ? name : TextEscapes.quote(name, '`')) + " ";
+        return hasNames() ? quoteIfNeeded(names.get(index)) + " " : "";
+    }
+
+    /** A name as it stands in the text of a type. */
+    public static String quoteIfNeeded(String name) {
+        return BARE_NAME.matcher(name).matches() ? name : TextEscapes.quote(name, '`');
     }
 
     @Override

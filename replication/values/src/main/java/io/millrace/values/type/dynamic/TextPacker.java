@@ -1,0 +1,200 @@
+package io.millrace.values.type.dynamic;
+
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.JsonKind;
+import io.millrace.values.text.JsonScan;
+import io.millrace.values.text.ReadContext;
+
+/** Packs text: flattens objects to paths, and infers the types of dynamic values. Owned by one thread. */
+final class TextPacker {
+    /** Each path repeats the keys above it. Without a limit, a long key with many children would fill the heap. */
+    private static final int PATH_BYTES_PER_TEXT_BYTE = 32;
+    private static final int FREE_PATH_BYTES = 16 << 10;
+
+    final JsonTape tape;
+    private final ByteSink out;
+    private final TypeGuess guesses;
+    private final DeclaredPacker declared;
+    private final EntrySorter sorter;
+    private final boolean skipsInvalid;
+    /** The current path, behind those of the objects whose arrays hold the current object. */
+    private final ByteSink path = new ByteSink(64);
+    private long pathBytesLeft;
+
+    TextPacker(FormatSettings settings, ByteSink out) {
+        // Not the decoder's context: the text itself may lie in its scratch space.
+        ReadContext context = new ReadContext(settings);
+        this.out = out;
+        this.tape = new JsonTape(context);
+        this.guesses = new TypeGuess(tape, context);
+        this.sorter = new EntrySorter(settings);
+        this.skipsInvalid = settings.isOn(FormatSetting.TYPE_JSON_SKIP_INVALID_TYPED_PATHS);
+        this.declared = new DeclaredPacker(tape, settings, out, this::schemaless);
+    }
+
+    /** Returns the position after the object. */
+    int packObject(JsonType type, byte[] b, int p, int end) {
+        int next = parse(b, p, end, false);
+        if (tape.kind(0) == JsonKind.OBJECT) {
+            object(type, 0);
+        } else if (tape.kind(0) != JsonKind.NULL) {
+            throw tape.refuse(0, "is not an object");
+        }
+        return next;
+    }
+
+    void packWholeObject(JsonType type, byte[] b, int from, int end) {
+        int next = JsonScan.skipSpace(b, packObject(type, b, JsonScan.skipSpace(b, from, end), end), end);
+        if (next < end) {
+            throw tape.expected("the end", next);
+        }
+    }
+
+    /** The value of a Dynamic column. Returns the position after it. */
+    int packDynamic(byte[] b, int p, int end, boolean asSql) {
+        int next = parse(b, p, end, asSql);
+        dynamic(0, JsonType.JSON, 0);
+        return next;
+    }
+
+    /** A Dynamic value, with the type that it would have at a path. */
+    void packExtracted(byte[] b, int from, int end) {
+        parse(b, from, end, false);
+        schemaless(DynamicType.DYNAMIC, 0);
+    }
+
+    /** The characters of a string as a Dynamic value: a date, a time or a String. */
+    void packString(byte[] b, int from, int end) {
+        tape.show(b, from, end - from);
+        TypeGuess.Bottom bottom = TypeGuess.Bottom.of(guesses.time.read(b, from, end));
+        Packing.putSized(bottom.code, 0, bottom.code.length, out);
+        bottom(0, bottom, JsonType.JSON);
+    }
+
+    private int parse(byte[] b, int p, int end, boolean asSql) {
+        int next = tape.parse(b, p, end, asSql);
+        path.clear();
+        pathBytesLeft = FREE_PATH_BYTES + (long) (next - p) * PATH_BYTES_PER_TEXT_BYTE;
+        return next;
+    }
+
+    private void schemaless(SchemalessType type, int node) {
+        switch (type) {
+            case JsonType json -> object(json, node);
+            case DynamicType _ -> dynamic(node, JsonType.JSON.inArrays(), TypeGuess.NULL);
+        }
+    }
+
+    private void object(JsonType type, int node) {
+        int start = out.length();
+        members(type, node, path.length());
+        sorter.finish(type, out, start, tape.end(0));
+    }
+
+    private void members(JsonType type, int node, int pathFrom) {
+        int parentEnd = path.length();
+        for (int key = node + 1; key < tape.next(node); key = tape.next(key + 1)) {
+            tape.load(key);
+            path.put(tape.text, tape.textFrom, tape.textEnd - tape.textFrom);
+            pathBytesLeft -= path.length() - pathFrom;
+            if (pathBytesLeft < 0) {
+                throw tape.refuse(0, "has paths that are together more than " + PATH_BYTES_PER_TEXT_BYTE
+                        + " times as long as its text");
+            }
+            member(type, key + 1, pathFrom);
+            path.truncate(parentEnd);
+        }
+    }
+
+    private void member(JsonType type, int node, int pathFrom) {
+        TypedPath typed = type.findTyped(path.array(), pathFrom, path.length());
+        if (typed == null && type.skipped.covers(path.array(), pathFrom, path.length())) {
+            return;
+        }
+        if (typed == null && tape.kind(node) == JsonKind.OBJECT) {
+            path.put('.');
+            members(type, node, pathFrom);
+            return;
+        }
+        Packing.putSized(path.array(), pathFrom, path.length(), out);
+        int start = Packing.beginSized(out);
+        if (typed == null) {
+            dynamic(node, type.inArrays(), TypeGuess.NULL);
+        } else if (!declared.tryPack(typed.type(), node)) {
+            if (!skipsInvalid) {
+                throw tape.refuse(node,
+                        "does not fit the type " + typed.type().text() + " of the path " + typed.name());
+            }
+            out.truncate(start);
+        }
+        Packing.endSized(out, start);
+    }
+
+    /** @param assumed {@link TypeGuess#NULL} makes the plain elements of arrays Nullable even if none is null; else 0 */
+    private void dynamic(int node, JsonType objects, int assumed) {
+        int guess = guesses.of(node);
+        if (guess == TypeGuess.NULL) {
+            return;
+        }
+        int depth = guess / TypeGuess.ARRAY;
+        TypeGuess.Bottom bottom = TypeGuess.Bottom.of(guess);
+        boolean isObject = bottom == TypeGuess.Bottom.JSON;
+        boolean isNullable = depth > 0 && bottom != TypeGuess.Bottom.DYNAMIC
+                && ((isObject ? guess : guess | assumed) & TypeGuess.NULL) != 0;
+        int start = Packing.beginSized(out);
+        for (int i = 0; i < depth; i++) {
+            out.put(TypeCodes.ARRAY);
+        }
+        if (isNullable) {
+            out.put(TypeCodes.NULLABLE);
+        }
+        if (isObject) {
+            TypeCodes.write(objects, out);
+        } else {
+            out.put(bottom.code);
+        }
+        Packing.endSized(out, start);
+        if (depth == 0) {
+            bottom(node, bottom, objects);
+        } else {
+            array(node, depth, bottom, isNullable, objects);
+        }
+    }
+
+    /** A null in place of an array has no children, so it becomes an empty one. */
+    private void array(int node, int depth, TypeGuess.Bottom bottom, boolean isNullable, JsonType objects) {
+        out.putVarint(tape.childCount(node));
+        for (int child = node + 1; child < tape.next(node); child = tape.next(child)) {
+            if (depth > 1) {
+                array(child, depth - 1, bottom, isNullable, objects);
+            } else if (bottom != TypeGuess.Bottom.DYNAMIC && guesses.of(child) == TypeGuess.NULL) {
+                out.put(1);
+            } else {
+                if (isNullable) {
+                    out.put(0);
+                }
+                bottom(child, bottom, objects);
+            }
+        }
+    }
+
+    /** A plain value must be the last one that was guessed. */
+    private void bottom(int node, TypeGuess.Bottom bottom, JsonType objects) {
+        switch (bottom) {
+            case BOOLEAN -> out.putLittleEndian(guesses.integer, 1);
+            case INT64, UINT64 -> out.putLittleEndian(guesses.integer, 8);
+            case FLOAT64 -> declared.packFloat(node);
+            case DAY -> out.putLittleEndian(guesses.time.day(), 2);
+            case SECOND -> out.putLittleEndian(guesses.time.seconds(), 4);
+            case NANOSECOND -> out.putLittleEndian(guesses.time.nanos(), 8);
+            case TEXT -> Packing.putSized(tape.text, tape.textFrom, tape.textEnd, out);
+            case JSON, DYNAMIC -> {
+                int start = Packing.beginSized(out);
+                schemaless(bottom == TypeGuess.Bottom.JSON ? objects : DynamicType.DYNAMIC, node);
+                Packing.endSized(out, start);
+            }
+        }
+    }
+}
