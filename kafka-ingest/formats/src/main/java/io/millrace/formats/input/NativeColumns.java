@@ -16,6 +16,7 @@ import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.SchemalessType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,14 +30,18 @@ final class NativeColumns {
     private static final long SHARED_DICTIONARIES = 1;
     private static final int HAS_ADDITIONAL_KEYS = 0x200;
     private static final int HAS_GLOBAL_DICTIONARY = 0x100;
+    /** Dynamic and JSON name further types in their prefixes, so the text of a type does not bound the depth. */
+    private static final int MAX_DEPTH = 600;
 
     private final ReadContext context;
+    private final NativeSchemalessInput schemaless;
     private final byte[] bytes;
     private final int end;
     private int at;
 
     NativeColumns(ReadContext context, byte[] bytes, int from, int endExclusive) {
         this.context = context;
+        this.schemaless = new NativeSchemalessInput(this, context);
         this.bytes = bytes;
         this.at = from;
         this.end = endExclusive;
@@ -58,7 +63,7 @@ final class NativeColumns {
     }
 
     Column readColumn(DataType type, int rows) {
-        prefixes(type);
+        prefixes(type, 0);
         return values(type, rows);
     }
 
@@ -70,14 +75,22 @@ final class NativeColumns {
     }
 
     /** The versions of all dictionaries of a column stand before its first value. */
-    private void prefixes(DataType type) {
+    private void prefixes(DataType type, int depth) {
+        if (depth > MAX_DEPTH) {
+            throw incorrect("A column is nested more than " + MAX_DEPTH + " levels deep");
+        }
         if (type.shape() instanceof Shape.OfDictionary && unsigned(8) != SHARED_DICTIONARIES) {
             throw incorrect("Unknown version of LowCardinality");
         }
-        type.innerTypes().forEach(this::prefixes);
+        for (DataType inner : type instanceof SchemalessType found ? schemaless.readPrefix(found) : type.innerTypes()) {
+            prefixes(inner, depth + 1);
+        }
     }
 
-    private Column values(DataType type, int rows) {
+    Column values(DataType type, int rows) {
+        if (type instanceof SchemalessType) {
+            return schemaless.readValues(rows);
+        }
         Shape shape = type.shape();
         require(rows, Math.max(1, shape.widthBytes()));
         List<DataType> inner = type.innerTypes();
@@ -156,7 +169,7 @@ final class NativeColumns {
         return (int) size;
     }
 
-    private long unsigned(int widthBytes) {
+    long unsigned(int widthBytes) {
         return ValueReader.littleEndian(bytes, skip(widthBytes), end, widthBytes) & -1L >>> 64 - 8 * widthBytes;
     }
 
@@ -167,7 +180,7 @@ final class NativeColumns {
         return at - count;
     }
 
-    private void require(int count, int bytesEach) {
+    void require(int count, int bytesEach) {
         long size = (long) count * bytesEach;
         if (size > end - at) {
             throw ValueReader.allData(at, end, (int) Math.min(size, Integer.MAX_VALUE));

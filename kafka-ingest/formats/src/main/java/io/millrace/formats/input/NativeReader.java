@@ -11,6 +11,7 @@ import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.state.StateType;
 import java.util.regex.Pattern;
 
@@ -93,7 +94,7 @@ final class NativeReader extends RowReader {
             throw new ParseFailure(ErrorCode.TYPE_MISMATCH, "Column " + name + " has type " + wanted.text()
                     + " in the table, and " + type.text() + " in the Native data", in.position());
         }
-        if (type.innerTypes().isEmpty() && !(type instanceof StateType)) {
+        if (type.innerTypes().isEmpty() && !(type instanceof StateType || type instanceof SchemalessType)) {
             in.readLeaves(fields.get(position), rows);
             return;
         }

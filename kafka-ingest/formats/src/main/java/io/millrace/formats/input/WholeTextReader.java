@@ -9,9 +9,11 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.string.StringType;
 
-/** Formats that take text as it is into one String column: JSONAsString, LineAsString, RawBLOB. */
+/** Formats that take text as it is into one column: JSONAsString, JSONAsObject, LineAsString, RawBLOB. */
 final class WholeTextReader extends RowReader {
     enum Unit {
         JSON_OBJECT, LINE, MESSAGE
@@ -19,12 +21,27 @@ final class WholeTextReader extends RowReader {
 
     private final FieldReaders fields;
     private final Unit unit;
+    private final boolean parsesObjects;
     private boolean inBrackets;
 
     WholeTextReader(Schema schema, FormatSettings settings, Unit unit) {
+        this(new FieldReaders(schema, settings), unit, false);
         check(schema, unit);
-        this.fields = new FieldReaders(schema, settings);
+    }
+
+    private WholeTextReader(FieldReaders fields, Unit unit, boolean parsesObjects) {
+        this.fields = fields;
         this.unit = unit;
+        this.parsesObjects = parsesObjects;
+    }
+
+    static WholeTextReader objects(Schema schema, FormatSettings settings) {
+        if (schema.size() != 1 || !(TypeTraits.plain(schema.field(0).type()) instanceof JsonType)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "The format JSONAsObject needs a single column of type JSON, but the types are "
+                            + schema.fields().stream().map(field -> field.type().text()).toList());
+        }
+        return new WholeTextReader(new FieldReaders(schema, settings), Unit.JSON_OBJECT, true);
     }
 
     private static void check(Schema schema, Unit unit) {
@@ -101,6 +118,9 @@ final class WholeTextReader extends RowReader {
         }
         if (b[q] != '{') {
             throw new ParseFailure(ErrorCode.INCORRECT_DATA, "JSON object must begin with '{'", q);
+        }
+        if (parsesObjects) {
+            return fields.get(0).json(b, q, end);
         }
         int close;
         try {

@@ -17,6 +17,7 @@ import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.nothing.NothingType;
 import java.util.List;
 
@@ -42,6 +43,7 @@ public final class NativeEncoder implements BlockEncoder {
     private final Schema schema;
     private final FormatSettings settings;
     private final int clientRevision;
+    private final ByteSink prefixes = new ByteSink(64);
 
     /** {@code clientRevision}: the client's protocol version, 0 when it gave none. */
     public NativeEncoder(Schema schema, FormatSettings settings, int clientRevision) {
@@ -79,20 +81,31 @@ public final class NativeEncoder implements BlockEncoder {
             if (clientRevision >= REVISION_WITH_CUSTOM_SERIALIZATION) {
                 out.put(0);
             }
-            prefixes(sent.valueType(), out);
             Column c = block.column(i);
-            values(sent.valueType(), c instanceof ConstColumn k ? k.copyFull() : c, out);
+            column(sent.valueType(), c instanceof ConstColumn k ? k.copyFull() : c, out);
         }
     }
 
-    private static void prefixes(DataType type, ByteSink out) {
-        if (type.shape() instanceof Shape.OfDictionary) {
-            out.putLittleEndian(DICTIONARY_VERSION, 8);
+    /** The prefixes of Dynamic and JSON depend on the values, so all prefixes are collected meanwhile and put in front. */
+    private void column(DataType type, Column c, ByteSink out) {
+        int start = out.length();
+        prefixes.clear();
+        values(type, c, out);
+        int size = prefixes.length();
+        if (size > 0) {
+            byte[] bytes = out.reserve(size);
+            System.arraycopy(bytes, start, bytes, start + size, out.length() - start);
+            System.arraycopy(prefixes.array(), 0, bytes, start, size);
+            out.advance(size);
         }
-        type.innerTypes().forEach(inner -> prefixes(inner, out));
     }
 
     private void values(DataType type, Column c, ByteSink out) {
+        if (type instanceof SchemalessType schemaless) {
+            new NativeSchemalessOutput(settings, clientRevision, prefixes, out, (t, part) -> values(t, part, out))
+                    .write(schemaless, c);
+            return;
+        }
         if (c instanceof DictionaryColumn d && !(type.shape() instanceof Shape.OfDictionary)) {
             values(type, d.copyFlat(), out);
             return;
@@ -129,6 +142,7 @@ public final class NativeEncoder implements BlockEncoder {
 
     /** The entries are NULL if the type has it, the default, and then the values in use, in order of appearance. */
     private void dictionary(DataType type, Column c, ByteSink out) {
+        prefixes.putLittleEndian(DICTIONARY_VERSION, 8);
         int rowCount = c.rowCount();
         if (rowCount == 0) {
             return;

@@ -1,0 +1,64 @@
+package io.millrace.formats.layout;
+
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.dynamic.SchemalessType;
+import io.millrace.values.type.map.MapType;
+import io.millrace.values.type.string.StringType;
+import java.time.ZoneOffset;
+import java.util.regex.Pattern;
+
+/**
+ * Dynamic and JSON in Native. A {@code u64} is little-endian; a list is a varint count and the strings.
+ *
+ * <pre>
+ * Dynamic  prefix  u64 version, [varint limit, in the first version], list of types, u64 0, prefixes of the variants
+ *          values  a byte for each row (the variant, 255 for NULL), then the values of each variant
+ * JSON     prefix  u64 version, [varint limit, in the first version], list of dynamic paths, prefixes of all paths
+ *          values  typed paths, dynamic paths, then a Map(String, String) of the other paths
+ * </pre>
+ *
+ * <p>The variants are the types and {@code SharedVariant}, sorted by name. That one and the map hold the RowBinary of Dynamic values. The
+ * flattened version has neither them nor the {@code u64 0}; there a row names its type by its place in the list, and NULL by the next number.
+ * JSON may also be a version and a String column.
+ */
+public final class SchemalessLayout {
+    public static final int FIRST_JSON = 0;
+    public static final int JSON_AS_TEXT = 1;
+    public static final int FIRST_DYNAMIC = 1;
+    public static final int SECOND = 2;
+    public static final int FLATTENED = 3;
+    public static final int BYTE_FOR_EACH_ROW = 0;
+    public static final int NULL_VARIANT = 255;
+    public static final String SHARED_VARIANT = "SharedVariant";
+    public static final DataType SHARED_PATHS = new MapType(StringType.STRING, StringType.STRING);
+    /** For the RowBinary inside Native, which the settings of that format do not change. */
+    public static final FormatSettings BINARY = FormatSettings.defaults(ZoneOffset.UTC);
+
+    private static final Pattern WITH_FIXED_TYPES = Pattern
+            .compile("(?i)(Avro|Protobuf|MsgPack|BSON|Parquet|Arrow|ORC|CapnProto).*");
+
+    private SchemalessLayout() {}
+
+    /** Of the number that names the type of a row in the flattened version. */
+    public static int indexBytes(int typeCount) {
+        return typeCount <= 0xFF ? 1 : typeCount <= 0xFFFF ? 2 : 4;
+    }
+
+    /** @throws UserException ILLEGAL_COLUMN (44) if there is a Dynamic or JSON column, and the format has no layout for it */
+    public static void checkFormat(String format, Schema schema) {
+        if (!WITH_FIXED_TYPES.matcher(format).matches()) {
+            return;
+        }
+        for (Field field : schema.fields()) {
+            if (SchemalessType.isIn(field.type())) {
+                throw new UserException(ErrorCode.ILLEGAL_COLUMN, "The format " + format + " does not support the type "
+                        + field.type().text() + " of column " + field.name() + ". Use a String and cast it");
+            }
+        }
+    }
+}
