@@ -30,6 +30,12 @@ final class CallRewriter {
                     "addInterval", "subtractInterval" ->
                 added(call, intervals);
             case "tupleElement" -> tupleElement(a, tuples);
+            case "distinctJSONPaths" -> FunctionCall.of("arraySort",
+                    FunctionCall.of("groupUniqArrayArray", FunctionCall.of("JSONAllPaths", a)));
+            case "distinctJSONPathsAndTypes" ->
+                withSortedValues(FunctionCall.of("groupUniqArrayMap", FunctionCall.of("JSONAllPathsWithTypes", a)));
+            case "distinctDynamicTypes" -> FunctionCall.of("arraySort", FunctionCall.of("groupUniqArrayIf",
+                    FunctionCall.of("dynamicType", a), FunctionCall.of("isNotNull", a)));
             case "isDistinctFrom" -> FunctionCall.of("not", FunctionCall.of("isNotDistinctFrom", a));
             default -> {
                 if (COMPARISONS.contains(call.name()) && a.size() == 2 && a.get(0)
@@ -46,6 +52,12 @@ final class CallRewriter {
                 yield null;
             }
         };
+    }
+
+    private static Expression withSortedValues(Expression map) {
+        Expression entry = FunctionCall.of("tuple", Expression.Identifier.of("k"),
+                FunctionCall.of("arraySort", Expression.Identifier.of("v")));
+        return FunctionCall.of("mapApply", new Expression.Lambda(List.of("k", "v"), entry), map);
     }
 
     private static Expression caseWithExpression(List<Expression> a) {

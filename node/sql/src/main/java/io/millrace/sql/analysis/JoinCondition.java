@@ -3,9 +3,11 @@ package io.millrace.sql.analysis;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Parts;
 import io.millrace.values.cast.Supertype;
+import io.millrace.values.error.ErrorCode;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
@@ -74,6 +76,7 @@ final class JoinCondition {
         DataType type = left.type().equals(right.type()) ? left.type()
                 : Supertype.of(TypeTraits.withoutLowCardinality(left.type()),
                         TypeTraits.withoutLowCardinality(right.type()));
+        SchemalessType.refuseIn(type, "the keys of JOIN", ErrorCode.ILLEGAL_COLUMN);
         leftKeys.add(binder.scope().analyzer().cast(left, type));
         rightKeys.add(binder.scope().analyzer().cast(right, type));
         return type;

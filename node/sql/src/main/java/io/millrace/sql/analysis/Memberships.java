@@ -24,6 +24,7 @@ import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
@@ -61,6 +62,7 @@ final class Memberships {
         List<Bound> values = left instanceof Expression.TupleExpression t
                 ? binder.bindAll(binder.matchers().expand(t.elements()))
                 : members(binder.bind(call.arguments().get(0)));
+        values.forEach(value -> SchemalessType.refuseIn(value.type(), "IN", ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT));
         Query query = subquery(right);
         if (query != null) {
             Bound indexed = right instanceof Expression.Identifier table

@@ -12,6 +12,7 @@ import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.ShortColumn;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.RowComparator;
+import io.millrace.values.type.dynamic.DynamicType;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -92,7 +93,8 @@ public sealed interface Bound {
             this.type = declaredType.valueType();
             this.declaredType = declaredType;
             this.kernel = kernel;
-            this.mayThrow = function.has(Trait.MAY_THROW) || this.arguments.stream().anyMatch(Bound::mayThrow);
+            this.mayThrow = function.has(Trait.MAY_THROW)
+                    || this.arguments.stream().anyMatch(a -> a.mayThrow() || a.type() instanceof DynamicType);
             this.isVolatile = function.has(Trait.VOLATILE) && !function.name().equals("materialize")
                     || this.arguments.stream().anyMatch(Bound::isVolatile);
             this.hash = Objects.hash(function.name(), this.arguments);

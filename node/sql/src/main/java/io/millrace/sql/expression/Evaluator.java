@@ -19,6 +19,7 @@ import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.dynamic.DynamicType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
@@ -233,7 +234,7 @@ public final class Evaluator {
             int count = 0;
             int[] rest = new int[openCount];
             for (int i = 0; i < openCount; i++) {
-                if (columns[k].isNull(open[i])) {
+                if (DynamicType.isNull(arguments.get(k).type(), columns[k], open[i])) {
                     rest[count++] = open[i];
                 }
             }

@@ -28,9 +28,10 @@ public final class FunctionBinder {
 
     public static Resolved bind(FunctionDefinition function, List<Argument> arguments, FunctionContext context) {
         FunctionDefinition definition = context.functions().overloadFor(function, arguments);
-        Resolved resolved = definition.has(Trait.HANDLES_LOW_CARDINALITY)
-                ? withNulls(definition, arguments, context)
-                : withDictionaries(definition, arguments, context);
+        Resolved resolved = DynamicCall.isOne(definition, arguments) ? DynamicCall.bind(function, arguments, context)
+                : definition.has(Trait.HANDLES_LOW_CARDINALITY)
+                        ? withNulls(definition, arguments, context)
+                        : withDictionaries(definition, arguments, context);
         boolean foldable = !definition.has(Trait.VOLATILE);
         Kernel kernel = resolved.kernel();
         return new Resolved(resolved.type(), (columns, rowCount) -> {

@@ -6,6 +6,7 @@ import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.state.StateType;
 import io.millrace.values.type.string.StringType;
 import java.math.BigInteger;
@@ -25,6 +26,7 @@ final class IndexTypes {
                 ? call.arguments().stream().map(SqlText::format).toList()
                 : List.of();
         refuse(types, StateType::isIn, ErrorCode.BAD_ARGUMENTS, "Aggregate states cannot be indexed");
+        refuse(types, SchemalessType::isIn, ErrorCode.BAD_ARGUMENTS, "Dynamic and JSON values cannot be indexed");
         return switch (index.typeName()) {
             case "minmax" -> new MinMaxIndex(types);
             case "set" -> set(arguments, types);

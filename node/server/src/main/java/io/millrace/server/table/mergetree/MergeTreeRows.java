@@ -18,6 +18,7 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.state.StateType;
 import io.millrace.values.type.tuple.TupleType;
@@ -51,8 +52,8 @@ public final class MergeTreeRows {
         }
         types(partition.fields()).stream().filter(MergeTreeRows::hasTuple).forEach(PartitionIds::checkType);
         meaning.samplingKey().ifPresent(key -> checkSamplingKey(key, meaning.primaryKey(), sorting.fields()));
-        sorting.fields().forEach(MergeTreeRows::refuseStates);
-        partition.fields().forEach(MergeTreeRows::refuseStates);
+        sorting.fields().forEach(MergeTreeRows::requireOrder);
+        partition.fields().forEach(MergeTreeRows::requireOrder);
         this.rule = meaning.variant().rule(keyColumns());
     }
 
@@ -97,7 +98,8 @@ public final class MergeTreeRows {
         }
     }
 
-    private static void refuseStates(Field key) {
+    private static void requireOrder(Field key) {
+        SchemalessType.refuseIn(key.type(), "the key " + key.name(), ErrorCode.DATA_TYPE_CANNOT_BE_USED_IN_KEY);
         if (StateType.isIn(key.type())) {
             throw new UserException(ErrorCode.DATA_TYPE_CANNOT_BE_USED_IN_KEY, "Column " + key.name() + " of type "
                     + key.type().text() + " cannot be in a key: aggregate states have no order");

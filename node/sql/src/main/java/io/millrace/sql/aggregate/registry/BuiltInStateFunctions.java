@@ -6,6 +6,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.state.AggregateName;
 import io.millrace.values.type.state.SimpleStateType;
@@ -23,6 +24,9 @@ public final class BuiltInStateFunctions implements StateFunctions {
 
     @Override
     public StateType stateType(AggregateName function, List<DataType> arguments) {
+        // States come from outside too, and nothing would check the packed values in them.
+        arguments.forEach(
+                type -> SchemalessType.refuseIn(type, "the state of an aggregate function", ErrorCode.NOT_IMPLEMENTED));
         AggregateName name = inType(function);
         AggregateFunction bound = AggregateRegistry.builtIn().bind(name, arguments);
         if (!name.name().contains(Combinator.MERGE.suffix()) && arguments.stream().anyMatch(StateType::isIn)) {

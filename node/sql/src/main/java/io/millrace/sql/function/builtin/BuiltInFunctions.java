@@ -13,8 +13,10 @@ import io.millrace.sql.function.conversion.ReinterpretFunctions;
 import io.millrace.sql.function.hash.HashFunctions;
 import io.millrace.sql.function.ip.IpNetworkFunctions;
 import io.millrace.sql.function.ip.IpTextFunctions;
+import io.millrace.sql.function.json.DynamicFunctions;
 import io.millrace.sql.function.json.JsonFunctions;
 import io.millrace.sql.function.json.JsonMergeFunctions;
+import io.millrace.sql.function.json.JsonObjectFunctions;
 import io.millrace.sql.function.json.SimpleJsonFunctions;
 import io.millrace.sql.function.logic.ComparisonFunctions;
 import io.millrace.sql.function.logic.ConditionalFunctions;
@@ -60,12 +62,14 @@ public final class BuiltInFunctions {
             new ConversionFunctions(),
             new DateTimeTextFunctions(),
             new DivisionFunctions(),
+            new DynamicFunctions(),
             new EncodingFunctions(),
             new HashFunctions(),
             new IpNetworkFunctions(),
             new IpTextFunctions(),
             new JsonFunctions(),
             new JsonMergeFunctions(),
+            new JsonObjectFunctions(),
             new KeyValueFunctions(),
             new LambdaFunctions(),
             new LogicFunctions(),

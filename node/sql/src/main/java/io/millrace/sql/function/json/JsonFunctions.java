@@ -1,6 +1,7 @@
 package io.millrace.sql.function.json;
 
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.ArgumentCasts;
 import io.millrace.sql.function.FunctionBinder;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
@@ -32,6 +33,7 @@ import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.ValueText;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.number.BoolType;
@@ -109,13 +111,14 @@ public final class JsonFunctions implements FunctionFamily {
                 return Kernels.longs(NumberType.UINT8, n, text::length);
             });
         });
-        r.add("toJSONString", (a, c) -> toJson(a, c));
+        registration.add("toJSONString", (a, c) -> toJson(a, c), Trait.PLAIN_RESULT, Trait.KEEPS_NULLS);
     }
 
-    /** None of these is LowCardinality when its argument is. */
+    /** None of these is LowCardinality when its argument is. They see a JSON column as its text. */
     private record Plain(FunctionRegistry.Registration registration) {
         void add(String name, ScalarFunction function) {
-            registration.add(name, function, Trait.PLAIN_RESULT, Trait.KEEPS_NULLS);
+            registration.add(name, ArgumentCasts.casting(t -> t instanceof JsonType ? StringType.STRING : t, function),
+                    Trait.PLAIN_RESULT, Trait.KEEPS_NULLS);
         }
 
     }

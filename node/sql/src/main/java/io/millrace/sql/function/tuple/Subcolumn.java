@@ -15,6 +15,8 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.dynamic.DynamicType;
+import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
@@ -60,7 +62,7 @@ public record Subcolumn(DataType type, Conversion reader) {
         };
     }
 
-    Resolved ofFirstArgument() {
+    public Resolved ofFirstArgument() {
         return new Resolved(type, (columns, n) -> reader.apply(Columns.full(columns[0])));
     }
 
@@ -81,6 +83,8 @@ public record Subcolumn(DataType type, Conversion reader) {
             case StringType string when path.equals("size") -> new Subcolumn(NumberType.UINT64,
                     column -> Kernels.longs(NumberType.UINT64, column.rowCount(), ((StringColumn) column)::lengthAt));
             case TupleType tuple -> inTuple(tuple, path, arrayDepth);
+            case DynamicType _ -> SchemalessSubcolumns.inDynamic(path);
+            case JsonType json -> SchemalessSubcolumns.inJson(json, path);
             default -> null;
         };
     }

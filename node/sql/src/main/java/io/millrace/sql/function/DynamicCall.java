@@ -1,0 +1,153 @@
+package io.millrace.sql.function;
+
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.cast.Casts;
+import io.millrace.values.column.Column;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.DynamicGroups;
+import io.millrace.values.type.dynamic.DynamicType;
+import io.millrace.values.type.dynamic.SchemalessType;
+import io.millrace.values.type.nothing.NothingType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A call with a Dynamic argument. In each batch the function is bound to every type that occurs, and run on the rows of that type. */
+final class DynamicCall implements Kernel {
+    /** As CAST, these turn NULL into the default. */
+    private static final Pattern CONVERSION = Pattern
+            .compile("to(String|(U?Int|Float|Decimal|Date|DateTime|IPv)\\d*|Bool|UUID|UnixTimestamp)|accurateCast");
+    /** These have an answer of their own for NULL, and give it for a type that they cannot convert. */
+    private static final Pattern ATTEMPT = Pattern.compile("to\\w+OrDefault|accurateCastOr\\w+");
+    /** Other functions that handle NULL themselves take a Dynamic as it is: if, tuple, CAST. */
+    private static final Pattern LOOKS_INTO_FIRST = Pattern
+            .compile("array(?!WithConstant)\\w+|map\\w+|hasAll|hasAny|tupleElement|transform|isIPAddressInRange");
+    /** These look into either argument, and answer 0 for NULL. */
+    private static final Set<String> SEARCHES = Set.of("has", "indexOf", "countEqual");
+    private static final Set<String> ALWAYS_DYNAMIC = Set.of("plus", "minus", "multiply", "divide", "modulo", "intDiv",
+            "arrayElement", "arrayElementOrNull", "tupleElement");
+    /** If a function has one result type for all of these that it takes, that is its type. Otherwise it is Dynamic. */
+    private static final List<DataType> SAMPLES = Stream
+            .of("String", "Int64", "UInt8", "Float64", "Decimal(18, 3)", "Date", "DateTime", "DateTime64(9)",
+                    "Array(Int64)", "Array(Float64)", "Array(String)")
+            .map(DataTypes::parse)
+            .toList();
+    private static final Set<ErrorCode> MISMATCHES = Set.of(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, ErrorCode.TYPE_MISMATCH,
+            ErrorCode.NO_COMMON_TYPE, ErrorCode.CANNOT_CONVERT_TYPE);
+
+    private final FunctionDefinition function;
+    private final List<Argument> arguments;
+    private final FunctionContext context;
+    private final int place;
+    private final boolean answersNull;
+    private final boolean forgivesMismatch;
+    private final DataType type;
+
+    private DynamicCall(FunctionDefinition function, List<Argument> arguments, FunctionContext context) {
+        this.function = function;
+        this.arguments = List.copyOf(arguments);
+        this.context = context;
+        this.place = firstDynamic(arguments);
+        this.answersNull = ATTEMPT.matcher(function.name()).matches();
+        this.forgivesMismatch = answersNull
+                || context.setting("dynamic_throw_on_type_mismatch").orElse("1").equals("0");
+        this.type = resultType();
+    }
+
+    static boolean isOne(FunctionDefinition function, List<Argument> arguments) {
+        int place = firstDynamic(arguments);
+        if (place >= 0 && SEARCHES.contains(function.name())) {
+            return place == 0 || !SchemalessType.isIn(arguments.getFirst().type());
+        }
+        return place >= 0 && (!function.has(Trait.HANDLES_NULLS)
+                || place == 0 && Stream.of(CONVERSION, ATTEMPT, LOOKS_INTO_FIRST)
+                        .anyMatch(names -> names.matcher(function.name()).matches()));
+    }
+
+    static Resolved bind(FunctionDefinition function, List<Argument> arguments, FunctionContext context) {
+        DynamicCall call = new DynamicCall(function, arguments, context);
+        return new Resolved(call.type, call);
+    }
+
+    private static int firstDynamic(List<Argument> arguments) {
+        return IntStream.range(0, arguments.size())
+                .filter(i -> arguments.get(i).type() instanceof DynamicType)
+                .findFirst()
+                .orElse(-1);
+    }
+
+    private DataType resultType() {
+        Set<DataType> found = new HashSet<>();
+        List<UserException> refusals = new ArrayList<>();
+        for (DataType sample : SAMPLES) {
+            try {
+                found.add(FunctionBinder.bind(function,
+                        arguments.stream()
+                                .map(a -> a.type() instanceof DynamicType ? new Argument(sample, null) : a)
+                                .toList(),
+                        context).type());
+            } catch (UserException e) {
+                refusals.add(e);
+            }
+        }
+        if (found.isEmpty() && refusals.stream().noneMatch(e -> MISMATCHES.contains(e.code()))) {
+            throw refusals.getFirst(); // wrong for every type
+        }
+        if (found.size() != 1 || ALWAYS_DYNAMIC.contains(function.name())) {
+            return DynamicType.DYNAMIC;
+        }
+        DataType only = found.iterator().next();
+        if (answersNull || SEARCHES.contains(function.name()) || CONVERSION.matcher(function.name()).matches()) {
+            return only;
+        }
+        return TypeTraits.asNullable(only).isNullable() ? TypeTraits.asNullable(only) : DynamicType.DYNAMIC;
+    }
+
+    @Override
+    public Column apply(Column[] columns, int rowCount) {
+        DynamicGroups groups = new DynamicGroups(columns[place]);
+        return groups.map(type, group -> {
+            Allowance.checkCurrent();
+            Resolved bound = groups.isNull(group) ? null : bindIfTaken(groups.type(group));
+            int count = groups.rowCount(group);
+            if (bound == null && !answersNull) {
+                return Columns.defaults(type, count);
+            }
+            int[] rows = groups.copyRows(group);
+            Column[] some = new Column[columns.length];
+            Arrays.setAll(some, i -> i == place || count == rowCount ? columns[i] : columns[i].gather(rows, count));
+            some[place] = bound == null ? Columns.defaults(NothingType.NULL, count) : groups.unpack(group);
+            Resolved call = bound == null ? bindTo(NothingType.NULL) : bound;
+            return Casts.of(call.type(), type, context.serverZone()).apply(call.kernel().apply(some, count));
+        });
+    }
+
+    private @Nullable Resolved bindIfTaken(DataType actual) {
+        try {
+            return bindTo(actual);
+        } catch (UserException e) {
+            if (forgivesMismatch && MISMATCHES.contains(e.code())) {
+                return null;
+            }
+            throw new UserException(e.code(), e.getMessage() + " (a Dynamic argument of " + function.name()
+                    + " has a value of type " + actual.text() + ")", e);
+        }
+    }
+
+    private Resolved bindTo(DataType actual) {
+        List<Argument> typed = new ArrayList<>(arguments);
+        typed.set(place, new Argument(actual, null));
+        return FunctionBinder.bind(function, typed, context);
+    }
+}

@@ -1,0 +1,128 @@
+package io.millrace.sql.function.json;
+
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.ArgumentCasts;
+import io.millrace.sql.function.FunctionBinder;
+import io.millrace.sql.function.FunctionContext;
+import io.millrace.sql.function.FunctionFamily;
+import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.Kernels;
+import io.millrace.sql.function.Resolved;
+import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Trait;
+import io.millrace.sql.function.tuple.SchemalessSubcolumns;
+import io.millrace.values.cast.Casts;
+import io.millrace.values.cast.Supertype;
+import io.millrace.values.column.Cells;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.DictionaryColumn;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.Conversion;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.dynamic.DynamicGroups;
+import io.millrace.values.type.dynamic.DynamicType;
+import io.millrace.values.type.dynamic.SchemalessType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/** Functions that take a Dynamic value as it is: its type, and whether it is NULL. */
+public final class DynamicFunctions implements FunctionFamily {
+    @Override
+    public void register(FunctionRegistry.Registration r) {
+        r.add("dynamicType", (a, c) -> typeNames(a), Trait.HANDLES_NULLS);
+        r.add("dynamicElement", (a, c) -> {
+            check("dynamicElement", a, 2);
+            return SchemalessSubcolumns.ofType(DataTypes.parse(Signatures.constantString("dynamicElement", a, 1)))
+                    .ofFirstArgument();
+        }, Trait.HANDLES_NULLS, Trait.PLAIN_RESULT);
+        r.overload("isNull", DynamicFunctions::hasDynamic, (a, c) -> nullTest("isNull", a, true), Trait.HANDLES_NULLS);
+        r.overload("isNotNull", DynamicFunctions::hasDynamic, (a, c) -> nullTest("isNotNull", a, false),
+                Trait.HANDLES_NULLS);
+        r.overload("coalesce", DynamicFunctions::hasDynamic, DynamicFunctions::coalesce, Trait.HANDLES_NULLS);
+        r.overload("ifNull", a -> a.size() == 2 && hasDynamic(a), DynamicFunctions::coalesce, Trait.HANDLES_NULLS);
+        r.overload("isNotDistinctFrom", a -> a.size() == 2 && hasDynamic(a), DynamicFunctions::notDistinct,
+                Trait.HANDLES_NULLS);
+        for (String name : List.of("less", "lessOrEquals", "greater", "greaterOrEquals")) {
+            refuse(r, name, a -> !hasDynamic(a) && hasSchemaless(a));
+        }
+        refuse(r, "greatest", DynamicFunctions::hasSchemaless);
+        refuse(r, "least", DynamicFunctions::hasSchemaless);
+    }
+
+    private static boolean hasDynamic(List<Argument> a) {
+        return a.stream().anyMatch(each -> each.type() instanceof DynamicType);
+    }
+
+    private static boolean hasSchemaless(List<Argument> a) {
+        return a.stream().anyMatch(each -> SchemalessType.isIn(each.type()));
+    }
+
+    private static void refuse(FunctionRegistry.Registration r, String name, Predicate<List<Argument>> when) {
+        r.overload(name, when, (a, c) -> {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                    "Function " + name + " needs an order, and Dynamic and JSON values have none. Cast them first");
+        }, Trait.HANDLES_NULLS);
+    }
+
+    private static void check(String name, List<Argument> a, int count) {
+        Signatures.count(name, a, count);
+        if (!(a.getFirst().type() instanceof DynamicType)) {
+            throw Signatures.illegal(name, a, 0);
+        }
+    }
+
+    private static Resolved typeNames(List<Argument> a) {
+        check("dynamicType", a, 1);
+        return new Resolved(new LowCardinalityType(StringType.STRING), (columns, n) -> {
+            DynamicGroups groups = new DynamicGroups(columns[0]);
+            Column names = Kernels.strings(groups.size(),
+                    (group, out) -> out.put(groups.isNull(group) ? "None" : groups.type(group).text()));
+            return new DictionaryColumn(names, false, IntStream.range(0, n).map(groups::groupAt).toArray(), 0, n);
+        });
+    }
+
+    private static Resolved nullTest(String name, List<Argument> a, boolean wanted) {
+        check(name, a, 1);
+        return new Resolved(NumberType.UINT8, (columns, n) -> Kernels.longs(NumberType.UINT8, n,
+                row -> isNull(a, columns, 0, row) == wanted ? 1 : 0));
+    }
+
+    private static boolean isNull(List<Argument> a, Column[] columns, int index, int row) {
+        return DynamicType.isNull(a.get(index).type(), columns[index], row);
+    }
+
+    private static Resolved notDistinct(List<Argument> arguments, FunctionContext context) {
+        Resolved equals = FunctionBinder.bind("equals", arguments, context);
+        Conversion toTruth = Casts.of(equals.type(), new NullableType(NumberType.UINT8), context.serverZone());
+        return new Resolved(NumberType.UINT8, (columns, n) -> {
+            Column same = Columns.full(toTruth.apply(equals.kernel().apply(columns, n)));
+            return Kernels.longs(NumberType.UINT8, n,
+                    row -> !same.isNull(row) ? Cells.integer(Cells.plain(same), row, false)
+                            : isNull(arguments, columns, 0, row) && isNull(arguments, columns, 1, row) ? 1 : 0);
+        });
+    }
+
+    private static Resolved coalesce(List<Argument> arguments, FunctionContext context) {
+        DataType type = Supertype.of(arguments.stream().map(Argument::type).toList());
+        return ArgumentCasts.casting(any -> type, (a, c) -> new Resolved(type, (columns, n) -> {
+            ColumnBuilder out = type.newBuilder(n);
+            for (int row = 0; row < n; row++) {
+                int first = 0;
+                while (first < columns.length - 1 && isNull(a, columns, first, row)) {
+                    first++;
+                }
+                out.appendFrom(columns[first], row);
+            }
+            return out.build();
+        })).resolve(arguments, context);
+    }
+}
