@@ -24,7 +24,7 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableNames;
 import io.millrace.server.collection.NamedCollection;
 import io.millrace.server.letter.DeadLetterTables;
-import io.millrace.sql.analysis.CompositeSyntax;
+import io.millrace.sql.analysis.scope.CompositeSyntax;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;

@@ -9,7 +9,7 @@ import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.server.catalog.ColumnTypes;
 import io.millrace.server.catalog.ViewSources;
 import io.millrace.server.letter.ViewErrorMode;
-import io.millrace.sql.analysis.CompositeSyntax;
+import io.millrace.sql.analysis.scope.CompositeSyntax;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;

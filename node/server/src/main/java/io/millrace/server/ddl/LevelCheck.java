@@ -8,7 +8,7 @@ import io.millrace.server.catalog.CatalogStep;
 import io.millrace.server.catalog.ColumnTypes;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
-import io.millrace.sql.analysis.CompositeSyntax;
+import io.millrace.sql.analysis.scope.CompositeSyntax;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

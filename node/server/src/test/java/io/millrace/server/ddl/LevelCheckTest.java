@@ -16,7 +16,7 @@ import io.millrace.server.catalog.Catalogs;
 import io.millrace.server.catalog.ColumnTypes;
 import io.millrace.server.catalog.Completion;
 import io.millrace.server.table.insert.TableFixture;
-import io.millrace.sql.analysis.CompositeSyntax;
+import io.millrace.sql.analysis.scope.CompositeSyntax;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;

@@ -1,5 +1,6 @@
 package io.millrace.sql.analysis;
 
+import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Query;

@@ -1,5 +1,6 @@
 package io.millrace.sql.analysis;
 
+import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;

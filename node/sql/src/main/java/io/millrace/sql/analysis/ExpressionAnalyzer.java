@@ -1,5 +1,12 @@
 package io.millrace.sql.analysis;
 
+import io.millrace.sql.analysis.binding.ExpressionBinder;
+import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.analysis.scope.FromClause;
+import io.millrace.sql.analysis.scope.NamedColumn;
+import io.millrace.sql.analysis.scope.QueryLine;
+import io.millrace.sql.analysis.scope.ScopeTable;
+import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.plan.ValuesNode;
 import io.millrace.sql.syntax.Expression;
@@ -46,7 +53,7 @@ public final class ExpressionAnalyzer {
 
     /** @param tables what subqueries may read */
     public ExpressionAnalyzer(Schema schema, QueryContext context, TableResolver tables) {
-        this.analyzer = new Analyzer(context, tables);
+        this.analyzer = QueryPlanner.analyzer(context, tables);
         this.scope = new SelectScope(analyzer, null, null);
         List<NamedColumn> columns = new ArrayList<>();
         for (Field field : schema.fields()) {

@@ -1,5 +1,10 @@
 package io.millrace.sql.analysis;
 
+import io.millrace.sql.analysis.binding.ExpressionBinder;
+import io.millrace.sql.analysis.from.FromAnalyzer;
+import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.analysis.scope.PlannedQuery;
+import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;

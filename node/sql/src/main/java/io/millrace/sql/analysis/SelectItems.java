@@ -1,5 +1,10 @@
 package io.millrace.sql.analysis;
 
+import io.millrace.sql.analysis.binding.ExpressionBinder;
+import io.millrace.sql.analysis.binding.Matchers;
+import io.millrace.sql.analysis.binding.ResultNames;
+import io.millrace.sql.analysis.scope.ScopeTable;
+import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.values.error.ErrorCode;

@@ -5,6 +5,8 @@
  * <p>Terms: a <em>scope</em> is what names mean inside one SELECT: columns of its tables, and its aliases, which are usable
  * anywhere in it. A <em>slot</em> is one column of values somewhere in the plan.
  *
+ * <p>This package plans the steps of a SELECT. It uses {@code from}, which uses {@code binding}, which uses {@code scope}.
+ *
  * <p>Subqueries of IN and scalar subqueries run during analysis; their results are constants of the plan.
  */
 @NullMarked

@@ -1,7 +1,7 @@
 package io.millrace.sql.execution;
 
-import io.millrace.sql.analysis.Analyzer;
-import io.millrace.sql.analysis.PlannedQuery;
+import io.millrace.sql.analysis.QueryPlanner;
+import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
@@ -157,7 +157,7 @@ public final class CompiledView {
     }
 
     private PlannedQuery plan(QueryContext context, BlockInFlight block) {
-        return new Analyzer(context, new TableResolver() {
+        return QueryPlanner.analyzer(context, new TableResolver() {
             @Override
             public Optional<TableSource> table(String database, String name) {
                 return database.equals(source.database()) && name.equals(source.name()) ? Optional.of(block)

@@ -1,6 +1,6 @@
 package io.millrace.sql.execution;
 
-import io.millrace.sql.analysis.PlannedQuery;
+import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.values.column.Column;

@@ -1,7 +1,7 @@
 package io.millrace.sql.execution;
 
-import io.millrace.sql.analysis.Analyzer;
-import io.millrace.sql.analysis.PlannedQuery;
+import io.millrace.sql.analysis.QueryPlanner;
+import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.operator.Operator;
 import io.millrace.sql.operator.Run;
 import io.millrace.sql.syntax.Query;
@@ -20,7 +20,7 @@ public final class SelectExecutor {
      */
     public static SelectResult execute(Query query, QueryContext context, TableResolver resolver) {
         return context.allowance().during(() -> {
-            PlannedQuery planned = new Analyzer(context, resolver).plan(query);
+            PlannedQuery planned = QueryPlanner.analyzer(context, resolver).plan(query);
             Run run = new Run(context);
             return new SelectResult(planned.names(), ResultColumns.ofAnswer(planned), run,
                     Operator.open(planned.node(), run));
@@ -30,6 +30,6 @@ public final class SelectExecutor {
     /** Names and types of the result without running the query (scalar and IN subqueries do run). */
     public static Schema describe(Query query, QueryContext context, TableResolver resolver) {
         return context.allowance()
-                .during(() -> ResultColumns.ofTable(new Analyzer(context, resolver).plan(query)).schema());
+                .during(() -> ResultColumns.ofTable(QueryPlanner.analyzer(context, resolver).plan(query)).schema());
     }
 }

@@ -1,0 +1,298 @@
+package io.millrace.sql.analysis.binding;
+
+import io.millrace.sql.aggregate.AggregateFunction;
+import io.millrace.sql.aggregate.registry.AggregateRegistry;
+import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.analysis.scope.CompositeSyntax;
+import io.millrace.sql.analysis.scope.SelectScope;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.FunctionBinder;
+import io.millrace.sql.function.FunctionDefinition;
+import io.millrace.sql.function.HigherOrderFunction;
+import io.millrace.sql.function.Resolved;
+import io.millrace.sql.function.Trait;
+import io.millrace.sql.function.builtin.BuiltInFunctions;
+import io.millrace.sql.function.tuple.Subcolumn;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Expression.FunctionCall;
+import io.millrace.values.column.Column;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.NearestNames;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.tuple.TupleType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Function calls: those that are syntax in disguise, aggregate functions, functions with lambdas, and plain ones. */
+public final class CallBinder {
+    private static final Set<String> LAZY = Set.of("if", "multiIf", "and", "or", "coalesce", "ifNull");
+
+    /** Aggregate functions that return one of their values, with its declared type. */
+    private static final Set<String> CHOOSING = Set.of("min", "max", "any", "anyLast", "argMin", "argMax");
+
+    private final SelectScope scope;
+    private final Analyzer analyzer;
+    private final ExpressionBinder binder;
+    private final Memberships memberships;
+    private final ArrayCalls arrays;
+    private final CallRewriter rewriter = new CallRewriter();
+    private int lazyDepth;
+
+    CallBinder(SelectScope scope, ExpressionBinder binder) {
+        this.scope = scope;
+        this.analyzer = scope.analyzer();
+        this.binder = binder;
+        this.memberships = new Memberships(scope, binder);
+        this.arrays = new ArrayCalls(scope, binder, this);
+    }
+
+    Bound bind(FunctionCall call) {
+        switch (call.name()) {
+            case "in", "notIn", "globalIn", "globalNotIn" -> {
+                return memberships.bind(call);
+            }
+            case "exists" -> {
+                if (call.arguments().size() == 1 && call.arguments().getFirst() instanceof Expression.Subquery s) {
+                    return binder.exists(s);
+                }
+            }
+            case "arrayJoin" -> {
+                return arrayJoin(call);
+            }
+            case "array" -> {
+                return binder.array(call.arguments());
+            }
+            case "tuple" -> {
+                return binder.tuple(call.arguments());
+            }
+            case "untuple" -> throw new UserException(ErrorCode.UNSUPPORTED_METHOD,
+                    "Function untuple is allowed only in the list of SELECT and among arguments. In scope "
+                            + scope.line());
+            case "joinGet", "joinGetOrNull" -> {
+                return new Lookups(binder).joinGet(call);
+            }
+            case "arrayFold" -> {
+                return arrays.fold(call);
+            }
+            case "initializeAggregation" -> { return StateCalls.initialize(binder.bindAll(call.arguments()), this); }
+            case "finalizeAggregation" -> { return StateCalls.finish(binder.bindAll(call.arguments()), this); }
+            case "runningAccumulate" -> { return StateCalls.running(binder.bindAll(call.arguments()), this); }
+            case "arrayReduce" -> {
+                return arrays.reduce(call);
+            }
+            default -> {
+                // below
+            }
+        }
+        if (DictionaryCalls.isOne(call.name())) {
+            return new DictionaryCalls(call, binder).bind();
+        }
+        Expression rewritten = rewriter.rewrite(call, this::intervalOf, this::tupleOf);
+        if (rewritten != null) {
+            return binder.bind(rewritten);
+        }
+        FunctionDefinition definition = BuiltInFunctions.registry().find(call.name());
+        if (definition == null || !call.parameters().isEmpty()) {
+            String aggregate = AggregateRegistry.builtIn().canonicalName(call.name());
+            if (aggregate != null) {
+                return aggregate(call, aggregate);
+            }
+        }
+        HigherOrderFunction higherOrder = BuiltInFunctions.registry().findHigherOrder(call.name());
+        if (higherOrder != null && !call.arguments().isEmpty() && (definition == null || call.arguments()
+                .getFirst()
+                .withoutAlias() instanceof Expression.Lambda)) {
+            return arrays.higherOrder(call, higherOrder);
+        }
+        if (definition == null) {
+            throw unknownFunction(call.name());
+        }
+        boolean lazy = LAZY.contains(definition.name());
+        lazyDepth += lazy ? 1 : 0;
+        List<Bound> arguments;
+        try {
+            arguments = binder.bindAll(call.arguments());
+        } finally {
+            lazyDepth -= lazy ? 1 : 0;
+        }
+        return call(definition, arguments);
+    }
+
+    /** The interval an expression is, looked up through aliases; null when it is none. */
+    private @Nullable FunctionCall intervalOf(Expression expression) {
+        Expression plain = expression.withoutAlias();
+        if (plain instanceof FunctionCall call && call.name().startsWith("toInterval")
+                && call.arguments().size() == 1) {
+            return call;
+        }
+        if (plain instanceof Expression.Identifier i && i.parts().size() == 1 && scope.parameter(i.joined()) == null) {
+            Expression alias = scope.aliasOf(i.joined());
+            return alias == null || alias.equals(plain) ? null : intervalOf(alias);
+        }
+        return null;
+    }
+
+    /** The members of a tuple that is written out, perhaps behind an alias; null when the expression is none. */
+    @Nullable
+    public List<Expression> tupleOf(Expression expression) {
+        return switch (expression.withoutAlias()) {
+            case Expression.TupleExpression t -> t.elements();
+            case FunctionCall c when c.name().equals("tuple") -> c.arguments();
+            case Expression.Identifier i when i.parts().size() == 1 && scope.parameter(i.joined()) == null -> {
+                Expression alias = scope.aliasOf(i.joined());
+                yield alias == null || alias.equals(i) ? null : tupleOf(alias);
+            }
+            default -> null;
+        };
+    }
+
+    private UserException unknownFunction(String name) {
+        List<String> names = new ArrayList<>(BuiltInFunctions.registry().names());
+        names.addAll(AggregateRegistry.builtIn().names());
+        return new UserException(ErrorCode.UNKNOWN_FUNCTION,
+                "Function with name `" + name + "` does not exist. In scope " + scope
+                        .line() + NearestNames.hint(name, names));
+    }
+
+    public Bound call(String name, List<Bound> arguments) {
+        return call(analyzer.function(name), arguments);
+    }
+
+    public Bound call(FunctionDefinition definition, List<Bound> arguments) {
+        if (TupleComparison.isOne(definition.name(), arguments)) {
+            return new TupleComparison(this).bind(definition.name(), arguments.get(0), arguments.get(1));
+        }
+        CompositeSyntax.noteCall(definition.name(), arguments);
+        if (definition.has(Trait.PER_QUERY)) {
+            analyzer.notePerQuery();
+        }
+        List<Argument> described = arguments.stream()
+                .map(a -> new Argument(definition.has(Trait.SEES_DECLARED_TYPES) ? a.declaredType() : a.type(),
+                        a instanceof Bound.Constant c ? c.value()
+                                : null))
+                .toList();
+        Resolved resolved;
+        try {
+            resolved = FunctionBinder.bind(definition, described, analyzer.context());
+        } catch (UserException e) {
+            throw inScope(e);
+        }
+        boolean constant = arguments.stream().allMatch(a -> a instanceof Bound.Constant);
+        if (constant && !definition.has(Trait.VOLATILE)) {
+            Column[] columns = arguments.stream().map(a -> ((Bound.Constant) a).value()).toArray(Column[]::new);
+            try {
+                return new Bound.Constant(resolved.type(), Columns.full(resolved.kernel().apply(columns, 1)));
+            } catch (UserException e) {
+                // A branch that is never taken may hold a constant that cannot be computed.
+                if (lazyDepth == 0) {
+                    throw inScope(e);
+                }
+            }
+        }
+        return new Bound.Call(definition, arguments, resolved.type(), resolved.kernel());
+    }
+
+    /** The members of a value that is a tuple. */
+    List<Bound> tupleElements(Bound tuple) {
+        List<Bound> elements = new ArrayList<>();
+        for (int i = 1; i <= ((TupleType) tuple.type()).elements().size(); i++) {
+            Column place = ColumnShapes.ofLongs(NumberType.UINT32, new long[] {i}, 1);
+            elements.add(call("tupleElement", List.of(tuple, new Bound.Constant(NumberType.UINT32, place))));
+        }
+        return elements;
+    }
+
+    UserException inScope(UserException e) {
+        String message = e.getMessage();
+        if (message == null || message.contains("In scope ") || scope.line().isEmpty()) {
+            return e;
+        }
+        return new UserException(e.code(), message + ": In scope " + scope.line(), e);
+    }
+
+    private Bound arrayJoin(FunctionCall call) {
+        if (call.arguments().size() != 1) {
+            throw new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
+                    "Function arrayJoin requires exactly 1 argument, got "
+                            + call.arguments().size());
+        }
+        Bound array = unfoldable(binder.bind(call.arguments().getFirst()));
+        return scope.unfold(array, ((ArrayType) array.type()).element());
+    }
+
+    /** An array as it is, a map as the array of its entries. */
+    public Bound unfoldable(Bound value) {
+        if (!(Subcolumn.mapAsArray(value.type()) instanceof ArrayType type)) {
+            throw new UserException(ErrorCode.TYPE_MISMATCH,
+                    "ARRAY JOIN requires array argument, got " + value.type().text());
+        }
+        return analyzer.cast(value, type);
+    }
+
+    /** What {@code value.path} means; null if there is no such part. */
+    @Nullable
+    public Bound subcolumn(Bound value, String path) {
+        return Subcolumn.find(value.type(), path) == null ? null
+                : call("getSubcolumn",
+                        List.of(value, new Bound.Constant(StringType.STRING, ColumnShapes.string(path))));
+    }
+
+    private Bound aggregate(FunctionCall call, String canonical) {
+        scope.requireAggregatesAllowed(call);
+        boolean star = call.arguments().size() == 1 && call.arguments().getFirst() instanceof Expression.Asterisk;
+        List<Expression> written = star && canonical.startsWith("count") ? List.of() : call.arguments();
+
+        List<Bound> arguments = scope.withoutAggregates("inside another aggregate function",
+                () -> binder.bindAll(written));
+        List<Argument> constants = parameters(call.parameters());
+        String name = canonical.equals("countDistinct") ? "uniqExact"
+                : canonical.equals("countDistinctIf") || canonical.equals("countIfDistinct") ? "uniqExactIf"
+                        : canonical;
+        return aggregate(name, constants, binder.bindAll(call.parameters()), arguments);
+    }
+
+    private Bound aggregate(String name, List<Argument> constants, List<Bound> parameters, List<Bound> arguments) {
+        AggregateFunction function = function(name, constants, arguments);
+        ConstantFactor factor = ConstantFactor.in(name, arguments);
+        if (factor != null) {
+            DataType inner = function(name, constants, List.of(factor.of())).type();
+            Bound probe = call(factor.operator(), factor.around(new Bound.Parameter(0, inner)));
+            if (probe.type().equals(function.type())) {
+                return call(factor.operator(), factor.around(aggregate(name, constants, parameters, List.of(factor
+                        .of()))));
+            }
+        }
+        return scope.aggregate(name, parameters, arguments, function);
+    }
+
+    private static AggregateFunction function(String name, List<Argument> constants, List<Bound> arguments) {
+        AggregateFunction function = AggregateRegistry.builtIn()
+                .bind(name, constants, arguments.stream().map(Bound::type).toList());
+        boolean keepsName = CHOOSING.contains(name) && function.type().equals(arguments.getFirst().type());
+        return keepsName
+                ? new AggregateFunction(arguments.getFirst().declaredType(), function.layout(), function.accumulator())
+                : function;
+    }
+
+    /** What stands in an aggregate function's first parentheses. */
+    List<Argument> parameters(List<Expression> written) {
+        List<Argument> constants = new ArrayList<>();
+        for (Bound parameter : binder.bindAll(written)) {
+            if (!(parameter instanceof Bound.Constant c)) {
+                throw new UserException(ErrorCode.PARAMETERS_TO_AGGREGATE_FUNCTIONS_MUST_BE_LITERALS,
+                        "Parameters to aggregate functions must be literals");
+            }
+            constants.add(new Argument(c.type(), c.value()));
+        }
+        return constants;
+    }
+}

@@ -1,0 +1,220 @@
+package io.millrace.sql.analysis.binding;
+
+import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.analysis.scope.QueryLine;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.Resolved;
+import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.builtin.BuiltInFunctions;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.KeyedRows;
+import io.millrace.sql.table.LookupTable;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Calls that name a table: {@code joinGet}, IN with a Set table, {@code cluster}. A query sees one state of the table. */
+public final class Lookups {
+    private static final LookupTable.Purpose LEFT_ANY = new LookupTable.Purpose.Joining(FromItem.JoinStrictness.ANY,
+            FromItem.JoinKind.LEFT);
+
+    private final ExpressionBinder binder;
+    private final Analyzer analyzer;
+
+    public Lookups(ExpressionBinder binder) {
+        this.binder = binder;
+        this.analyzer = binder.scope().analyzer();
+    }
+
+    /** A Join table has dropped the rows that its own kind of JOIN does not need. */
+    public static void checkJoin(FromItem.Join join, @Nullable TableSource right) {
+        if (right instanceof LookupTable table
+                && table.purpose() instanceof LookupTable.Purpose.Joining(var strictness, var kind)) {
+            FromItem.JoinStrictness written = Objects.requireNonNullElse(join.strictness(),
+                    FromItem.JoinStrictness.ALL);
+            boolean isLeftImplied = join.kind() == FromItem.JoinKind.INNER
+                    && (written == FromItem.JoinStrictness.SEMI || written == FromItem.JoinStrictness.ANTI);
+            if (written != strictness || (isLeftImplied ? FromItem.JoinKind.LEFT : join.kind()) != kind) {
+                throw new UserException(ErrorCode.INCOMPATIBLE_TYPE_OF_JOIN,
+                        "Table " + table.definition().fullName() + " can be joined only with " + strictness + " " + kind
+                                + " JOIN");
+            }
+        }
+    }
+
+    Bound joinGet(Expression.FunctionCall call) {
+        Signatures.count(call.name(), call.arguments(), 3, Integer.MAX_VALUE);
+        QualifiedName name = tableName(call);
+        TableSource source = find(name)
+                .orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + name + " does not exist"));
+        if (!(source instanceof LookupTable table && table.purpose() instanceof LookupTable.Purpose.Joining)) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                    call.name() + " needs a Join table, but " + name + " is not one");
+        }
+        if (!table.purpose().equals(LEFT_ANY)) {
+            throw new UserException(ErrorCode.INCOMPATIBLE_TYPE_OF_JOIN,
+                    call.name() + " needs Join(ANY, LEFT, …), but " + name + " is another kind");
+        }
+        KeyedRows rows = analyzer.lookup(table);
+        String column = text(call, binder.bind(call.arguments().get(1)));
+        if (!isValue(rows, column)) {
+            throw new UserException(ErrorCode.NO_SUCH_COLUMN_IN_TABLE,
+                    "Table " + name + " has no column " + column + " outside its key");
+        }
+        Signatures.count(call.name(), call.arguments(), 2 + rows.keys().size());
+        List<Bound> keys = binder.bindAll(call.arguments().subList(2, call.arguments().size()));
+        for (int i = 0; i < keys.size(); i++) {
+            Field key = rows.keys().get(i);
+            if (!TypeTraits.plain(keys.get(i).type()).equals(TypeTraits.plain(key.type()))) {
+                throw new UserException(ErrorCode.TYPE_MISMATCH,
+                        "Key " + key.name() + " of " + name + " is " + key.type().text() + ", but "
+                                + call.name() + " got " + keys.get(i).type().text());
+            }
+        }
+        Bound value = value(table, column, keys);
+        return call.name().equals("joinGetOrNull") ? orNull(has(table, keys), value) : value;
+    }
+
+    /** {@code values IN name} by the index of a Set table; null for another table, and if the types need a wider set. */
+    @Nullable
+    Bound membership(List<Bound> values, Expression.Identifier written, boolean isNegated) {
+        QualifiedName name = nameOf(written.parts());
+        if (binder.scope().commonTable(written.joined()) != null
+                || !(find(name).orElse(null) instanceof LookupTable table
+                        && table.purpose() instanceof LookupTable.Purpose.Membership)) {
+            return null;
+        }
+        KeyedRows rows = analyzer.lookup(table);
+        if (!values.stream()
+                .map(value -> TypeTraits.withoutLowCardinality(value.type()))
+                .toList()
+                .equals(rows.keys().stream().map(key -> TypeTraits.plain(key.type())).toList())) {
+            return null;
+        }
+        Bound has = has(table, values);
+        return isNegated ? binder.calls().call("not", List.of(has)) : has;
+    }
+
+    private static boolean isValue(KeyedRows rows, String column) {
+        return rows.schema().indexOf(column) >= 0 && rows.keys().stream().noneMatch(key -> key.name().equals(column));
+    }
+
+    LookupTable dictionary(QualifiedName name) {
+        if (find(name).orElse(null) instanceof LookupTable table
+                && table.purpose() instanceof LookupTable.Purpose.Attributes) {
+            return table;
+        }
+        throw new UserException(ErrorCode.BAD_ARGUMENTS, "Dictionary " + name + " does not exist");
+    }
+
+    /** What {@code dictionary(name)} reads. */
+    public FromItem behindDictionary(FromItem.Function function) {
+        Signatures.count(function.call().name(), function.call().arguments(), 1);
+        TableDefinition found = dictionary(tableName(function.call())).definition();
+        return new FromItem.Table(QualifiedName.of(found.database(), found.name()), function.alias(), false, null);
+    }
+
+    Bound value(LookupTable table, String column, List<Bound> keys) {
+        DataType type = table.definition().column(column).orElseThrow().type();
+        return call("column " + column + " of " + table.definition().fullName(), keys,
+                new Resolved(type, (columns, rowCount) -> {
+                    KeyedRows rows = analyzer.lookup(table);
+                    return rows.gather(column, rows.find(columns, rowCount));
+                }));
+    }
+
+    Bound has(LookupTable table, List<Bound> keys) {
+        return call("key in " + table.definition().fullName(), keys,
+                new Resolved(NumberType.UINT8, (columns, rowCount) -> {
+                    KeyedRows rows = analyzer.lookup(table);
+                    int[] found = rows.find(columns, rowCount);
+                    byte[] has = new byte[rowCount];
+                    for (int row = 0; row < rowCount; row++) {
+                        has[row] = (byte) (found[row] < rows.rowCount() ? 1 : 0);
+                    }
+                    return ColumnShapes.ofBytes(has, rowCount);
+                }));
+    }
+
+    /** The value itself, if its type cannot be NULL. */
+    Bound orNull(Bound condition, Bound value) {
+        return TypeTraits.plain(value.type()).canBeNullable()
+                ? binder.calls()
+                        .call("if",
+                                List.of(condition, value,
+                                        new Bound.Constant(NothingType.NULL,
+                                                Columns.defaults(NothingType.NULL, 1).single())))
+                : value;
+    }
+
+    /** @param name calls with the same name and keys are computed once */
+    private Bound call(String name, List<Bound> keys, Resolved resolved) {
+        analyzer.notePerQuery();
+        return binder.calls().call(ArrayCalls.definition(name, resolved, false), keys);
+    }
+
+    private Optional<TableSource> find(QualifiedName name) {
+        return analyzer.resolver().table(Objects.requireNonNull(name.database()), name.name());
+    }
+
+    /** The first argument: a name, or a constant string. */
+    QualifiedName tableName(Expression.FunctionCall call) {
+        analyzer.resolver().requireTables(call.name());
+        Expression first = call.arguments().getFirst();
+        return nameOf(first instanceof Expression.Identifier name && binder.scope().aliasOf(name.joined()) == null
+                ? name.parts()
+                : List.of(text(call, binder.bind(first)).split("\\.", -1)));
+    }
+
+    private QualifiedName nameOf(List<String> parts) {
+        if (parts.size() > 2 || parts.contains("")) {
+            throw new UserException(ErrorCode.SYNTAX_ERROR,
+                    "'" + String.join(".", parts) + "' is not the name of a table");
+        }
+        return QualifiedName.of(parts.size() == 2 ? parts.getFirst() : analyzer.context().currentDatabase(),
+                parts.getLast());
+    }
+
+    static String text(Expression.FunctionCall call, Bound argument) {
+        if (argument instanceof Bound.Constant constant && constant.type() == StringType.STRING) {
+            return new Argument(constant.type(), constant.value()).string();
+        }
+        throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                "Names must be constant strings in " + QueryLine.of(call));
+    }
+
+    /** What {@code cluster(name, …)} reads on a cluster of one shard. */
+    public FromItem behindCluster(FromItem.Function function) {
+        Expression.FunctionCall call = function.call();
+        Signatures.count(call.name(), call.arguments(), 2, 4);
+        analyzer.resolver().requireOneShard("Table function cluster");
+        if (call.arguments().size() == 2 && call.arguments().getLast() instanceof Expression.FunctionCall inner
+                && BuiltInFunctions.registry().find(inner.name()) == null) {
+            return new FromItem.Function(inner, function.alias());
+        }
+        List<String> parts = new ArrayList<>();
+        for (int i = 1; i < call.arguments().size() && parts.size() < 2; i++) { // a sharding key may follow
+            Expression argument = call.arguments().get(i);
+            parts.addAll(argument instanceof Expression.Identifier name ? name.parts()
+                    : List.of(text(call, binder.bind(argument)).split("\\.", i == 1 ? 2 : 1)));
+        }
+        return new FromItem.Table(nameOf(parts), function.alias(), false, null);
+    }
+}

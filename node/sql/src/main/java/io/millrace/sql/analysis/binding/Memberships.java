@@ -1,0 +1,336 @@
+package io.millrace.sql.analysis.binding;
+
+import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.analysis.scope.PlannedQuery;
+import io.millrace.sql.analysis.scope.SelectScope;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.ValueSet;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Expression.FunctionCall;
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
+import io.millrace.values.cast.Casts;
+import io.millrace.values.cast.Supertype;
+import io.millrace.values.column.ArrayColumn;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.TupleColumn;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.LowCardinalityType;
+import io.millrace.values.type.NullableType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.dynamic.SchemalessType;
+import io.millrace.values.type.ip.IpType;
+import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.tuple.TupleType;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** IN: with a list, an array, a subquery or a table on the right; with a tuple on the left for several columns. */
+final class Memberships {
+    private final SelectScope scope;
+    private final Analyzer analyzer;
+    private final ExpressionBinder binder;
+
+    Memberships(SelectScope scope, ExpressionBinder binder) {
+        this.scope = scope;
+        this.analyzer = scope.analyzer();
+        this.binder = binder;
+    }
+
+    Bound bind(FunctionCall call) {
+        boolean negated = call.name().equals("notIn") || call.name().equals("globalNotIn");
+        if (call.arguments().size() != 2) {
+            throw new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
+                    "Function " + call.name() + " needs two arguments");
+        }
+        Expression left = call.arguments().get(0).withoutAlias();
+        Expression right = call.arguments().get(1).withoutAlias();
+        if (left instanceof FunctionCall f && f.name().equals("tuple") && f.arguments().size() > 1) {
+            left = new Expression.TupleExpression(f.arguments());
+        }
+        List<Bound> values = left instanceof Expression.TupleExpression t
+                ? binder.bindAll(binder.matchers().expand(t.elements()))
+                : members(binder.bind(call.arguments().get(0)));
+        values.forEach(value -> SchemalessType.refuseIn(value.type(), "IN", ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT));
+        Query query = subquery(right);
+        if (query != null) {
+            Bound indexed = right instanceof Expression.Identifier table
+                    ? new Lookups(binder).membership(values, table, negated)
+                    : null;
+            return indexed != null ? indexed : membership(values, subquerySet(values, query), negated);
+        }
+        if (values.size() == 1 && NothingType.isNothing(values.getFirst().type())) {
+            return new Bound.Constant(NothingType.NULL, Columns.defaults(NothingType.NULL, 1).single());
+        }
+        List<Expression> members = switch (right) {
+            case Expression.ArrayExpression a when !(values.getFirst().type() instanceof ArrayType)
+                    || a.elements().stream().allMatch(e -> e instanceof Expression.ArrayExpression) ->
+                a.elements();
+            default -> listed(values, right);
+        };
+        if (members.size() == 1 && values.size() == 1 && !(members.getFirst() instanceof Expression.TupleExpression)) {
+            Bound only = binder.bind(members.getFirst());
+            if (only.type() instanceof ArrayType && !(values.getFirst().type() instanceof ArrayType)) {
+                return array(values.getFirst(), only, negated);
+            }
+        }
+        if (members.size() == 1 && values.size() > 1 && members.getFirst().equals(right)
+                && !(right instanceof Expression.TupleExpression)) {
+            Bound only = binder.bind(right);
+            if (only.type() instanceof ArrayType) {
+                Bound has = binder.calls().call("has", List.of(only, binder.bind(call.arguments().get(0))));
+                return negated ? binder.calls().call("not", List.of(has)) : has;
+            }
+        }
+        ValueSet set = listSet(values, members);
+        return set == null ? anyOf(call, members, negated) : membership(values, set, negated);
+    }
+
+    /** A tuple on the right is the list of members, unless it is nested no deeper than the left: then it is the only member. */
+    private List<Expression> listed(List<Bound> values, Expression right) {
+        List<Expression> elements = binder.calls().tupleOf(right);
+        if (elements == null && binder.bind(right).type() instanceof TupleType tuple) {
+            elements = IntStream.range(0, tuple.elements().size())
+                    .<Expression> mapToObj(
+                            i -> FunctionCall.of("tupleElement", right, new Literal.StringLiteral(tuple.nameAt(i))))
+                    .toList();
+        }
+        if (elements == null) {
+            return List.of(right);
+        }
+        int depth = tupleDepth(values.getFirst().type()) + (values.size() > 1 ? 1 : 0);
+        boolean isList = depth == 0 || !isOneMember(values, elements) && elements.stream()
+                .map(e -> binder.bind(e).type())
+                .filter(type -> !NothingType.isNothing(type))
+                .limit(1)
+                .allMatch(type -> tupleDepth(type) >= depth);
+        return isList ? elements : List.of(right);
+    }
+
+    /** In {@code (a, (b, c)) IN (NULL, (2, 3))} the NULL is an element of the only member. */
+    private boolean isOneMember(List<Bound> values, List<Expression> elements) {
+        if (values.size() == 1 || elements.size() != values.size()
+                || !NothingType.isNothing(binder.bind(elements.getFirst()).type())) {
+            return false;
+        }
+        return IntStream.range(1, values.size())
+                .allMatch(i -> nesting(binder.bind(elements.get(i)).type()) == nesting(values.get(i).type()));
+    }
+
+    /** The levels of tuples along the deepest element. */
+    private static int nesting(DataType type) {
+        return TypeTraits.plain(type) instanceof TupleType tuple
+                ? 1 + tuple.elements().stream().mapToInt(Memberships::nesting).max().orElse(0)
+                : 0;
+    }
+
+    private static int tupleDepth(DataType type) {
+        if (!(TypeTraits.plain(type) instanceof TupleType tuple)) {
+            return 0;
+        }
+        return tuple.elements().isEmpty() ? 1 : 1 + tupleDepth(tuple.elements().getFirst());
+    }
+
+    /** A tuple is looked up by its members. */
+    private List<Bound> members(Bound value) {
+        return value.type() instanceof TupleType t && t.elements().size() > 1 ? binder.calls().tupleElements(value)
+                : List.of(value);
+    }
+
+    private @Nullable Query subquery(Expression right) {
+        if (right instanceof Expression.Subquery s) {
+            return s.query();
+        }
+        if (right instanceof Expression.Identifier i && i.parts().size() <= 2 && scope.parameter(i.joined()) == null
+                && scope.aliasOf(i.joined()) == null && !isColumn(i)) {
+            // x IN table
+            QualifiedName name = i.parts().size() == 2 ? QualifiedName.of(i.parts().get(0), i.parts().get(1))
+                    : QualifiedName.of(i.parts().getFirst());
+            return new Query.Select(List.of(), false, List.of(new Expression.Asterisk(List.of(), List.of())),
+                    FromItem.Table.of(
+                            name),
+                    null, null, null, null, List.of(), null, null, null, List.of());
+        }
+        return null;
+    }
+
+    private boolean isColumn(Expression.Identifier identifier) {
+        String joined = identifier.joined();
+        if (scope.outerNamed(joined) != null
+                || identifier.parts().size() > 1 && binder.identifiers().find(identifier.parts()) != null) {
+            return true;
+        }
+        return scope.from().overlay().containsKey(joined) || scope.from()
+                .tables()
+                .stream()
+                .anyMatch(t -> t.column(joined)
+                        .isPresent() || t.qualifierLength(identifier.parts()) > 0);
+    }
+
+    private Bound membership(List<Bound> values, ValueSet set, boolean negated) {
+        // A tuple is no NULL, also if a member is: such a one is in no set.
+        boolean nullable = values.size() == 1 && values.getFirst().type().isNullable();
+        DataType plain = nullable ? new NullableType(NumberType.UINT8) : NumberType.UINT8;
+        boolean low = values.size() == 1 && values.getFirst().type() instanceof LowCardinalityType;
+        DataType type = low ? new LowCardinalityType(plain) : plain;
+        return new Bound.Membership(values, set, negated, type);
+    }
+
+    private ValueSet subquerySet(List<Bound> values, Query query) {
+        PlannedQuery planned = analyzer.plan(query, scope);
+        List<DataType> given = planned.outputs().stream().map(Bound.Slot::type).toList();
+        boolean tuples = values.size() > 1 && given.size() == 1 && given.getFirst() instanceof TupleType;
+        if (given.getFirst() instanceof TupleType t && tuples) {
+            given = t.elements();
+        }
+        if (given.size() != values.size()) {
+            throw new UserException(ErrorCode.NUMBER_OF_COLUMNS_DOESNT_MATCH,
+                    "Number of columns in section IN doesn't match. "
+                            + values.size() + " at left, " + given.size() + " at right.");
+        }
+        Column[] columns = analyzer.run(planned, Long.MAX_VALUE);
+        if (tuples) {
+            columns = ((TupleColumn) Columns.full(columns[0])).elements().toArray(Column[]::new);
+        }
+        List<DataType> types = new ArrayList<>();
+        for (int i = 0; i < columns.length; i++) {
+            DataType from = given.get(i);
+            DataType to = Supertype.of(TypeTraits.withoutLowCardinality(values.get(i).type()),
+                    TypeTraits.withoutLowCardinality(
+                            from));
+            columns[i] = Columns.full(Casts.of(from, to, analyzer.context().serverZone()).apply(columns[i]));
+            types.add(to);
+        }
+        return new ValueSet(types, columns, columns[0].rowCount());
+    }
+
+    /** The set of constant members, or null when one is not constant. */
+    private @Nullable ValueSet listSet(List<Bound> values, List<Expression> members) {
+        List<DataType> types = values.stream().map(v -> TypeTraits.withoutLowCardinality(v.type())).toList();
+        List<ColumnBuilder> builders = new ArrayList<>();
+        types.forEach(t -> builders.add(t.newBuilder(members.size())));
+        int rows = 0;
+        for (Expression member : members) {
+            List<Bound> parts = values.size() == 1 ? List.of(binder.bind(member)) : tuple(member, values.size());
+            Column[] row = new Column[parts.size()];
+            boolean fits = true;
+            for (int i = 0; i < row.length && fits; i++) {
+                if (!(parts.get(i) instanceof Bound.Constant c)) {
+                    return null;
+                }
+                Column converted = converted(c, types.get(i));
+                fits = converted != null;
+                if (converted != null) {
+                    row[i] = converted;
+                }
+            }
+            if (fits) {
+                for (int i = 0; i < row.length; i++) {
+                    builders.get(i).appendFrom(row[i], 0);
+                }
+                rows++;
+            }
+        }
+        return new ValueSet(types, builders.stream().map(ColumnBuilder::build).toArray(Column[]::new), rows);
+    }
+
+    private List<Bound> tuple(Expression member, int size) {
+        Expression plain = member.withoutAlias();
+        List<Expression> elements = plain instanceof Expression.TupleExpression t ? t.elements()
+                : plain instanceof FunctionCall f && f.name().equals("tuple") ? f.arguments() : List.of(plain);
+        List<Bound> bound = elements.size() == 1 ? members(binder.bind(plain)) : binder.bindAll(elements);
+        if (bound.size() == 1 && NothingType.isNothing(bound.getFirst().type())) {
+            return Collections.nCopies(size, bound.getFirst());
+        }
+        if (bound.size() != size) {
+            throw new UserException(ErrorCode.INCORRECT_ELEMENT_OF_SET,
+                    "Incorrect size of tuple in set: " + bound.size()
+                            + " instead of " + size);
+        }
+        return bound;
+    }
+
+    /** The member as a value of the type, or null when the type has no such value, so that nothing can equal it. */
+    private @Nullable Column converted(Bound.Constant c, DataType type) {
+        if (c.value().isNull(0) || NothingType.isNothing(type)) {
+            return null;
+        }
+        DataType from = TypeTraits.plain(c.type());
+        DataType plain = TypeTraits.withoutNullable(type);
+        Column value = ColumnShapes.withoutNulls(ColumnShapes.flat(c.value()));
+        if (from instanceof TupleType given && plain instanceof TupleType wanted
+                && given.elements().size() == wanted.elements().size()) {
+            Column tuple = convertedTuple(given, (TupleColumn) value, wanted);
+            return tuple != null && type.isNullable() ? ColumnShapes.withMask(tuple, null) : tuple;
+        }
+        if (NumberRules.isAnyNumber(from)
+                && (plain instanceof NumberType || plain.isWholeNumber() || plain == IpType.IPV4)) {
+            // 300 is no UInt8, and 1.5 no integer: compared by value, they equal none.
+            Column there = Columns.full(Casts.of(from, plain, analyzer.context().serverZone()).apply(value));
+            Bound equal = binder.calls()
+                    .call("equals", List.of(new Bound.Constant(from, value), new Bound.Constant(plain, there)));
+            boolean same = equal instanceof Bound.Constant e
+                    && LongInput.of(e.value(), false).at(0) == 1;
+            return same ? Columns.full(Casts.of(plain, type, analyzer.context().serverZone()).apply(there)) : null;
+        }
+        return Columns.full(Casts.of(plain, type, analyzer.context().serverZone())
+                .apply(Columns.full(Casts.of(from, plain, analyzer
+                        .context()
+                        .serverZone()).apply(value))));
+    }
+
+    private @Nullable Column convertedTuple(TupleType from, TupleColumn value, TupleType to) {
+        List<Column> elements = new ArrayList<>();
+        for (int i = 0; i < to.elements().size(); i++) {
+            DataType type = to.elements().get(i);
+            Column given = value.elements().get(i);
+            Column element = given.isNull(0) && type.isNullable() ? Columns.defaults(type, 1).single()
+                    : converted(new Bound.Constant(from.elements().get(i), given), type);
+            if (element == null) {
+                return null;
+            }
+            elements.add(element);
+        }
+        return new TupleColumn(elements, 1);
+    }
+
+    private Bound array(Bound value, Bound array, boolean negated) {
+        if (array instanceof Bound.Constant c) {
+            ArrayColumn members = ColumnShapes.compact(c.value());
+            DataType element = ((ArrayType) c.type()).element();
+            DataType type = Supertype.of(TypeTraits.withoutLowCardinality(value.type()),
+                    TypeTraits.withoutLowCardinality(
+                            element));
+            Column column = Columns
+                    .full(Casts.of(element, type, analyzer.context().serverZone()).apply(members.elements()));
+            return membership(List.of(value), new ValueSet(List.of(type), new Column[] {column}, column.rowCount()),
+                    negated);
+        }
+        Bound has = binder.calls().call("has", List.of(array, value));
+        return negated ? binder.calls().call("not", List.of(has)) : has;
+    }
+
+    private Bound anyOf(FunctionCall call, List<Expression> members, boolean negated) {
+        Bound value = binder.bind(call.arguments().getFirst());
+        List<Bound> equal = new ArrayList<>();
+        for (Expression member : members) {
+            equal.add(binder.calls().call("equals", List.of(value, binder.bind(member))));
+        }
+        Bound any = equal.size() == 1 ? equal.getFirst() : binder.calls().call("or", equal);
+        return negated ? binder.calls().call("not", List.of(any)) : any;
+    }
+}

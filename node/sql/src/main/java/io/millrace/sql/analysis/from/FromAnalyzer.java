@@ -1,0 +1,284 @@
+package io.millrace.sql.analysis.from;
+
+import io.millrace.sql.analysis.binding.ExpressionBinder;
+import io.millrace.sql.analysis.binding.Lookups;
+import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.analysis.scope.FromClause;
+import io.millrace.sql.analysis.scope.NamedColumn;
+import io.millrace.sql.analysis.scope.PlannedQuery;
+import io.millrace.sql.analysis.scope.ScopeTable;
+import io.millrace.sql.analysis.scope.SelectScope;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.Parts;
+import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.BuiltInTables;
+import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.tuple.TupleType;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** FROM: tables, subqueries, table functions, ARRAY JOIN and joins of them. */
+public final class FromAnalyzer {
+    private final SelectScope scope;
+    private final Analyzer analyzer;
+    private final ExpressionBinder binder;
+    private final List<ScanColumns> finalScans = new ArrayList<>();
+
+    public FromAnalyzer(SelectScope scope, ExpressionBinder binder) {
+        this.scope = scope;
+        this.analyzer = scope.analyzer();
+        this.binder = binder;
+    }
+
+    public FromClause analyze(@Nullable FromItem from) {
+        return switch (from) {
+            case null -> FromClause.nothing();
+            case FromItem.Table t -> table(t);
+            case FromItem.Function f when f.call().name().equals("cluster") ->
+                analyze(new Lookups(binder).behindCluster(f));
+            case FromItem.Function f when f.call().name().equals("dictionary") ->
+                analyze(new Lookups(binder).behindDictionary(f));
+            case FromItem.Function f -> function(f);
+            case FromItem.QuerySource q -> subquery(analyzer.plan(q.query(), scope), q.alias(), List.of());
+            case FromItem.ArrayJoin a -> arrayJoin(a);
+            case FromItem.Join j -> new JoinAnalyzer(scope, binder, this).analyze(j);
+        };
+    }
+
+    private FromClause table(FromItem.Table t) {
+        QualifiedName name = t.name();
+
+        Map.Entry<Query, SelectScope> common = name.database() == null ? scope.commonTable(name.name()) : null;
+        if (common != null) {
+            refuseSample(t);
+            if (t.isFinal() && !analyzer.isMaterializedView()) {
+                throw new UserException(ErrorCode.UNSUPPORTED_METHOD,
+                        "FINAL is not supported for subquery " + name.name() + "; write it after the table inside");
+            }
+            List<List<String>> names = t.alias() == null ? List.of(List.of(name.name()))
+                    : List.of(List.of(t.alias()), List.of(name.name()));
+            return subquery(analyzer.plan(common.getKey(), common.getValue()), names.getFirst().getFirst(), names);
+        }
+        String database = name.inDatabase(analyzer.context().currentDatabase()).database();
+        String found = database == null ? "" : database;
+        Optional<TableSource> source = analyzer.resolver().table(found, name.name());
+        if (source.isEmpty()) {
+            source = BuiltInTables.system(found, name.name());
+        }
+        if (source.isEmpty()) {
+            throw unknownTable(t, found);
+        }
+        List<List<String>> qualifiers = qualifiers(t.alias(), found, name.name());
+        TableSource stored = behindMaterializedViews(source.get());
+        if (stored.samplingKey().isEmpty()) {
+            refuseSample(t);
+        }
+        if (stored.supportsFinal() && (t.isFinal() || analyzer.isOn("final"))) {
+            return scan(stored, "table", t.alias(), qualifiers, true, t.sample());
+        }
+        // Other engines ignore FINAL, because stored views may have it. After a plain view it does not reach the view's tables.
+        if (t.isFinal() && stored.definition().engine().endsWith("MergeTree") && !analyzer.isMaterializedView()) {
+            throw new UserException(ErrorCode.ILLEGAL_FINAL, "Storage " + stored.definition().engine()
+                    + " doesn't support FINAL: table " + stored.definition().fullName());
+        }
+        if (t.sample() != null || readsLikeItsViews(stored)) {
+            return scan(stored, "table", t.alias(), qualifiers, false, t.sample());
+        }
+        Optional<Query> view = source.get().viewQuery();
+        return view.isPresent() ? subquery(analyzer.plan(view.get(), null), t.alias(), qualifiers)
+                : scan(source.get(), "table", t.alias(), qualifiers, false, null);
+    }
+
+    /** A materialized view is {@code SELECT *} of its target. Without that subquery, the filter reaches the target's indexes. */
+    private static boolean readsLikeItsViews(TableSource target) {
+        return target.definition().engine().endsWith("MergeTree")
+                && target.definition().columns().stream().allMatch(ColumnDefinition::isOrdinary);
+    }
+
+    private static void refuseSample(FromItem.Table t) {
+        if (t.sample() != null) {
+            throw new UserException(ErrorCode.SAMPLING_NOT_SUPPORTED,
+                    "Storage " + t.name().name() + " doesn't support sampling");
+        }
+    }
+
+    private TableSource behindMaterializedViews(TableSource table) {
+        Set<QualifiedName> seen = new HashSet<>();
+        TableSource last = table;
+        while (true) {
+            Optional<TableSource> target = last.target()
+                    .filter(seen::add)
+                    .flatMap(name -> analyzer.resolver().table(Objects.requireNonNull(name.database()), name.name()));
+            if (target.isEmpty()) {
+                return last;
+            }
+            last = target.get();
+        }
+    }
+
+    /** ClickHouse applies PREWHERE before FINAL. Here it runs afterwards, which is the same only for columns of the sorting key. */
+    public void checkPrewhere(Bound prewhere) {
+        if (analyzer.isOn("apply_prewhere_after_final")) {
+            return;
+        }
+        Parts.each(prewhere, part -> {
+            if (part instanceof Bound.Slot slot
+                    && finalScans.stream().anyMatch(scan -> scan.isOutsideSortingKey(slot))) {
+                throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                        "PREWHERE with FINAL is supported only for columns of the sorting key, not for "
+                                + slot.name() + ". Use WHERE, which filters after FINAL");
+            }
+        });
+    }
+
+    private static List<List<String>> qualifiers(@Nullable String alias, String database, String name) {
+        List<List<String>> out = new ArrayList<>();
+        if (alias != null) {
+            out.add(List.of(alias));
+        }
+        out.add(List.of(name));
+        out.add(List.of(database, name));
+        return out;
+    }
+
+    private UserException unknownTable(FromItem.Table t, String database) {
+        String name = t.name().name();
+        if (!analyzer.resolver().databaseExists(database)) {
+            return new UserException(ErrorCode.UNKNOWN_DATABASE, "Database " + database + " does not exist");
+        }
+        List<String> similar = analyzer.resolver().similarTables(database, name);
+        return new UserException(ErrorCode.UNKNOWN_TABLE, "Unknown table expression identifier '"
+                + SqlText.name(t.name())
+                + "' in scope " + scope.line() + (similar.isEmpty() ? ""
+                        : similar.stream().limit(1).collect(Collectors.joining("", ". Maybe you meant ", "?"))));
+    }
+
+    private FromClause function(FromItem.Function f) {
+        if (f.call().name().equalsIgnoreCase("values")) {
+            List<List<String>> alias = f.alias() == null ? List.of() : List.of(List.of(f.alias()));
+            return scan(new InlineValues(analyzer, binder).table(f.call()), "table_function", f.alias(), alias, false,
+                    null);
+        }
+        List<Object> arguments = new ArrayList<>();
+        for (Expression argument : f.call().arguments()) {
+            arguments.add(ConstantValues.of(binder.bind(argument), f.call()));
+        }
+        Optional<TableSource> source = BuiltInTables.function(f.call().name(), arguments);
+        if (source.isEmpty()) {
+            source = analyzer.resolver().tableFunction(f.call().name(), arguments, analyzer.context());
+        }
+        if (source.isEmpty()) {
+            throw new UserException(ErrorCode.UNKNOWN_FUNCTION, "Unknown table function " + f.call().name());
+        }
+        List<List<String>> qualifiers = f.alias() == null ? List.of() : List.of(List.of(f.alias()));
+        return scan(source.get(), "table_function", f.alias(), qualifiers, false, null);
+    }
+
+    private FromClause scan(TableSource source, String kind, @Nullable String alias,
+            List<List<String>> qualifiers, boolean isFinal, FromItem.@Nullable Sample sample) {
+        ScanColumns scan = new ScanColumns(analyzer, source, isFinal, alias);
+        if (sample != null) {
+            scan.sample(sample);
+        }
+        if (isFinal) {
+            finalScans.add(scan);
+        }
+        ScopeTable table = new ScopeTable(kind, qualifiers, source.definition().fullName(), scan.columns());
+        return FromClause.of(table, scan::build, scan::owns, isFinal || sample != null ? null : source);
+    }
+
+    private static FromClause subquery(PlannedQuery planned, @Nullable String alias, List<List<String>> known) {
+        List<List<String>> qualifiers = new ArrayList<>(known);
+        if (alias != null && known.isEmpty()) {
+            qualifiers.add(List.of(alias));
+        }
+        List<NamedColumn> columns = new ArrayList<>();
+        for (int i = 0; i < planned.outputs().size(); i++) {
+            Bound.Slot slot = planned.outputs().get(i);
+            String name = planned.names().get(i);
+            columns.add(new NamedColumn(name, slot.type(), true,
+                    () -> new Bound.Slot(slot.id(), slot.declaredType(), name)));
+        }
+        ScopeTable table = new ScopeTable("subquery", qualifiers, alias == null ? "" : alias, columns);
+        return FromClause.of(table, (filter, limit) -> planned.node(),
+                id -> planned.outputs().stream().anyMatch(o -> o.id() == id), null);
+    }
+
+    private FromClause arrayJoin(FromItem.ArrayJoin a) {
+        FromClause left = analyze(a.left());
+        scope.use(left);
+        Map<String, Bound> overlay = new LinkedHashMap<>(left.overlay());
+        List<Bound> arrays = new ArrayList<>();
+        List<Bound.Slot> slots = new ArrayList<>();
+        for (Expression expression : a.arrays()) {
+            unfold(expression, arrays, slots, overlay);
+        }
+        return new FromClause(left.tables(), left.star(), left.using(), overlay, (filter, limit) -> {
+            PlanNode input = left.build().apply(null, Long.MAX_VALUE);
+            List<Bound.Slot> all = new ArrayList<>(input.layout().slots());
+            all.addAll(slots);
+            return new ArrayJoinNode(input, arrays, new Layout(all), a.keepEmpty());
+        }, id -> left.owns().test(id) || slots.stream().anyMatch(s -> s.id() == id), null);
+    }
+
+    /** Among several tables the name keeps its table, so that it does not hide a column of another. */
+    private String withoutTable(Expression.Identifier name) {
+        List<ScopeTable> tables = scope.from().tables();
+        int length = tables.size() == 1 && tables.getFirst().column(name.joined()).isEmpty()
+                ? tables.getFirst().qualifierLength(name.parts())
+                : 0;
+        return String.join(".", name.parts().subList(length, name.parts().size()));
+    }
+
+    /** After {@code ARRAY JOIN t.a} of plain values, {@code a} is still the array. Not so in ClickHouse, but stored views rely on it. */
+    private String unfoldedName(Expression written, DataType element) {
+        if (written instanceof Expression.Identifier i) {
+            return element instanceof TupleType ? withoutTable(i) : i.joined();
+        }
+        String alias = written.alias();
+        return alias != null ? alias : SqlText.expression(written);
+    }
+
+    private void unfold(Expression written, List<Bound> arrays, List<Bound.Slot> slots, Map<String, Bound> overlay) {
+        Expression expression = written.withoutAlias();
+        // An alias that only renames the result (SELECT tag AS tags … ARRAY JOIN tags AS tag) hides no column here.
+        Bound array = expression instanceof Expression.Identifier i
+                && Expression.Identifier.of(Objects.requireNonNullElse(written.alias(), i.joined()))
+                        .equals(scope.aliasOf(i.joined()))
+                                ? scope.aliases().without(i.joined(), () -> binder.bind(expression))
+                                : binder.bind(expression);
+        array = binder.calls().unfoldable(array);
+        DataType type = ((ArrayType) array.type()).element();
+        String name = unfoldedName(written, type);
+        Bound.Slot slot = analyzer.newSlot(type, name);
+        arrays.add(array);
+        slots.add(slot);
+        overlay.put(name, slot);
+        if (slot.type() instanceof TupleType tuple) {
+            // The elements hide the arrays of a Nested column, which have the same names.
+            for (String element : tuple.names()) {
+                overlay.put(name + "." + element, Objects.requireNonNull(binder.calls().subcolumn(slot, element)));
+            }
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.millrace.sql.analysis.from;
+
+import io.millrace.sql.analysis.binding.ExpressionBinder;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Parts;
+import io.millrace.values.cast.Supertype;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.SchemalessType;
+import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.number.NumberType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
+
+/**
+ * What pairs the rows of two sides, taken apart: equalities between the sides are hash keys, conditions of one side filter it, and the
+ * rest is tried on pairs. Owned by one join.
+ */
+final class JoinCondition {
+    /** A key that equals itself. */
+    static final Bound TRUE = new Bound.Constant(NumberType.UINT8,
+            ColumnShapes.ofLongs(NumberType.UINT8, new long[] {1}, 1));
+    private static final Bound FALSE = new Bound.Constant(NumberType.UINT8,
+            ColumnShapes.ofLongs(NumberType.UINT8, new long[] {0}, 1));
+
+    private final ExpressionBinder binder;
+    private final IntPredicate ownsLeft;
+    private final IntPredicate ownsRight;
+    private final List<Bound> leftKeys = new ArrayList<>();
+    private final List<Bound> rightKeys = new ArrayList<>();
+    private final List<Bound> onLeft = new ArrayList<>();
+    private final List<Bound> onRight = new ArrayList<>();
+    private final List<Bound> onBoth = new ArrayList<>();
+
+    JoinCondition(ExpressionBinder binder, IntPredicate ownsLeft, IntPredicate ownsRight) {
+        this.binder = binder;
+        this.ownsLeft = ownsLeft;
+        this.ownsRight = ownsRight;
+    }
+
+    JoinCondition copy() {
+        JoinCondition copy = new JoinCondition(binder, ownsLeft, ownsRight);
+        copy.leftKeys.addAll(leftKeys);
+        copy.rightKeys.addAll(rightKeys);
+        copy.onLeft.addAll(onLeft);
+        copy.onRight.addAll(onRight);
+        copy.onBoth.addAll(onBoth);
+        return copy;
+    }
+
+    List<Bound> leftKeys() {
+        return leftKeys;
+    }
+
+    List<Bound> rightKeys() {
+        return rightKeys;
+    }
+
+    List<Bound> onLeft() {
+        return onLeft;
+    }
+
+    List<Bound> onRight() {
+        return onRight;
+    }
+
+    List<Bound> onBoth() {
+        return onBoth;
+    }
+
+    /** Adds a pair of keys in their common type, which it returns. */
+    DataType addKeys(Bound left, Bound right) {
+        DataType type = left.type().equals(right.type()) ? left.type()
+                : Supertype.of(TypeTraits.withoutLowCardinality(left.type()),
+                        TypeTraits.withoutLowCardinality(right.type()));
+        SchemalessType.refuseIn(type, "the keys of JOIN", ErrorCode.ILLEGAL_COLUMN);
+        leftKeys.add(binder.scope().analyzer().cast(left, type));
+        rightKeys.add(binder.scope().analyzer().cast(right, type));
+        return type;
+    }
+
+    void add(Bound condition) {
+        for (Bound part : conjuncts(condition)) {
+            if (!addEquality(part)) {
+                (isOf(part, ownsRight) ? onRight : isOf(part, ownsLeft) ? onLeft : onBoth).add(part);
+            }
+        }
+    }
+
+    /**
+     * Takes from the filter behind the join what makes it read and pair less. All of the filter still has to hold behind it, so that
+     * what is not taken is not lost, and what compares otherwise than keys do may be left out.
+     */
+    void addFilter(Bound filter, boolean keepsLeft, boolean keepsRight) {
+        for (Bound part : conjuncts(filter)) {
+            if (part.mayThrow() || part.isVolatile()) {
+                continue;
+            }
+            if (keepsLeft && keepsRight && comparesAsKeysDo(part) && addEquality(part)) {
+                continue;
+            }
+            if (keepsLeft && isOf(part, ownsLeft)) {
+                onLeft.add(part);
+            } else if (keepsRight && isOf(part, ownsRight)) {
+                onRight.add(part);
+            }
+        }
+    }
+
+    /** Conditions of left rows that must not drop them become keys that match nothing where they do not hold. */
+    void keysOfLeftConditions(List<Bound> conditions) {
+        onLeft.removeAll(conditions);
+        conditions.forEach(c -> addKeys(truth(c), TRUE));
+    }
+
+    void keysOfRightConditions(List<Bound> conditions) {
+        onRight.removeAll(conditions);
+        conditions.forEach(c -> addKeys(TRUE, truth(c)));
+    }
+
+    private Bound truth(Bound condition) {
+        return binder.calls().call("notEquals", List.of(condition, FALSE));
+    }
+
+    private static boolean comparesAsKeysDo(Bound part) {
+        return part instanceof Bound.Call call && call.arguments().size() == 2
+                && isExact(call.arguments().get(0).type(), call.arguments().get(1).type());
+    }
+
+    private static boolean isExact(DataType left, DataType right) {
+        DataType a = TypeTraits.plain(left);
+        DataType b = TypeTraits.plain(right);
+        return a.equals(b) && !NumberRules.isFloating(a) && !NothingType.isNothing(a);
+    }
+
+    private boolean addEquality(Bound part) {
+        if (!(part instanceof Bound.Call call && call.function().name().equals("equals"))) {
+            return false;
+        }
+        Bound a = call.arguments().get(0);
+        Bound b = call.arguments().get(1);
+        if (a instanceof Bound.Constant || b instanceof Bound.Constant) {
+            return false;
+        }
+        if (isOf(a, ownsLeft) && isOf(b, ownsRight)) {
+            addKeys(a, b);
+            return true;
+        }
+        if (isOf(b, ownsLeft) && isOf(a, ownsRight)) {
+            addKeys(b, a);
+            return true;
+        }
+        return false;
+    }
+
+    private static List<Bound> conjuncts(Bound condition) {
+        return condition instanceof Bound.Call call && call.function().name().equals("and")
+                ? call.arguments().stream().flatMap(a -> conjuncts(a).stream()).toList()
+                : List.of(condition);
+    }
+
+    /** Whether it needs no other columns than the side's. */
+    static boolean isOf(Bound bound, IntPredicate owns) {
+        return !Parts.any(bound, b -> b instanceof Bound.Slot s && !owns.test(s.id()));
+    }
+}

@@ -1,0 +1,99 @@
+package io.millrace.sql.analysis.from;
+
+import io.millrace.sql.analysis.binding.ExpressionBinder;
+import io.millrace.sql.analysis.scope.FromClause;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Layout;
+import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.JoinNode;
+import io.millrace.sql.plan.PlanNode;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plans one join.
+ *
+ * @param on its condition
+ * @param keySlots the values joined by USING, which go behind both sides' columns
+ */
+record JoinPlan(ExpressionBinder binder, JoinNode.Kind kind, FromClause left, FromClause right, JoinCondition on,
+        List<Bound.Slot> keySlots) {
+
+    /** @param filter what rows behind the join must fulfil, or null; {@code FROM a, b WHERE a.id = b.id} is joined by its equality */
+    PlanNode build(@Nullable Bound filter, long limit) {
+        JoinCondition condition = on.copy();
+        if (filter != null) {
+            condition.addFilter(filter, keepsFilteredLeft(), keepsFilteredRight());
+        }
+        if (!dropsLeft()) {
+            condition.keysOfLeftConditions(on.onLeft());
+        }
+        if (!dropsRight()) {
+            condition.keysOfRightConditions(on.onRight());
+        }
+        boolean inner = kind == JoinNode.Kind.INNER || kind == JoinNode.Kind.CROSS;
+        if (condition.leftKeys().isEmpty() && !inner) {
+            condition.addKeys(JoinCondition.TRUE, JoinCondition.TRUE);
+        }
+        PlanNode leftNode = side(left, condition.onLeft());
+        PlanNode rightNode = side(right, condition.onRight());
+        List<Bound.Slot> slots = new ArrayList<>(leftNode.layout().slots());
+        slots.addAll(rightNode.layout().slots());
+        slots.addAll(keySlots);
+        JoinNode.Kind used = !inner ? kind : condition.leftKeys().isEmpty() ? JoinNode.Kind.CROSS : JoinNode.Kind.INNER;
+        if (inner) {
+            return filtered(new JoinNode(leftNode, rightNode, condition.leftKeys(), condition.rightKeys(), null, used,
+                    new Layout(slots)), condition.onBoth());
+        }
+        return new JoinNode(leftNode, rightNode, condition.leftKeys(), condition.rightKeys(), all(condition.onBoth()),
+                used, new Layout(slots));
+    }
+
+    private PlanNode side(FromClause side, List<Bound> conditions) {
+        return filtered(side.build().apply(all(conditions), Long.MAX_VALUE), conditions);
+    }
+
+    private @Nullable Bound all(List<Bound> conditions) {
+        return conditions.isEmpty() ? null
+                : conditions.size() == 1 ? conditions.getFirst() : binder.calls().call("and", conditions);
+    }
+
+    private static PlanNode filtered(PlanNode input, List<Bound> conditions) {
+        PlanNode node = input;
+        for (Bound condition : conditions) {
+            node = new FilterNode(node, condition);
+        }
+        return node;
+    }
+
+    /** Whether rows of the left side may go before the join that a filter behind it refuses. */
+    private boolean keepsFilteredLeft() {
+        return switch (kind) {
+            case INNER, CROSS, LEFT, LEFT_ANY, LEFT_SEMI, LEFT_ANTI -> true;
+            case INNER_ANY, RIGHT, RIGHT_ANY, RIGHT_SEMI, RIGHT_ANTI, FULL -> false;
+        };
+    }
+
+    private boolean keepsFilteredRight() {
+        return switch (kind) {
+            case INNER, CROSS, RIGHT, RIGHT_ANY, RIGHT_SEMI, RIGHT_ANTI -> true;
+            case INNER_ANY, LEFT, LEFT_ANY, LEFT_SEMI, LEFT_ANTI, FULL -> false;
+        };
+    }
+
+    /** Whether a left row without a match is not in the result, so that what ON refuses of it alone may go before the join. */
+    private boolean dropsLeft() {
+        return switch (kind) {
+            case INNER, INNER_ANY, CROSS, LEFT_SEMI, RIGHT, RIGHT_ANY, RIGHT_SEMI, RIGHT_ANTI -> true;
+            case LEFT, LEFT_ANY, LEFT_ANTI, FULL -> false;
+        };
+    }
+
+    private boolean dropsRight() {
+        return switch (kind) {
+            case INNER, INNER_ANY, CROSS, RIGHT_SEMI, LEFT, LEFT_ANY, LEFT_SEMI, LEFT_ANTI -> true;
+            case RIGHT, RIGHT_ANY, RIGHT_ANTI, FULL -> false;
+        };
+    }
+}

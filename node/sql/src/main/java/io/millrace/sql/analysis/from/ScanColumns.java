@@ -1,0 +1,166 @@
+package io.millrace.sql.analysis.from;
+
+import io.millrace.sql.analysis.binding.ExpressionBinder;
+import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.analysis.scope.FromClause;
+import io.millrace.sql.analysis.scope.NamedColumn;
+import io.millrace.sql.analysis.scope.ScopeTable;
+import io.millrace.sql.analysis.scope.SelectScope;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Layout;
+import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.plan.ScanNode;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.Sampling;
+import io.millrace.sql.table.ScanFilter;
+import io.millrace.sql.table.ScanPredicate;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.number.NumberType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the columns that a query reads of one table, and computes ALIAS columns from others. */
+final class ScanColumns {
+    /** Virtual columns that earlier releases lack. They must not change what a name in an existing JOIN means. */
+    private static final Set<String> FALLBACKS = Set.of("_part", "_partition_id");
+
+    private final Analyzer analyzer;
+    private final TableSource source;
+    private final boolean isFinal;
+    private final Map<String, Bound.Slot> used = new LinkedHashMap<>();
+    private final List<NamedColumn> columns = new ArrayList<>();
+    private @Nullable Bound inSample;
+    private double sampleFactor = 1;
+
+    ScanColumns(Analyzer analyzer, TableSource source, boolean isFinal, @Nullable String alias) {
+        this.analyzer = analyzer;
+        this.source = source;
+        this.isFinal = isFinal;
+        TableDefinition definition = source.definition();
+        String qualifier = alias != null ? alias + "."
+                : definition.database().isEmpty() || definition.database()
+                        .startsWith("_") ? "" : definition.fullName() + ".";
+        for (ColumnDefinition c : definition.columns()) {
+            if (c.kind() == ColumnDefinition.Kind.ALIAS) {
+                columns.add(new NamedColumn(c.name(), c.type(), false, () -> computed(c)));
+            } else if (c.isStored()) {
+                columns.add(stored(c.name(), c.declaredType(), c.isOrdinary(), qualifier));
+            }
+        }
+        for (Field f : definition.virtualColumns()) {
+            NamedColumn column = stored(f.name(), f.type(), false, qualifier);
+            columns.add(FALLBACKS.contains(f.name()) ? column.asFallback() : column);
+        }
+        if (source.samplingKey().isPresent() && definition.column("_sample_factor").isEmpty()) {
+            columns.add(new NamedColumn("_sample_factor", NumberType.FLOAT64, false,
+                    () -> new Bound.Constant(NumberType.FLOAT64,
+                            ColumnShapes.ofDoubles(NumberType.FLOAT64, new double[] {sampleFactor}, 1))));
+        }
+    }
+
+    /** Leaves only the rows of the sample. The table has a sampling key. */
+    void sample(FromItem.Sample sample) {
+        Expression key = source.samplingKey().orElseThrow();
+        Sampling.of(sample, key, binderOver(columns).bind(key).type(), source.exactRowCount().orElse(0L))
+                .ifPresent(sampling -> {
+                    inSample = binderOver(columns).bind(sampling.condition());
+                    sampleFactor = sampling.factor();
+                });
+    }
+
+    List<NamedColumn> columns() {
+        return columns;
+    }
+
+    private NamedColumn stored(String name, DataType type, boolean inStar, String qualifier) {
+        return new NamedColumn(name, type.valueType(), inStar,
+                () -> used.computeIfAbsent(name, n -> analyzer.newSlot(type, qualifier + n)));
+    }
+
+    private Bound computed(ColumnDefinition column) {
+        Expression expression = column.expression();
+        if (expression == null) {
+            throw new UserException(ErrorCode.LOGICAL_ERROR, "ALIAS column " + column.name() + " has no expression");
+        }
+        List<NamedColumn> others = columns.stream().filter(c -> !c.name().equals(column.name())).toList();
+        return analyzer.cast(binderOver(others).bind(expression), column.type());
+    }
+
+    private ExpressionBinder binderOver(List<NamedColumn> visible) {
+        SelectScope inner = new SelectScope(analyzer, null, null);
+        ScopeTable table = new ScopeTable("table", List.of(), source.definition().fullName(), visible);
+        inner.use(FromClause.of(table, (filter, limit) -> build(null, Long.MAX_VALUE), this::owns, null));
+        return new ExpressionBinder(inner);
+    }
+
+    boolean owns(int slot) {
+        return used.values().stream().anyMatch(s -> s.id() == slot);
+    }
+
+    /** Whether the slot is a column of this table, but no element of its sorting key. */
+    boolean isOutsideSortingKey(Bound.Slot slot) {
+        return used.entrySet()
+                .stream()
+                .anyMatch(column -> column.getValue().id() == slot.id()
+                        && !source.definition().sortingKey().contains(Expression.Identifier.of(column.getKey())));
+    }
+
+    PlanNode build(@Nullable Bound filter, long limit) {
+        if (inSample == null) {
+            return scan(filter, limit);
+        }
+        Bound both = filter == null ? inSample : binderOver(columns).calls().call("and", List.of(inSample, filter));
+        return new FilterNode(scan(both, Long.MAX_VALUE), inSample);
+    }
+
+    private PlanNode scan(@Nullable Bound filter, long limit) {
+        if (used.isEmpty()) {
+            // Rows are counted by some column: the narrowest.
+            NamedColumn narrowest = columns.stream()
+                    .filter(c -> isStored(c.name()))
+                    .min(Comparator.comparingInt(ScanColumns::cost))
+                    .orElseThrow(() -> new UserException(ErrorCode.EMPTY_LIST_OF_COLUMNS_QUERIED,
+                            "Table " + source.definition()
+                                    .fullName() + " has no columns to read"));
+            used.put(narrowest.name(), analyzer.newSlot(narrowest.type(), narrowest.name()));
+        }
+        Map<Integer, String> names = new HashMap<>();
+        used.forEach((name, slot) -> names.put(slot.id(), name));
+        Optional<ScanPredicate> predicate = filter == null ? Optional.empty()
+                : RangePredicate.of(filter, names, new ExpressionBinder(new SelectScope(analyzer, null, null)).calls(),
+                        analyzer.context().serverZone());
+        ScanRequest request = new ScanRequest(List.copyOf(used.keySet()), predicate,
+                limit == Long.MAX_VALUE ? OptionalLong.empty()
+                        : OptionalLong.of(limit),
+                isFinal, Optional.ofNullable(filter).map(condition -> new ScanFilter(condition, names)));
+        return new ScanNode(source, request, new Layout(List.copyOf(used.values())));
+    }
+
+    private boolean isStored(String name) {
+        return source.definition().column(name).map(ColumnDefinition::isStored).orElse(true);
+    }
+
+    private static int cost(NamedColumn column) {
+        int width = TypeTraits.widthBytes(column.type());
+        return width == 0 ? 1000 : width;
+    }
+}

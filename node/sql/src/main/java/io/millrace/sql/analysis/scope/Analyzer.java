@@ -1,0 +1,223 @@
+package io.millrace.sql.analysis.scope;
+
+import io.millrace.sql.expression.Batch;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Parts;
+import io.millrace.sql.function.FunctionDefinition;
+import io.millrace.sql.function.builtin.BuiltInFunctions;
+import io.millrace.sql.operator.Operator;
+import io.millrace.sql.operator.Run;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.table.KeyedRows;
+import io.millrace.sql.table.LookupTable;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.SizeLimit;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.values.cast.Casts;
+import io.millrace.values.column.Column;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Plans one query with all its subqueries. Used once, by one thread. */
+public final class Analyzer {
+    private static final int MAX_DEPTH = 100;
+    /** What the plan of a subquery holds at least, and for each of its columns. */
+    private static final int SUBQUERY_BYTES = 4096;
+    private static final int OUTPUT_BYTES = 256;
+
+    private final QueryContext context;
+    private final TableResolver resolver;
+    private final Planner planner;
+    private final IdentityHashMap<LookupTable, KeyedRows> lookups = new IdentityHashMap<>();
+    private int nextSlot;
+    private int nextParameter;
+    private int depth;
+    private boolean perQuery;
+    private boolean isMaterializedView;
+    /** The SETTINGS clauses around what is being planned, the innermost first. */
+    private final Deque<Map<String, String>> clauses = new ArrayDeque<>();
+
+    /** Plans the clauses of a query. Expressions and FROM reach it only through the analyzer, for their subqueries. */
+    public interface Planner {
+        PlannedQuery plan(Analyzer analyzer, Query query, @Nullable SelectScope outer);
+    }
+
+    public Analyzer(QueryContext context, TableResolver resolver, Planner planner) {
+        this.planner = planner;
+        this.context = context;
+        this.resolver = resolver;
+    }
+
+    /** @throws UserException whatever is wrong with the query */
+    public PlannedQuery plan(Query query) {
+        return plan(query, null);
+    }
+
+    /** As {@link #plan}, but FINAL is ignored for a table that has none. Stored views may have it, and must not stop ingestion. */
+    public PlannedQuery planMaterializedView(Query query) {
+        isMaterializedView = true;
+        return plan(query);
+    }
+
+    public boolean isMaterializedView() {
+        return isMaterializedView;
+    }
+
+    /** Whether a setting, off by default, is on for the SELECT that is being planned. */
+    public boolean isOn(String setting) {
+        return clauses.stream()
+                .filter(clause -> clause.containsKey(setting))
+                .findFirst()
+                .map(context::withSettings)
+                .orElse(context)
+                .settingLong(setting, 0) != 0;
+    }
+
+    /** Whether constants of the plan hold for this query only: the clock, or rows of other tables, were looked at. */
+    public boolean isPerQuery() {
+        return perQuery;
+    }
+
+    public void notePerQuery() {
+        perQuery = true;
+    }
+
+    public QueryContext context() {
+        return context;
+    }
+
+    /** The same rows for all of the query. */
+    public KeyedRows lookup(LookupTable table) {
+        perQuery = true;
+        return lookups.computeIfAbsent(table, _ -> table.lookup(context));
+    }
+
+    public TableResolver resolver() {
+        return resolver;
+    }
+
+    public Bound.Slot newSlot(DataType type, String name) {
+        return new Bound.Slot(nextSlot++, type, name);
+    }
+
+    public Bound.Parameter newParameter(DataType type) {
+        return new Bound.Parameter(nextParameter++, type);
+    }
+
+    /** Numbers go to the next lambda, so that two that read alike are equal; only nested ones have to differ. */
+    void freeParameters(int count) {
+        nextParameter -= count;
+    }
+
+    /**
+     * Goes into a lambda's body with expressions from outside: the numbers of their own lambdas' parameters are not given again in it.
+     *
+     * @return what {@link #leave} takes
+     */
+    public int enterWith(List<Bound> expressions) {
+        int before = nextParameter;
+        expressions.forEach(expression -> Parts.each(expression, part -> {
+            if (part instanceof Bound.HigherOrder call) {
+                call.parameters().forEach(p -> nextParameter = Math.max(nextParameter, p.id() + 1));
+            }
+        }));
+        return before;
+    }
+
+    public void leave(int before) {
+        nextParameter = before;
+    }
+
+    public FunctionDefinition function(String name) {
+        FunctionDefinition found = BuiltInFunctions.registry().find(name);
+        if (found == null) {
+            throw new IllegalStateException("function " + name + " is not registered");
+        }
+        return found;
+    }
+
+    /** @param outer the scope whose WITH the query may use; null at the top */
+    public PlannedQuery plan(Query query, @Nullable SelectScope outer) {
+        if (++depth > MAX_DEPTH) {
+            throw new UserException(ErrorCode.TOO_DEEP_RECURSION, "Too deep subqueries or views: over " + MAX_DEPTH);
+        }
+        // Names in WITH and views are planned wherever they are used: a short statement may stand for millions of subqueries.
+        context.checkRunning();
+        try {
+            PlannedQuery planned = planner.plan(this, query, outer);
+            context.allowance().hold(SUBQUERY_BYTES + (long) OUTPUT_BYTES * planned.outputs().size());
+            return planned;
+        } finally {
+            depth--;
+        }
+    }
+
+    /** Plans a SELECT that has a SETTINGS clause. */
+    public PlannedQuery withSettings(Map<String, String> settings, Supplier<PlannedQuery> planning) {
+        clauses.push(settings);
+        try {
+            return planning.get();
+        } finally {
+            clauses.pop();
+        }
+    }
+
+    /** The expression in another type, by CAST. */
+    public Bound cast(Bound value, DataType type) {
+        if (value.type().equals(type)) {
+            return value;
+        }
+        var conversion = Casts.of(value.type(), type, context.serverZone());
+        if (value instanceof Bound.Constant c) {
+            return new Bound.Constant(type, Columns.full(conversion.apply(c.value())));
+        }
+        return new Bound.Call(function("_CAST"), List.of(value), type, (columns, n) -> conversion.apply(columns[0]));
+    }
+
+    /** Runs a query now. One column per output, all rows. */
+    public Column[] run(PlannedQuery query, long mostRows) {
+        perQuery = true;
+        Run run = new Run(context);
+        List<List<Column>> parts = new ArrayList<>();
+        query.outputs().forEach(o -> parts.add(new ArrayList<>()));
+        long rows = 0;
+        long bytes = 0;
+        SizeLimit limit = SizeLimit.of(SizeLimit.Kind.SET, context);
+        try (Operator operator = Operator.open(query.node(), run)) {
+            Batch batch;
+            while ((batch = operator.next()) != null) {
+                rows += batch.rowCount();
+                if (rows > mostRows) {
+                    throw new UserException(ErrorCode.INCORRECT_RESULT_OF_SCALAR_SUBQUERY,
+                            "Scalar subquery returned more than one row");
+                }
+                for (int i = 0; i < parts.size(); i++) {
+                    Column column = Columns.full(batch.column(query.outputs().get(i).id()));
+                    // Constants of the plan, which stays as long as the statement.
+                    context.allowance().hold(column.sizeBytes());
+                    bytes += column.sizeBytes();
+                    parts.get(i).add(column);
+                }
+                if (!limit.allows(rows, bytes)) {
+                    break;
+                }
+            }
+        }
+        Column[] out = new Column[parts.size()];
+        for (int i = 0; i < out.length; i++) {
+            DataType type = query.outputs().get(i).type();
+            out[i] = parts.get(i).isEmpty() ? type.newBuilder(0).build() : Columns.concat(type, parts.get(i));
+        }
+        return out;
+    }
+}

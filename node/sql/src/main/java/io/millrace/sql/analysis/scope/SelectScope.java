@@ -1,0 +1,226 @@
+package io.millrace.sql.analysis.scope;
+
+import io.millrace.sql.aggregate.AggregateFunction;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.Parts;
+import io.millrace.sql.plan.AggregateCall;
+import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Query;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** What names mean inside one SELECT, and what binding its expressions brought to light. Used by one thread. */
+public final class SelectScope {
+
+    /** arrayJoin(array) somewhere in an expression: one more slot, and the rows multiply. */
+    public record Unfolding(Bound array, Bound.Slot slot) {
+        public PlanNode of(PlanNode input) {
+            List<Bound.Slot> slots = new ArrayList<>(input.layout().slots());
+            slots.add(slot);
+            return new ArrayJoinNode(input, List.of(array), new Layout(slots), false);
+        }
+    }
+
+    private record AggregateKey(String name, List<Bound> parameters, List<Bound> arguments) {}
+
+    private final Analyzer analyzer;
+    private final Query.@Nullable Select select;
+    private final @Nullable SelectScope outer;
+    private final Aliases aliases = new Aliases();
+    private final Map<String, Expression> named = new HashMap<>();
+    private final Map<String, Query> commonTables = new HashMap<>();
+    private final Map<AggregateKey, AggregateCall> aggregates = new LinkedHashMap<>();
+    private final Map<Bound, Unfolding> unfoldings = new LinkedHashMap<>();
+    private @Nullable FromClause from;
+    private @Nullable String aggregatesForbidden;
+    private @Nullable String line;
+
+    public SelectScope(Analyzer analyzer, Query.@Nullable Select select, @Nullable SelectScope outer) {
+        this.analyzer = analyzer;
+        this.select = select;
+        this.outer = outer;
+    }
+
+    public Analyzer analyzer() {
+        return analyzer;
+    }
+
+    @Nullable
+    SelectScope outer() {
+        return outer;
+    }
+
+    /** The query on one line, for messages. */
+    public String line() {
+        String text = line;
+        if (text == null) {
+            text = select == null ? "" : QueryLine.of(select);
+            line = text;
+        }
+        return text;
+    }
+
+    public void use(FromClause clause) {
+        from = clause;
+    }
+
+    public FromClause from() {
+        FromClause clause = from;
+        return clause == null
+                ? FromClause.nothing()
+                : clause;
+    }
+
+    public void define(String name, Query query) {
+        commonTables.put(name, query);
+    }
+
+    /** A WITH query by name, with the scope in which its own names are to be looked up; null when there is none. */
+    public Map.@Nullable Entry<Query, SelectScope> commonTable(String name) {
+        for (SelectScope scope = this; scope != null; scope = scope.outer) {
+            Query query = scope.commonTables.get(name);
+            if (query != null) {
+                return Map.entry(query, scope);
+            }
+        }
+        return null;
+    }
+
+    public void defineNamed(String name, Expression expression) {
+        named.put(name, expression);
+        alias(name, expression);
+    }
+
+    /** {@code WITH expression AS name} of an enclosing query. */
+    @Nullable
+    public Expression outerNamed(String name) {
+        for (SelectScope scope = outer; scope != null; scope = scope.outer) {
+            Expression expression = scope.named.get(name);
+            if (expression != null) {
+                return expression;
+            }
+        }
+        return null;
+    }
+
+    public void alias(String name, Expression expression) {
+        Expression before = aliases.define(name, expression);
+        if (before != null && !before.equals(expression)) {
+            throw new UserException(ErrorCode.MULTIPLE_EXPRESSIONS_FOR_ALIAS,
+                    "Multiple expressions " + QueryLine.of(expression)
+                            + " AS " + name + " and " + QueryLine.of(before) + " AS " + name + " for alias " + name
+                            + ". In scope "
+                            + line());
+        }
+    }
+
+    public Aliases aliases() {
+        return aliases;
+    }
+
+    /** The alias's expression unless it is being bound right now. */
+    @Nullable
+    public Expression aliasOf(String name) {
+        return aliases.expression(name);
+    }
+
+    /** What an alias stands for: one and the same wherever it is used, unless aggregates in it are not allowed here. */
+    public Bound bindAlias(String name, Expression expression, Function<Expression, Bound> binder) {
+        return aliases.bind(name, expression, binder,
+                known -> aggregatesForbidden == null || !containsAggregate(known));
+    }
+
+    public void enterLambda(Map<String, Bound> parameters) {
+        aliases.enterLambda(parameters);
+    }
+
+    public void leaveLambda() {
+        analyzer.freeParameters(aliases.leaveLambda());
+    }
+
+    /** Binds a lambda's body with values in place of its parameters. */
+    public Bound inLambda(Map<String, ? extends Bound> parameters, Expression body,
+            Function<Expression, Bound> binder) {
+        aliases.enterLambda(parameters);
+        try {
+            return binder.apply(body);
+        } finally {
+            aliases.leaveLambda();
+        }
+    }
+
+    @Nullable
+    public Bound parameter(String name) {
+        return aliases.parameter(name);
+    }
+
+    /** Runs with aggregates forbidden; {@code where} completes "Aggregate function x is found …". */
+    public <T> T withoutAggregates(String where, java.util.function.Supplier<T> action) {
+        String before = aggregatesForbidden;
+        aggregatesForbidden = before == null ? where : before;
+        try {
+            return action.get();
+        } finally {
+            aggregatesForbidden = before;
+        }
+    }
+
+    public void requireAggregatesAllowed(Expression call) {
+        if (aggregatesForbidden != null) {
+            throw new UserException(ErrorCode.ILLEGAL_AGGREGATION,
+                    "Aggregate function " + QueryLine.of(call) + " is found "
+                            + aggregatesForbidden + " in query");
+        }
+    }
+
+    public Bound.Slot aggregate(String name, List<Bound> parameters, List<Bound> arguments,
+            AggregateFunction function) {
+        return aggregates
+                .computeIfAbsent(new AggregateKey(name, parameters, arguments), k -> new AggregateCall(function,
+                        arguments, analyzer.newSlot(function.declaredType(), name)))
+                .slot();
+    }
+
+    public List<AggregateCall> aggregates() {
+        return new ArrayList<>(aggregates.values());
+    }
+
+    public boolean isAggregate(int slot) {
+        return aggregates.values().stream().anyMatch(a -> a.slot().id() == slot);
+    }
+
+    public boolean containsAggregate(Bound bound) {
+        return !aggregates.isEmpty() && Parts.any(bound, b -> b instanceof Bound.Slot s && isAggregate(s.id()));
+    }
+
+    /** @throws UserException if the array is not known before a lambda is called */
+    public Bound.Slot unfold(Bound array, DataType element) {
+        if (Parts.any(array, b -> b instanceof Bound.Parameter)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Expression in arrayJoin cannot depend on lambda argument. In scope " + line());
+        }
+        return unfoldings.computeIfAbsent(array, a -> new Unfolding(a, analyzer.newSlot(element, "arrayJoin"))).slot();
+    }
+
+    public List<Unfolding> unfoldings() {
+        return new ArrayList<>(unfoldings.values());
+    }
+
+    /** Takes those away that came to light since there were {@code count} of them: somebody else multiplies the rows. */
+    public List<Unfolding> takeUnfoldingsFrom(int count) {
+        List<Unfolding> taken = unfoldings().subList(count, unfoldings.size());
+        taken.forEach(u -> unfoldings.remove(u.array()));
+        return taken;
+    }
+}
