@@ -4,6 +4,8 @@ import io.millrace.values.column.Shape;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.ValueText;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.BoolType;
@@ -12,6 +14,7 @@ import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -115,6 +118,25 @@ public record AggregateUse(String name, List<String> parameters, List<DataType> 
                     "Parameter for aggregate function " + name + " should be positive number");
         }
         return value;
+    }
+
+    public String stringParameter(int index) {
+        String text = parameters.get(index);
+        if (!text.startsWith("'")) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                    "Parameter for aggregate function " + name + " should be a string, not " + text);
+        }
+        return new String(ValueText.unescaped(text.substring(1, text.length() - 1).getBytes(StandardCharsets.UTF_8)),
+                StandardCharsets.UTF_8);
+    }
+
+    /** Checks that the last argument can be the weight of a row. */
+    public void requireWeight() {
+        DataType weight = types.getLast();
+        if (!NumberRules.isInteger(weight) || TypeTraits.isSigned(weight)) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Second argument (weight) for function " + name
+                    + " must be unsigned integer, but it has type " + weight.text());
+        }
     }
 
     public double numberParameter(int index) {

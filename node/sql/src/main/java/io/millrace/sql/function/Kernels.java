@@ -1,15 +1,21 @@
 package io.millrace.sql.function;
 
+import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.LongInput;
+import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntToDoubleFunction;
 
 /** Kernels from what is done to one row. */
 public final class Kernels {
@@ -33,6 +39,11 @@ public final class Kernels {
     /** Any row in, a string out. */
     public interface RowToString {
         void apply(int row, ByteSink out);
+    }
+
+    /** Any row in, the elements of an array out. */
+    public interface RowToElements {
+        void apply(int row, ColumnBuilder out);
     }
 
     /** Any row in, an integer out. */
@@ -95,6 +106,28 @@ public final class Kernels {
             out[i] = row.apply(i);
         }
         return ColumnShapes.ofLongs(type, out, rowCount);
+    }
+
+    public static Column doubles(DataType type, int rowCount, IntToDoubleFunction row) {
+        double[] out = new double[rowCount];
+        Arrays.setAll(out, row);
+        return ColumnShapes.ofDoubles(type, out, rowCount);
+    }
+
+    public static Column arrays(DataType element, int rowCount, RowToElements row) {
+        ArrayColumnBuilder out = (ArrayColumnBuilder) new ArrayType(element).newBuilder(rowCount);
+        for (int i = 0; i < rowCount; i++) {
+            row.apply(i, out.elements());
+            out.endRow();
+        }
+        return out.build();
+    }
+
+    /** All arguments, which were checked to be numbers. */
+    public static DoubleInput[] numbers(Column[] columns, List<Argument> a) {
+        DoubleInput[] numbers = new DoubleInput[a.size()];
+        Arrays.setAll(numbers, i -> DoubleInput.of(columns[i], a.get(i).type()));
+        return numbers;
     }
 
     /** Integers of an argument that was checked to be one. */

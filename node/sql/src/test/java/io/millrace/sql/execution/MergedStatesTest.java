@@ -30,6 +30,7 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
@@ -51,14 +52,29 @@ class MergedStatesTest {
             "ForEach", "Map", "Resample", "ArrayIf", "OrNullForEach", "ArrayMap");
     private static final List<List<String>> PARAMETERS = List.of(List.of(), List.of("3"), List.of("0.1"),
             List.of("0.1", "0.9"));
-    private static final List<Block> ARGUMENTS = Stream
-            .of("x", "x / 4 - 1", "toString(x)", "nullIf(x, 3)", "toDecimal128(x - 5, 2)", "toInt256(x - 5)",
-                    "toDate(x)", "(x, [toString(y)])", "x, y", "toString(x), nullIf(y, 1)", "x, y, y", "[x, y]",
-                    "range(y), range(y)", "[x], y", "[x], [y], y", "[[x]], [[y]]", "[[x]], [[y]], y", "[nullIf(x, 3)]",
-                    "map(y, x)", "map(toString(y), [x])")
-            .map(arguments -> Blocks.of("WITH toUInt8(number * 7 % 11) AS x, toUInt8(number % 5) AS y SELECT "
-                    + arguments + " FROM numbers(" + ROWS + ")"))
-            .toList();
+    /** A histogram merges exactly only if it has a bin for each value. */
+    private static final Map<String, List<List<String>>> OWN_PARAMETERS = Map.of("histogram", List.of(List.of("40")),
+            "sequenceMatch", List.of(List.of("'(?1)(?t>1)(?2)'")), "sequenceCount", List.of(List.of("'(?1)(?2)'")));
+    private static final List<Block> EVENTS = blocks("x, y = 1, y = 2", "x, y = 1, y = 2, y", "[x], [y = 1], [y = 2]",
+            "[x], [y = 1], [y = 2], y");
+    /** deltaSumTimestamp needs rows in the order of their times. */
+    private static final List<Block> IN_ORDER = blocks("x, number", "x / 4, number, y", "[x], [number]",
+            "[x], [number], y");
+    private static final Map<String, List<Block>> OWN_ARGUMENTS = Map.of("sequenceMatch", EVENTS, "sequenceCount",
+            EVENTS, "windowFunnel", EVENTS, "deltaSumTimestamp", IN_ORDER);
+    private static final List<Block> ARGUMENTS = blocks("x", "x / 4 - 1", "toString(x)", "nullIf(x, 3)",
+            "toDecimal128(x - 5, 2)", "toInt256(x - 5)",
+            "toDate(x)", "(x, [toString(y)])", "x, y", "toString(x), nullIf(y, 1)", "x, y, y", "[x, y]",
+            "range(y), range(y)", "[x], y", "[x], [y], y", "[[x]], [[y]]", "[[x]], [[y]], y", "[nullIf(x, 3)]",
+            "map(y, x)", "map(toString(y), [x])");
+
+    private static List<Block> blocks(String... lists) {
+        return Stream.of(lists)
+                .map(arguments -> Blocks.of("WITH toUInt8(number * 7 % 11) AS x, toUInt8(number % 5) AS y SELECT "
+                        + arguments + " FROM numbers(" + ROWS + ")"))
+                .toList();
+
+    }
 
     static List<String> names() {
         return AggregateRegistry.builtIn().names();
@@ -70,11 +86,12 @@ class MergedStatesTest {
         Set<String> checked = new HashSet<>();
         Set<List<String>> fitting = new LinkedHashSet<>();
         for (String suffix : SUFFIXES) {
-            for (List<String> own : suffix.isEmpty() ? PARAMETERS : List.copyOf(fitting).subList(0, 1)) {
+            for (List<String> own : suffix.isEmpty() ? OWN_PARAMETERS.getOrDefault(name, PARAMETERS)
+                    : List.copyOf(fitting).subList(0, 1)) {
                 AggregateName function = new AggregateName(name + suffix,
                         suffix.equals("Resample") ? Stream.concat(own.stream(), Stream.of("1", "4", "2")).toList()
                                 : own);
-                for (Block rows : ARGUMENTS) {
+                for (Block rows : OWN_ARGUMENTS.getOrDefault(name, ARGUMENTS)) {
                     stateType(function, rows)
                             .ifPresent(type -> { check(type, rows); checked.add(suffix); fitting.add(own); });
                 }

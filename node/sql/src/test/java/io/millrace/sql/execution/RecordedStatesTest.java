@@ -53,7 +53,16 @@ class RecordedStatesTest {
         uniqCombinedState(1) | 00012CCBC234 | 01012CCBC234
         uniqHLL12State(toUInt64(1)) | 00012CCBC234 | 00010100000000000000
         topKState(1)(1) | 010101 | 01010100200000000000000000000000000000000000000000000000000000000000000000
-        avgWeightedState(1, 1) | 000000000000F03F000000000000F03F | 010000000000000001
+        topKWeightedState(1)(1, 2) | 010102 | 01010200200000000000000000000000000000000000000000000000000000000000000000
+            anyHeavyState(1) | 010101 | 01010100000000000000
+            entropyState(1) | 010101 | 01010100000000000000
+            uniqUpToState(1) | 010101 | 0101
+            singleValueOrNullState(1) | 010101 | 0101
+            groupArraySortedState(2)(1) | 0101 | 0101
+            groupConcatState(1) | 0101 | 0131
+            intervalLengthSumState(2, 1) | 010102 | 0001000000000000000102
+            maxIntersectionsState(1, 2) | 010102 | 02010000000000000001000000000000000200000000000000FFFFFFFFFFFFFFFF
+            avgWeightedState(1, 1) | 000000000000F03F000000000000F03F | 010000000000000001
         quantileDeterministicState(1, 1) | 01C7E6CD61000000000000F03F | 01000000000000000100000000000000010000002CCBC234
         """)
     void ownLayoutsAreMarkedAndRefuseTheBytesOfClickHouse(String call, String own, String foreign) {

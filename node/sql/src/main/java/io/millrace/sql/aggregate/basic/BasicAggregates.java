@@ -8,8 +8,10 @@ import static io.millrace.sql.aggregate.AggregateDefinition.define;
 import io.millrace.sql.aggregate.AggregateDefinition;
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.AggregateUse;
+import io.millrace.sql.aggregate.DerivedAccumulator;
 import io.millrace.sql.aggregate.state.OrderedLongs;
 import io.millrace.values.column.Shape;
+import io.millrace.values.column.TupleColumn;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.BoolType;
@@ -17,6 +19,7 @@ import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.state.StateType;
 import io.millrace.values.type.time.TimeType;
+import io.millrace.values.type.tuple.TupleType;
 import java.util.List;
 import java.util.function.LongBinaryOperator;
 
@@ -29,6 +32,7 @@ public final class BasicAggregates {
                 define("count", BasicAggregates::count, ANY_CASE, NEVER_NULL),
                 define("sum", BasicAggregates::sum, ANY_CASE),
                 define("sumWithOverflow", use -> sumAs(use, use.onlyType(), false)),
+                define("sumCount", BasicAggregates::sumCount, NEVER_NULL),
                 define("sumKahan", BasicAggregates::sumKahan),
                 define("avg", BasicAggregates::average, ANY_CASE),
                 define("avgWeighted", BasicAggregates::weightedAverage),
@@ -40,8 +44,8 @@ public final class BasicAggregates {
                         .alias("anyRespectNulls", "first_value_respect_nulls"),
                 define("anyLast_respect_nulls", use -> chosenOrNull(use, ValueChoice.LAST), SEES_NULLS)
                         .alias("anyLastRespectNulls", "last_value_respect_nulls"),
-                define("argMin", use -> argument(use, ValueChoice.LEAST)),
-                define("argMax", use -> argument(use, ValueChoice.GREATEST)),
+                define("argMin", use -> argument(use, ValueChoice.LEAST)).alias("min_by"),
+                define("argMax", use -> argument(use, ValueChoice.GREATEST)).alias("max_by"),
                 define("groupBitAnd", use -> bits(use, (a, b) -> a & b, -1)).alias("BIT_AND"),
                 define("groupBitOr", use -> bits(use, (a, b) -> a | b, 0)).alias("BIT_OR"),
                 define("groupBitXor", use -> bits(use, (a, b) -> a ^ b, 0)).alias("BIT_XOR"));
@@ -76,6 +80,13 @@ public final class BasicAggregates {
         }
         return use.function(result, () -> NumberRules.isFloating(type) ? new DoubleSum(type, result)
                 : new IntegerFold(type, result, Long::sum, 0));
+    }
+
+    private static AggregateFunction sumCount(AggregateUse use) {
+        AggregateFunction sum = sum(use);
+        return use.function(new TupleType(List.of(sum.type(), NumberType.UINT64)),
+                () -> new DerivedAccumulator(List.of(sum.newAccumulator(), new RowCounter()), false,
+                        (results, n) -> new TupleColumn(List.of(results), n)));
     }
 
     private static AggregateFunction sumKahan(AggregateUse use) {

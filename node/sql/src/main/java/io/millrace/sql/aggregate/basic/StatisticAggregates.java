@@ -20,9 +20,11 @@ public final class StatisticAggregates {
                 define("stddevPop", of(Moments.Kind.VARIANCE, (n, xy, xx, yy) -> Math.sqrt(xx / n)), ANY_CASE)
                         .alias("STDDEV_POP", "STD"),
                 define("stddevSamp", of(Moments.Kind.VARIANCE, (n, xy, xx, yy) -> Math.sqrt(ofSample(xx, n))), ANY_CASE)
-                        .alias("STDDEV_SAMP"),
-                define("covarPop", of(Moments.Kind.COVARIANCE, (n, xy, xx, yy) -> xy / n)),
-                define("covarSamp", of(Moments.Kind.COVARIANCE, (n, xy, xx, yy) -> ofSample(xy, n))),
+                        .alias("STDDEV_SAMP", "STDDEV"),
+                define("covarPop", of(Moments.Kind.COVARIANCE, (n, xy, xx, yy) -> xy / n)).alias("COVAR_POP",
+                        "covar_pop"),
+                define("covarSamp", of(Moments.Kind.COVARIANCE, (n, xy, xx, yy) -> ofSample(xy, n))).alias("COVAR_SAMP",
+                        "covar_samp"),
                 define("corr", of(Moments.Kind.CORRELATION, (n, xy, xx, yy) -> xy / Math.sqrt(xx * yy))));
     }
 

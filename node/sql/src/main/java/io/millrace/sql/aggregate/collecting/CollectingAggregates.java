@@ -12,6 +12,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -30,6 +31,8 @@ public final class CollectingAggregates {
                 define("groupArrayLast", CollectingAggregates::last, TAKES_PARAMETERS),
                 define("groupUniqArray", use -> collecting(use, UniqueValues::new), TAKES_PARAMETERS),
                 define("topK", CollectingAggregates::topK, TAKES_PARAMETERS),
+                define("topKWeighted", CollectingAggregates::weightedTopK, TAKES_PARAMETERS),
+                define("groupArraySorted", CollectingAggregates::sorted, TAKES_PARAMETERS),
                 define("uniqExact", CollectingAggregates::uniqExact, NEVER_NULL),
                 define("uniq", use -> counting(use, () -> new Uniq(use.types(), Uniq.PRECISION, false)), NEVER_NULL),
                 define("uniqCombined", CollectingAggregates::likeUniq, NEVER_NULL, TAKES_PARAMETERS),
@@ -63,10 +66,7 @@ public final class CollectingAggregates {
     }
 
     private static AggregateFunction last(AggregateUse use) {
-        if (use.parameters().isEmpty()) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    "groupArrayLast needs the number of values as its parameter");
-        }
+        requireCount(use);
         return collecting(use, LastValues::new);
     }
 
@@ -81,6 +81,26 @@ public final class CollectingAggregates {
                             + MAX_KEPT);
         }
         return use.function(new ArrayType(type), () -> new TopK(type, (int) most, (int) (most * loadFactor)));
+    }
+
+    private static AggregateFunction weightedTopK(AggregateUse use) {
+        use.requireArguments(2, 2);
+        if (!NumberRules.isInteger(use.types().getLast())) {
+            throw use.illegal(use.types().getLast());
+        }
+        return topK(use.withTypes(use.types().subList(0, 1)));
+    }
+
+    private static AggregateFunction sorted(AggregateUse use) {
+        requireCount(use);
+        return collecting(use, LeastValues::new);
+    }
+
+    private static void requireCount(AggregateUse use) {
+        if (use.parameters().isEmpty()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    use.name() + " needs the number of values as its parameter");
+        }
     }
 
     /** The parameter is the precision: the sample has at most 2^(precision - 1) hashes. */

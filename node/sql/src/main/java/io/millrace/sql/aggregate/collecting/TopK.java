@@ -6,13 +6,16 @@ import io.millrace.sql.aggregate.state.GroupedCounts;
 import io.millrace.sql.aggregate.state.GroupedSet;
 import io.millrace.sql.aggregate.state.StateBytes;
 import io.millrace.sql.aggregate.state.StateInput;
+import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.DataType;
 import java.util.Arrays;
 
 /**
- * The most frequent values. Counts are exact in memory. A state is a Misra-Gries summary: it keeps the most frequent values, and takes
+ * The most frequent values; a second argument is the weight of a row.
+ *
+ * <p>Counts are exact in memory. A state is a Misra-Gries summary: it keeps the most frequent values, and takes
  * the greatest count that it drops off each, so that a value that becomes frequent later can catch up.
  */
 final class TopK extends Accumulator {
@@ -37,7 +40,8 @@ final class TopK extends Accumulator {
     @Override
     protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
         for (int row = 0; row < rowCount; row++) {
-            counts.add(set.add(groups[row], arguments[0], row), 1);
+            counts.add(set.add(groups[row], arguments[0], row),
+                    arguments.length == 1 ? 1 : Cells.integer(arguments[1], row, false));
         }
     }
 

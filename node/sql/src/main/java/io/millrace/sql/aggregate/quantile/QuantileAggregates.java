@@ -14,7 +14,6 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
-import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.time.TimeType;
 import java.util.List;
@@ -42,14 +41,24 @@ public final class QuantileAggregates {
                 family("ExactWeighted", 0, QuantileAggregates::weighted),
                 family("Timing", 0, (use, levels) -> {
                     valueType(use, 1);
-                    return sketched(use, levels, NumberType.FLOAT32, TimingSketch::new);
+                    return sketched(use, levels, NumberType.FLOAT32, () -> new TimingSketch(false));
                 }),
                 family("TDigest", 0,
                         (use, levels) -> sketched(use, levels, between(valueType(use, 1), NumberType.FLOAT32),
-                                TDigest::new)),
+                                () -> new TDigest(false))),
                 family("BFloat16", 0,
                         (use, levels) -> sketched(use, levels, between(valueType(use, 1), NumberType.FLOAT64),
                                 BFloat16Sketch::new)),
+                family("TimingWeighted", 0, (use, levels) -> {
+                    valueType(use, 2);
+                    use.requireWeight();
+                    return sketched(use, levels, NumberType.FLOAT32, () -> new TimingSketch(true));
+                }),
+                family("TDigestWeighted", 0, (use, levels) -> {
+                    DataType type = valueType(use, 2);
+                    use.requireWeight();
+                    return sketched(use, levels, between(type, NumberType.FLOAT32), () -> new TDigest(true));
+                }),
                 family("Deterministic", 0, QuantileAggregates::deterministic),
                 family("DD", 1, QuantileAggregates::relative)).flatMap(List::stream).toList();
     }
@@ -134,11 +143,7 @@ public final class QuantileAggregates {
 
     private static AggregateFunction weighted(AggregateUse use, QuantileLevels levels) {
         DataType type = valueType(use, 2);
-        DataType weight = use.types().getLast();
-        if (!NumberRules.isInteger(weight) || !TypeTraits.isLongBacked(weight) || TypeTraits.isSigned(weight)) {
-            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Second argument (weight) for function "
-                    + use.name() + " must be unsigned integer, but it has type " + weight.text());
-        }
+        use.requireWeight();
         return use.function(levels.resultType(type), () -> new WeightedQuantile(type, levels));
     }
 }

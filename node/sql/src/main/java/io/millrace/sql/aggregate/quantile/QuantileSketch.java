@@ -8,9 +8,9 @@ interface QuantileSketch {
     /**
      * Takes a value, which is not NaN.
      *
-     * @param determinator the function's second argument; 0 if it has none
+     * @param second the function's second argument, a determinator or a weight; 0 if it has none
      */
-    void add(double value, long determinator);
+    void add(double value, long second);
 
     /** Merges a sketch of the same class. */
     void merge(QuantileSketch other);

@@ -3,6 +3,7 @@ package io.millrace.sql.aggregate.quantile;
 import io.millrace.sql.aggregate.state.StateBytes;
 import io.millrace.sql.aggregate.state.StateInput;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.type.DoubleInput;
 import java.util.Arrays;
 
 /** Dunning's t-digest: neighbouring values join into centroids, which are small near both ends. The constants are ClickHouse's. */
@@ -17,6 +18,11 @@ final class TDigest implements QuantileSketch {
     private int count;
     private int unmerged;
     private double total;
+    private final boolean isWeighted;
+
+    TDigest(boolean isWeighted) {
+        this.isWeighted = isWeighted;
+    }
 
     /** Its own reverse. */
     private static int ordered(int bits) {
@@ -37,8 +43,10 @@ final class TDigest implements QuantileSketch {
     }
 
     @Override
-    public void add(double value, long determinator) {
-        take(value, 1);
+    public void add(double value, long weight) {
+        if (!isWeighted || weight != 0) {
+            take(value, isWeighted ? DoubleInput.unsignedToDouble(weight) : 1);
+        }
     }
 
     private void take(double mean, double weight) {

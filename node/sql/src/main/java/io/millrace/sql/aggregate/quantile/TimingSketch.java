@@ -27,17 +27,32 @@ final class TimingSketch implements QuantileSketch {
     private short[] kept = new short[4];
     /** Null while the values are kept. Values of {@link #END} have no bin. */
     private long @Nullable [] bins;
+    private final boolean isWeighted;
+
+    TimingSketch(boolean isWeighted) {
+        this.isWeighted = isWeighted;
+    }
 
     @Override
-    public void add(double value, long determinator) {
-        if (value >= 0) {
-            take((int) Math.min(value, END));
+    public void add(double value, long weight) {
+        if (value < 0) {
+            return;
+        }
+        int time = (int) Math.min(value, END);
+        long times = !isWeighted ? 1 : weight < 0 ? Long.MAX_VALUE : weight;
+        if (bins != null || times > MOST_KEPT) {
+            countIn(toBins(), time, times);
+            count = StateBytes.addCounts(count, times);
+        } else {
+            for (long i = 0; i < times; i++) {
+                take(time);
+            }
         }
     }
 
     private void take(int value) {
         if (bins != null || count == MOST_KEPT) {
-            countIn(toBins(), value);
+            countIn(toBins(), value, 1);
         } else {
             if (count == kept.length) {
                 kept = Arrays.copyOf(kept, 2 * kept.length);
@@ -47,9 +62,9 @@ final class TimingSketch implements QuantileSketch {
         count = StateBytes.addCounts(count, 1);
     }
 
-    private static void countIn(long[] bins, int value) {
+    private static void countIn(long[] bins, int value, long times) {
         if (value < END) {
-            bins[value < STEPS_START ? value : STEPS_START + (value - STEPS_START) / STEP]++;
+            bins[value < STEPS_START ? value : STEPS_START + (value - STEPS_START) / STEP] += times;
         }
     }
 
@@ -57,7 +72,7 @@ final class TimingSketch implements QuantileSketch {
         if (bins == null) {
             bins = new long[BIN_COUNT];
             for (int i = 0; i < (int) count; i++) {
-                countIn(bins, kept[i]);
+                countIn(bins, kept[i], 1);
             }
             kept = new short[0];
         }

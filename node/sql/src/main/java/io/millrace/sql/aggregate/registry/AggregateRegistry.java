@@ -7,9 +7,12 @@ import io.millrace.sql.aggregate.basic.BasicAggregates;
 import io.millrace.sql.aggregate.basic.StatisticAggregates;
 import io.millrace.sql.aggregate.collecting.CollectingAggregates;
 import io.millrace.sql.aggregate.collecting.MappedArrayAggregates;
+import io.millrace.sql.aggregate.collecting.SummaryAggregates;
 import io.millrace.sql.aggregate.combinator.Combinator;
 import io.millrace.sql.aggregate.combinator.NullSkipping;
 import io.millrace.sql.aggregate.quantile.QuantileAggregates;
+import io.millrace.sql.aggregate.sequence.SequenceAggregates;
+import io.millrace.sql.aggregate.statistic.DistributionAggregates;
 import io.millrace.sql.function.Argument;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
@@ -51,7 +54,8 @@ public final class AggregateRegistry {
     private AggregateRegistry(boolean isPlain) {
         this.isPlain = isPlain;
         Stream.of(BasicAggregates.definitions(), StatisticAggregates.definitions(), CollectingAggregates.definitions(),
-                MappedArrayAggregates.definitions(this::bindUse), QuantileAggregates.definitions())
+                MappedArrayAggregates.definitions(this::bindUse), QuantileAggregates.definitions(),
+                SequenceAggregates.definitions(), DistributionAggregates.definitions(), SummaryAggregates.definitions())
                 .flatMap(List::stream)
                 .forEach(this::add);
     }
@@ -155,7 +159,8 @@ public final class AggregateRegistry {
                 .map(t -> NothingType.isNothing(t) ? NumberType.UINT8 : TypeTraits.plain(t))
                 .toList()));
         if (innermost(use.name()).has(AggregateDefinition.Property.NEVER_NULL)) {
-            return NullSkipping.withSameResult(nested, isInsideIf || !use.name().equals("count"));
+            return NullSkipping.withSameResult(nested,
+                    !use.name().equals("sumCount") && (isInsideIf || !use.name().equals("count")));
         }
         if (use.types().stream().noneMatch(DataType::isNullable)) {
             return nested;

@@ -35,9 +35,28 @@
  * quantileDD             02 f64 gamma, f64 0; 01 bins; 03 bins of negative values; 04 f64 zeros
  *   bins                 04 n, (zigzag step of the key, f64) | only read: 0C n, zigzag first key, zigzag step, f64
  * sumMap, … of arrays    n, (key T, each value T in the type of its sum); version 0, only read: in the argument's type
+ * quantile…Weighted      Timing and TDigest: as without weights
+ * sumCount               sum, n
+ * skew…, kurt…           count, Σx, Σxx, Σxxx; kurt also Σxxxx; as for var
+ * var…Stable             n, f64 mean, f64 squared distances from it; stddev the same
+ * covar…Stable           n, f64 means of x and y, f64 products of distances; corrStable also the squares of x and y
+ * simpleLinearRegression u64 count, f64 Σx, Σy, Σxx, Σxy
+ * …TTest                 f64 count, Σx, Σxx, each for the first and the second sample
+ * boundingRatio          01 none | 00, f64 x and y of the leftmost point, of the rightmost point
+ * rankCorr               n, n, all x as f64, all y as f64
+ * histogram              f64 least, f64 greatest, n ≤ 2 bins, (f64 mean, f64 weight)
+ * windowFunnel           flag (ignored), u64 count, (T time, u8 step)
+ * sequenceMatch, …Count  flag (ignored), u64 count, (T time, u64 conditions)
+ * retention              u32 conditions
+ * deltaSum               T sum, T first, T last, flag; deltaSumTimestamp has a time after first and after last
+ * groupArrayMoving…      n, running totals of 8 bytes
  *
  * uniqCombined, uniqCombined64, uniqHLL12, uniqTheta    own mark, then as uniq
- * topK                                                  own mark, n, (T, varint count)
+ * topK, topKWeighted, anyHeavy                          own mark, n, (T, varint count)
+ * entropy, uniqUpTo, singleValueOrNull                  as topK
+ * groupArraySorted                                      own mark, n, T in order
+ * groupConcat                                           own mark, then as groupArray
+ * intervalLengthSum, maxIntersections…                  own mark, n, (T start, T end)
  * quantileDeterministic                                 own mark, n ≤ 8192, (i32 hash, f64)
  * avgWeighted                                           own mark, f64 sum, f64 weight
  *

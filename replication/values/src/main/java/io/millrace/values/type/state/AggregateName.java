@@ -1,6 +1,11 @@
 package io.millrace.values.type.state;
 
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataTypeParser;
+import io.millrace.values.type.string.StringType;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,11 +24,18 @@ public record AggregateName(String name, List<String> parameters) {
         List<String> parameters = new ArrayList<>();
         if (parser.skip('(') && !parser.skip(')')) {
             do {
-                parameters.add(parser.token());
+                parameters.add(parser.peek('\'') ? quoted(parser.string()) : parser.token());
             } while (parser.comma());
             parser.close();
         }
         return new AggregateName(name, parameters);
+    }
+
+    /** In the one spelling that a call of the function has too. */
+    private static String quoted(String text) {
+        ByteSink out = new ByteSink(16);
+        StringType.STRING.newWriter(FormatSettings.defaults(ZoneOffset.UTC)).quoted(ColumnShapes.string(text), 0, out);
+        return out.copyString();
     }
 
     public String text() {
