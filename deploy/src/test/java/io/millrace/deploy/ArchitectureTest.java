@@ -71,7 +71,7 @@ final class ArchitectureTest {
                     "function",
                     "aggregate expression table", "plan", "operator", "analysis", "execution"),
             new MavenModule("node/server", "coordination values storage formats ingest sql",
-                    "collection", "config meter query catalog terminal", "letter",
+                    "collection", "config meter query catalog terminal", "letter activity",
                     "access ddl schema system", "table", "statement initial watch failpoint", "wire", "http rpc",
                     "cli admin",
                     "main"),

@@ -6,6 +6,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Schema;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
@@ -89,6 +90,10 @@ public final class InputFormats {
             add((schema, settings) -> format.open(schema, settings, true, false), name + "WithNames");
             add((schema, settings) -> format.open(schema, settings, true, true), name + "WithNamesAndTypes");
         }
+    }
+
+    public static List<String> names() {
+        return List.copyOf(BY_NAME.keySet());
     }
 
     public static boolean isKnown(String name) {

@@ -19,6 +19,12 @@ import java.util.Locale;
 
 /** Output formats by name. */
 public final class OutputFormats {
+    /** The formats that can only be written. The names of the others are those of the input formats. */
+    public static final List<String> WITHOUT_READER = List.of("Null", "XML", "Markdown", "MD", "Vertical", "Pretty",
+            "PrettyMonoBlock", "PrettyNoEscapes", "PrettyNoEscapesMonoBlock", "PrettyCompact", "PrettyCompactMonoBlock",
+            "PrettyCompactNoEscapes", "PrettyCompactNoEscapesMonoBlock", "PrettySpace", "PrettySpaceMonoBlock",
+            "PrettySpaceNoEscapes", "PrettySpaceNoEscapesMonoBlock");
+
     private static final Schema PROBE = new Schema(List.of(new Field("x", StringType.STRING)));
     private static final FormatSettings PROBE_SETTINGS = FormatSettings.defaults(ZoneOffset.UTC);
 

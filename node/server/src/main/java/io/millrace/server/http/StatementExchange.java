@@ -2,6 +2,7 @@ package io.millrace.server.http;
 
 import io.millrace.server.access.Authentication;
 import io.millrace.server.access.Verdict;
+import io.millrace.server.query.ClientFacts;
 import io.millrace.server.query.EffectiveSettings;
 import io.millrace.server.query.QueryProgress;
 import io.millrace.server.query.QueryRequest;
@@ -142,6 +143,9 @@ final class StatementExchange {
         Optional<String> database = headerOr("X-ClickHouse-Database", parameters.text("database"));
         SessionRegistry.Held session = sessions.hold(known.name(), parameters, database);
         held = session;
+        session.session()
+                .client(ClientFacts.http(exchange.responses().clientAddress(),
+                        exchange.header(HttpHeaderNames.USER_AGENT)));
         known.user().settings().forEach(session.session().settings()::putIfAbsent);
         if (exchange.header(HttpHeaderNames.USER_AGENT).contains("clickhouse-java-v2/")) {
             // This client's Native reader does not know dictionaries: it returns empty rows, without an error.

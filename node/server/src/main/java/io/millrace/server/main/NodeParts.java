@@ -23,6 +23,8 @@ import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.coordination.zookeeper.ZooKeeperInspector;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.server.access.Authentication;
+import io.millrace.server.activity.Activity;
+import io.millrace.server.activity.MeterHistory;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.ConfigInForce;
@@ -194,6 +196,7 @@ final class NodeParts {
         keep.accept(replicas);
         TransferPorts transfer = TransferPorts.open(inForce, certificates, clusterId, replicas.source());
         keep.accept(transfer);
+        transfer.showIn(meters);
         Ledgers ledgers = new Ledgers(znodes, ticker, OPERATION_TIMEOUT, () -> UUID.randomUUID().toString());
         ClusterLevel level = new ClusterLevel(znodes, members);
         MemoryBudget memory = MemoryBudget.ofHeap();
@@ -211,8 +214,11 @@ final class NodeParts {
                 MergeServices.of(merges, mergeLimits, level, meters).withDefaults(config.merges().tableDefaults()),
                 retention);
         RunningNode running = new RunningNode(inForce, catalog, tables, replicas, members);
+        Activity activity = Activity.of(inForce);
+        MeterHistory history = new MeterHistory(meters);
         tables.systemTables(new SystemTables(running, meters,
-                new StorageFacts(store, merges.history(), inspector, serverContexts()), ticker, tables::collections));
+                new StorageFacts(store, merges.history(), inspector, serverContexts()), ticker, tables::collections,
+                activity, history));
         KafkaGauges.showIn(meters, running, InstantSource.system());
         TableGauges.showIn(meters, running, ticker);
         AdminServer admin = AdminServer.start(config.listenHost(), config.rpcPort(),
@@ -260,6 +266,7 @@ final class NodeParts {
         keep.accept(new Recovery(context, replicas, merges, tables.replay(), mergeLimits.repairAfter(), meters));
         keep.accept(retention);
         retention.start();
+        keep.accept(history.start());
 
         failpoints.reach(StartFailpoints.AFTER_TABLES);
         MergeStatements mergeStatements = new MergeStatements(catalog, tables, merges, members);
@@ -269,7 +276,7 @@ final class NodeParts {
                 new NodeCommands(inForce, schemas, catalog, replicas, mergeStatements, retentionStatements,
                         new ReplicaDrops(catalog::catalog, replicas, new Macros(config.macros()), znodes), tables,
                         ticker),
-                mergeStatements, retentionStatements, memory, meters, schemas);
+                mergeStatements, retentionStatements, memory, meters, schemas, activity);
         FirstStart first = new FirstStart(config.nodeName(), znodes, new Leases(znodes, ephemerals), log,
                 () -> catalog.catalog().ddlIndex(), statements);
         patient.untilDone("the initial statements are running", () -> {

@@ -1,5 +1,6 @@
 package io.millrace.server.main;
 
+import io.millrace.coordination.meter.Meters;
 import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.NodeConfig;
@@ -10,11 +11,11 @@ import io.millrace.storage.transfer.TransferServer;
 import io.millrace.storage.transfer.TransferSource;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +24,7 @@ final class TransferPorts implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TransferPorts.class);
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(60);
 
-    private final Deque<TransferServer> open = new ArrayDeque<>();
+    private final Deque<TransferServer> open = new ConcurrentLinkedDeque<>();
     private final Map<String, String> addresses = new LinkedHashMap<>();
 
     private TransferPorts() {}
@@ -73,6 +74,12 @@ final class TransferPorts implements AutoCloseable {
             throw new ConfigException(e.getMessage() + ". Set " + key
                     + " in the configuration to a free port (0 takes any), or stop the other process", e);
         }
+    }
+
+    void showIn(Meters meters) {
+        meters.gauge("ClickHouseMetrics_InterserverConnection",
+                "Open connections of nodes that fetch parts from this one.",
+                () -> open.stream().mapToInt(TransferServer::connectionCount).sum());
     }
 
     /** {@code host:port} by what nodes call the port among their addresses. */

@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.DoubleSupplier;
@@ -71,5 +72,9 @@ public final class MeterList implements Meters {
     /** In order of name. */
     public Collection<MeterFamily> families() {
         return Collections.unmodifiableCollection(families.values());
+    }
+
+    public Optional<MeterFamily> family(String name) {
+        return Optional.ofNullable(families.get(name));
     }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 public final class Session {
     private final Map<String, String> settings = new LinkedHashMap<>();
     private String database;
+    private ClientFacts client = ClientFacts.LOCAL;
 
     public Session(String database) {
         this.database = database;
@@ -23,5 +24,14 @@ public final class Session {
     /** Settings made by SET, name to text; live view. */
     public Map<String, String> settings() {
         return settings;
+    }
+
+    /** Who sends the present request. */
+    public ClientFacts client() {
+        return client;
+    }
+
+    public void client(ClientFacts facts) {
+        client = facts;
     }
 }

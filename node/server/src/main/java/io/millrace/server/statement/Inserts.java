@@ -70,6 +70,8 @@ final class Inserts {
 
         TableWriter writer = tables.writer(table, options(insert.source(), settings));
         List<ColumnDefinition> columns = columns(insert, writer.definition(), table);
+        context.usage().addTable(table.name());
+        context.usage().followWrites(writer::writtenRows, writer::writtenBytes);
         writer.setIgnoresViewErrors(text(settings, ViewErrorMode.IGNORE_ERRORS).equals("1"));
         writer.setKeeperMapStrict(text(settings, "keeper_map_strict_mode").equals("1"));
         switch (insert.source()) {

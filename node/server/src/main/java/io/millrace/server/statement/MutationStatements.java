@@ -5,13 +5,11 @@ import io.millrace.coordination.log.MutationCommand;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
+import io.millrace.server.system.TextRows;
 import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.mergetree.MergeTreeSource;
 import io.millrace.server.table.mergetree.PartitionClause;
 import io.millrace.server.table.mutation.MutationPlanner;
-import io.millrace.sql.execution.SelectExecutor;
-import io.millrace.sql.execution.SelectResult;
-import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
@@ -21,11 +19,8 @@ import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.merging.TableMerges;
-import io.millrace.values.column.StringColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.Block;
-import io.millrace.values.type.Columns;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -104,21 +98,10 @@ final class MutationStatements {
 
     /** The newest first: a later mutation would start when the one before it is killed. */
     private List<List<String>> select(Expression where, QueryContext context) {
-        Expression query = SqlParser
-                .parseExpression("(SELECT database, table, mutation_id, command FROM system.mutations WHERE "
-                        + SqlText.format(where) + ")");
-        List<List<String>> rows = new ArrayList<>();
-        try (SelectResult result = SelectExecutor.execute(((Expression.Subquery) query).query(), context, tables)) {
-            for (Block block = result.next(); block != null; block = result.next()) {
-                List<StringColumn> columns = block.columns()
-                        .stream()
-                        .map(column -> (StringColumn) Columns.full(column))
-                        .toList();
-                IntStream.range(0, block.rowCount())
-                        .forEach(row -> rows.add(columns.stream().map(column -> column.stringAt(row)).toList()));
-            }
-        }
-        return rows.reversed();
+        return TextRows
+                .of("SELECT database, table, mutation_id, command FROM system.mutations WHERE " + SqlText.format(where),
+                        context, tables)
+                .reversed();
     }
 
     /** The table itself, or the hidden table of a materialized view. */

@@ -30,7 +30,7 @@ final class RowsResult implements QueryResult.Rows {
     private @Nullable Block rest; // of the last block, not given yet
     private long rows;
     private long bytes;
-    private boolean hasFailed;
+    private @Nullable Throwable failure;
     private boolean isClosed;
 
     RowsResult(BlockStream stream, Optional<String> format, EffectiveSettings settings, QueryContext context) {
@@ -63,19 +63,18 @@ final class RowsResult implements QueryResult.Rows {
 
     @Override
     public @Nullable Block next() {
-        boolean isGood = false;
         try {
-            Block block = nextOfStream();
-            isGood = true;
-            return block;
-        } finally {
-            hasFailed |= !isGood;
+            return nextOfStream();
+        } catch (RuntimeException | Error e) {
+            failure = e;
+            throw e;
         }
     }
 
-    /** Whether the rows ended with an error. */
-    boolean hasFailed() {
-        return hasFailed;
+    /** Why the rows could not be made or sent; null if nothing has failed. */
+    @Nullable
+    Throwable failure() {
+        return failure;
     }
 
     private @Nullable Block nextOfStream() {
@@ -105,7 +104,12 @@ final class RowsResult implements QueryResult.Rows {
 
     @Override
     public <R, X extends Throwable> R during(ScopedValue.CallableOp<R, X> work) throws X {
-        return context.allowance().during(work);
+        try {
+            return context.allowance().during(work);
+        } catch (Throwable e) {
+            failure = e;
+            throw e;
+        }
     }
 
     @Override

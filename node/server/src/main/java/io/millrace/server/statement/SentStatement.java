@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +45,12 @@ final class SentStatement {
      * @throws UserException the SQL is wrong or too long, or the text cannot be read
      */
     static SentStatement read(InputStream text, int headBytes, long maxSqlBytes, Map<String, String> parameters) {
+        return read(text, headBytes, maxSqlBytes, parameters, _ -> {});
+    }
+
+    /** @param beforeParsing gets what was read */
+    static SentStatement read(InputStream text, int headBytes, long maxSqlBytes, Map<String, String> parameters,
+            Consumer<byte[]> beforeParsing) {
         int sqlBytes = maxSqlBytes == 0 ? MAX_SQL_BYTES : (int) Math.min(maxSqlBytes, MAX_SQL_BYTES);
         int firstBytes = Math.min(headBytes, sqlBytes + 1);
         byte[] head = readNBytes(text, firstBytes);
@@ -58,6 +65,7 @@ final class SentStatement {
             head = readMore(head, text, headBytes);
             isWhole = head.length < headBytes;
         }
+        beforeParsing.accept(head);
         int sqlLength = dataOffset < 0 ? head.length : dataOffset;
         if (sqlLength > sqlBytes) {
             throw new UserException(ErrorCode.SYNTAX_ERROR, "Max query size exceeded: the statement has more than "

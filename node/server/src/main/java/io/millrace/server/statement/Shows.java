@@ -4,13 +4,11 @@ import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.ddl.CatalogHolder;
-import io.millrace.server.letter.DeadLetterTables;
 import io.millrace.server.query.EffectiveSettings;
 import io.millrace.server.system.ShownCodecs;
 import io.millrace.server.system.ShownStatements;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.LiveTables;
-import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
@@ -22,9 +20,9 @@ import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.ByteColumnBuilder;
-import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -35,15 +33,10 @@ import io.millrace.values.type.Schema;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/** SHOW, DESCRIBE and EXISTS. Stateless; any thread. */
+/** SHOW CREATE, DESCRIBE and EXISTS. Stateless; any thread. */
 final class Shows {
     private final CatalogHolder catalog;
     private final LiveTables tables;
@@ -56,69 +49,23 @@ final class Shows {
         this.tables = tables;
     }
 
-    Answer tables(Statement.ShowTables s, QueryContext context) {
-        String database = s.database() == null ? context.currentDatabase() : s.database();
-        if (!tables.databaseExists(database)) {
-            throw new UserException(ErrorCode.UNKNOWN_DATABASE, "Database " + database + " does not exist");
-        }
-        if (s.temporary()) {
-            return texts(List.of("name"), List.of());
-        }
-        Predicate<String> filter = filter(s.filter());
-        if (database.equals(SystemTables.DATABASE)) {
-            return texts(s.full() ? List.of("name", "engine") : List.of("name"), Stream.concat(
-                    tables.systemTableDefinitions().stream(),
-                    catalog.catalog().tables().filter(t -> DeadLetterTables.includes(t.name())).map(tables::definition))
-                    .sorted(Comparator.comparing(TableDefinition::name))
-                    .filter(t -> filter.test(t.name()))
-                    .limit(limit(s.filter()))
-                    .map(t -> s.full() ? List.of(t.name(), t.engine()) : List.of(t.name()))
-                    .toList());
-        }
-        List<List<String>> rows = catalog.catalog()
-                .database(database)
-                .map(d -> d.tables().values().stream())
-                .orElse(Stream.empty())
-                .filter(t -> !t.isDetached() && filter.test(t.name().name()))
-                .limit(limit(s.filter()))
-                .map(t -> s.full() ? List.of(t.name().name(), t.engineName()) : List.of(t.name().name()))
-                .toList();
-        return texts(s.full() ? List.of("name", "engine") : List.of("name"), rows);
-    }
-
-    Answer dictionaries(Statement.ShowOther s, QueryContext context) {
-        return texts(List.of("name"),
-                catalog.catalog()
-                        .tables()
-                        .filter(t -> t.kind() == TableKind.DICTIONARY && !t.isDetached()
-                                && t.database().equals(context.currentDatabase()))
-                        .map(t -> t.name().name())
-                        .filter(filter(s.filter()))
-                        .limit(limit(s.filter()))
-                        .map(List::of)
-                        .toList());
-    }
-
-    Answer databases(Statement.ShowDatabases s) {
-        Predicate<String> filter = filter(s.filter());
-        return texts(List.of("name"),
-                Stream.concat(catalog.catalog().databases().keySet().stream(), Stream.of(SystemTables.DATABASE))
-                        .distinct()
-                        .filter(filter)
-                        .sorted()
-                        .limit(limit(s.filter()))
-                        .map(List::of)
-                        .toList());
-    }
-
     Answer create(Statement.ShowCreate s, QueryContext context) {
         Catalog now = catalog.catalog();
         if (s.kind() == Statement.EntityKind.DATABASE) {
-            String name = now.requireDatabase(s.name().name()).name();
-            return texts(List.of("statement"), List.of(List.of("CREATE DATABASE " + SqlText.identifier(name)
-                    + "\nENGINE = Replicated")));
+            String name = s.name().name();
+            boolean isStandard = SystemTables.STANDARD_DATABASES.contains(name) && now.database(name).isEmpty();
+            if (!tables.databaseExists(name)) {
+                now.requireDatabase(name);
+            }
+            String engine = name.equals(SystemTables.DATABASE) ? "Atomic" : isStandard ? "Memory" : "Replicated";
+            return texts(List.of("statement"),
+                    List.of(List.of("CREATE DATABASE " + SqlText.identifier(name) + "\nENGINE = " + engine)));
         }
         QualifiedName name = s.name().inDatabase(context.currentDatabase());
+        Optional<TableSource> builtIn = tables.builtIn(name);
+        if (builtIn.isPresent()) {
+            return texts(List.of("statement"), List.of(List.of(ShownStatements.builtIn(builtIn.get()))));
+        }
         TableEntry table = now.attached(name).orElseGet(() -> now.require(name));
         return texts(List.of("statement"), List.of(List.of(new ShownStatements(now, tables::viewColumns).text(table))));
     }
@@ -189,11 +136,10 @@ final class Shows {
                     .isPresent();
             case TABLE, VIEW -> {
                 QualifiedName name = s.name().inDatabase(context.currentDatabase());
-                boolean isSystem = SystemTables.DATABASE.equals(name.database());
+
                 Optional<TableEntry> entry = catalog.catalog().attached(name);
-                yield !s.temporary() && (isSystem
-                        ? tables.table(SystemTables.DATABASE, name.name()).isPresent()
-                        : entry.isPresent() && (s.kind() == Statement.EntityKind.TABLE || entry.get().kind().isView()));
+                yield !s.temporary() && (tables.builtIn(name).isPresent() || entry.isPresent()
+                        && (s.kind() == Statement.EntityKind.TABLE || entry.get().kind().isView()));
             }
         };
         ByteColumnBuilder result = new ByteColumnBuilder(1);
@@ -228,44 +174,4 @@ final class Shows {
                         rows.size()))));
     }
 
-    private static Predicate<String> filter(Statement.@Nullable ShowFilter filter) {
-        if (filter == null || filter.pattern() == null && filter.where() == null) {
-            return name -> true;
-        }
-        if (filter.where() != null) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "SHOW … WHERE is not supported; use LIKE, or SELECT from the system table");
-        }
-        Pattern pattern = Pattern.compile(like(filter.pattern()), filter.caseInsensitive()
-                ? Pattern.DOTALL | Pattern.CASE_INSENSITIVE
-                : Pattern.DOTALL);
-        return name -> pattern.matcher(name).matches() != filter.negated();
-    }
-
-    private static String like(@Nullable String pattern) {
-        StringBuilder regex = new StringBuilder();
-        String text = pattern == null ? "%" : pattern;
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == '\\' && i + 1 < text.length()) {
-                regex.append(Pattern.quote(String.valueOf(text.charAt(++i))));
-            } else {
-                regex.append(c == '%' ? ".*" : c == '_' ? "." : Pattern.quote(String.valueOf(c)));
-            }
-        }
-        return regex.toString();
-    }
-
-    private static long limit(Statement.@Nullable ShowFilter filter) {
-        if (filter == null || filter.limit() == null) {
-            return Long.MAX_VALUE;
-        }
-        Schema none = new Schema(List.of());
-        LongColumn limit = (LongColumn) CompiledExpressions
-                .compile(List.of(filter.limit()), List.of(NumberType.UINT64), none,
-                        () -> QueryContext.builder().build())
-                .apply(new Block(none, List.of(), 1))
-                .getFirst();
-        return limit.valueAt(0) < 0 ? Long.MAX_VALUE : limit.valueAt(0); // unsigned
-    }
 }

@@ -1,6 +1,8 @@
 package io.millrace.server.statement;
 
 import io.millrace.coordination.meter.Meters;
+import io.millrace.server.activity.Activity;
+import io.millrace.server.activity.TrackedQuery;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.ddl.DdlService;
@@ -32,7 +34,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -54,12 +55,13 @@ public final class StatementRunner implements QueryService {
     private final SmallTableStatements small;
     private final MemoryBudget memory;
     private final Instant startedAt = Instant.now();
-    private final Map<String, QueryContext> running = new ConcurrentHashMap<>();
+    private final Activity activity;
     private final QueryMeters meters;
 
     public StatementRunner(Supplier<NodeConfig> config, CatalogHolder catalog, DdlService ddl, LiveTables tables,
             SystemCommands systemCommands, MergeStatements merges, RetentionStatements retention, MemoryBudget memory,
-            Meters meters, ExternalSchemas schemas) {
+            Meters meters, ExternalSchemas schemas, Activity activity) {
+        this.activity = activity;
         this.config = config;
         this.catalog = catalog;
         this.ddl = ddl;
@@ -73,32 +75,32 @@ public final class StatementRunner implements QueryService {
         this.inserts = new Inserts(catalog, tables, schemas);
         this.systemCommands = systemCommands;
         this.meters = new QueryMeters(meters);
-        meters.gauge("ClickHouseMetrics_Query", "Running statements.", running::size);
+        meters.gauge("ClickHouseMetrics_Query", "Running statements.", activity::runningCount);
     }
 
     @Override
     public QueryResult execute(QueryRequest request) {
-        QueryMeters.Measured measured = meters.newStatement();
-        boolean isGood = false;
+        StatementLife life = new StatementLife(meters.newStatement(), activity.track(request));
+        QueryResult result;
         try {
-            QueryResult result = execute(request, measured);
-            isGood = true;
-            return result;
-        } finally {
-            if (!isGood) {
-                measured.failed();
-            }
+            result = execute(request, life);
+        } catch (RuntimeException | Error e) {
+            life.end(QueryProgress.NONE, e);
+            throw e;
         }
+        life.endWith(result);
+        return result;
     }
 
-    private QueryResult execute(QueryRequest request, QueryMeters.Measured measured) {
+    private QueryResult execute(QueryRequest request, StatementLife life) {
         Map<String, String> profile = config.get().profile();
         Map<String, String> settings = new HashMap<>(profile);
         settings.putAll(request.session().settings());
         request.settings().forEach((name, value) -> settings.put(name, KnownSettings.get().check(name, value)));
         boolean isReadOnly = isReadOnly(settings);
-        SentStatement text = read(request, settings);
+        SentStatement text = read(request, settings, life.tracked());
         ParsedStatement parsed = text.parsed();
+        life.tracked().parsed(parsed);
         merge(settings, parsed.settings());
         if (parsed.statement() instanceof Statement.Insert insert) {
             // SETTINGS at the end of the SELECT count for all of the statement.
@@ -123,38 +125,8 @@ public final class StatementRunner implements QueryService {
         if (isReadOnly) {
             settings.put("readonly", "1"); // for the output format, whatever the query's SETTINGS say
         }
-        if (running.putIfAbsent(request.queryId(), context) != null) {
-            throw new UserException(ErrorCode.QUERY_WITH_SAME_ID_IS_ALREADY_RUNNING,
-                    "Query with id = " + request.queryId() + " is already running");
-        }
-        measured.begin(parsed.statement());
-        boolean isHandedOver = false;
-        QueryProgress progress = QueryProgress.NONE;
-        try {
-            QueryResult result = allowance.during(() -> run(text, request, settings, context));
-            progress = result.progress();
-            if (result instanceof RowsResult rows) {
-                rows.onClose(() -> {
-                    if (rows.hasFailed()) {
-                        measured.failed();
-                    }
-                    measured.end(rows.progress());
-                    end(request, context);
-                });
-                isHandedOver = true;
-            }
-            return result;
-        } finally {
-            if (!isHandedOver) {
-                measured.end(progress);
-                end(request, context);
-            }
-        }
-    }
-
-    private void end(QueryRequest request, QueryContext context) {
-        running.remove(request.queryId(), context);
-        context.allowance().close();
+        life.begin(parsed.statement(), context);
+        return allowance.during(() -> run(text, request, settings, context));
     }
 
     private Allowance allowance(Map<String, String> settings) {
@@ -165,17 +137,16 @@ public final class StatementRunner implements QueryService {
 
     @Override
     public boolean kill(String queryId) {
-        QueryContext context = running.get(queryId);
-        if (context != null) {
-            context.cancel();
-        }
-        return context != null;
+        Optional<Activity.RunningQuery> query = activity.find(queryId);
+        query.ifPresent(running -> running.context().cancel());
+        return query.isPresent();
     }
 
-    private SentStatement read(QueryRequest request, Map<String, String> settings) {
+    private SentStatement read(QueryRequest request, Map<String, String> settings, TrackedQuery tracked) {
         try (Allowance parsing = allowance(settings)) {
             return parsing.during(() -> SentStatement.read(request.text(), MAX_HELD_BYTES,
-                    number(settings, "max_query_size"), request.parameters()));
+                    number(settings, "max_query_size"), request.parameters(),
+                    sent -> tracked.received(sent, settings)));
         }
     }
 
@@ -204,7 +175,7 @@ public final class StatementRunner implements QueryService {
             case Statement.Insert s -> false;
             case Statement.Use s -> true;
             case Statement.SetSettings s -> true;
-            case Statement.Kill s -> false;
+            case Statement.Kill s -> s.target() == Statement.KillTarget.QUERY;
             case Statement.SystemCommand s -> false;
             case DdlStatement s -> false;
             default -> true;
@@ -276,7 +247,10 @@ public final class StatementRunner implements QueryService {
             }
             case Statement.Kill s when s.target() == Statement.KillTarget.MUTATION ->
                 rows(mutations.kill(s, context), format, effective, context);
-            case Statement.Kill s -> throw unsupported("KILL QUERY");
+            case Statement.Kill s -> {
+                retention.requireOneNode(s.cluster(), "KILL QUERY");
+                yield rows(new QueryKill(activity, tables).run(s, context), format, effective, context);
+            }
             case Statement.Explain s -> throw unsupported("EXPLAIN");
             case Statement.SystemCommand s when s.command().startsWith("RELOAD DICTIONAR") -> {
                 small.reload(s, context);
@@ -290,13 +264,13 @@ public final class StatementRunner implements QueryService {
                 yield answer.columns().isEmpty() ? done(context)
                         : rows(Shows.texts(answer.columns(), answer.rows()), format, effective, context);
             }
-            case Statement.ShowTables s -> rows(shows.tables(s, context), format, effective, context);
-            case Statement.ShowDatabases s -> rows(shows.databases(s), format, effective, context);
+            case Statement.ShowTables s when s.temporary() ->
+                rows(Shows.texts(List.of("name"), List.of()), format, effective, context);
+            case Statement.ShowTables s -> select(ShowQueries.tables(s, context, tables), format, effective, context);
+            case Statement.ShowDatabases s -> select(ShowQueries.databases(s), format, effective, context);
             case Statement.ShowCreate s -> rows(shows.create(s, context), format, effective, context);
-            case Statement.ShowColumns s -> throw unsupported("SHOW COLUMNS; use DESCRIBE TABLE");
-            case Statement.ShowOther s when s.subject() == Statement.ShowSubject.DICTIONARIES ->
-                rows(shows.dictionaries(s, context), format, effective, context);
-            case Statement.ShowOther s -> throw unsupported("SHOW " + s.subject());
+            case Statement.ShowColumns s -> select(ShowQueries.columns(s, context, tables), format, effective, context);
+            case Statement.ShowOther s -> select(ShowQueries.other(s, context, tables), format, effective, context);
             case Statement.Describe s -> rows(shows.describe(s, effective, context), format, effective, context);
             case Statement.CheckTable s ->
                 rows(new TableCheck(catalog.catalog(), tables, context).run(s), format, effective, context);
@@ -373,7 +347,7 @@ public final class StatementRunner implements QueryService {
 
     /** Running statements, by id. */
     public int runningCount() {
-        return running.size();
+        return activity.runningCount();
     }
 
     CatalogHolder catalog() {

@@ -4,16 +4,27 @@ import io.millrace.server.catalog.CatalogColumn;
 import io.millrace.server.catalog.DatabaseEntry;
 import io.millrace.server.catalog.DroppedTable;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.catalog.TableKind;
+import io.millrace.server.catalog.ViewSources;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
-import io.millrace.sql.syntax.SecretText;
+import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.Field;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -31,13 +42,18 @@ final class CatalogTables {
                 uuid UUID
                 engine_full String
                 comment String
+                is_external UInt8
+                database String ALIAS name
                 """, (sink, scan) -> {
             for (DatabaseEntry d : node.catalog().databases().values()) {
                 if (!d.name().equals(SystemTables.DATABASE)) {
-                    sink.row(d.name(), "Replicated", "", "", d.uuid(), "Replicated", "");
+                    sink.row(d.name(), "Replicated", "", "", d.uuid(), "Replicated", "", false);
                 }
             }
-            sink.row(SystemTables.DATABASE, "Atomic", "", "", new java.util.UUID(0, 0), "Atomic", "");
+            sink.row(SystemTables.DATABASE, "Atomic", "", "", new UUID(0, 0), "Atomic", "", false);
+            SystemTables.STANDARD_DATABASES.stream()
+                    .filter(name -> node.catalog().database(name).isEmpty())
+                    .forEach(name -> sink.row(name, "Memory", "", "", new UUID(0, 0), "Memory", "", false));
         });
     }
 
@@ -79,27 +95,69 @@ final class CatalogTables {
                 comment String
                 metadata_version Int32
                 reason_not_usable String
+                data_paths Array(String)
+                metadata_path String
+                metadata_modification_time DateTime
+                dependencies_database Array(String)
+                dependencies_table Array(String)
+                storage_policy String
+                total_bytes_uncompressed Nullable(UInt64)
+                parts Nullable(UInt64)
+                active_parts Nullable(UInt64)
+                total_marks Nullable(UInt64)
+                lifetime_rows Nullable(UInt64)
+                lifetime_bytes Nullable(UInt64)
+                has_own_data UInt8
+                target_database String
+                target_table String
+                table String ALIAS name
                 """, (sink, scan) -> {
             ShownStatements shown = new ShownStatements(node.catalog(), node::viewColumns);
-            node.catalog().tables().filter(t -> !t.isDetached()).forEach(t -> row(node, shown, t, sink));
+            List<TableEntry> attached = node.catalog().tables().filter(t -> !t.isDetached()).toList();
+            Map<Optional<QualifiedName>, List<TableEntry>> viewsBySource = attached.stream()
+                    .collect(Collectors.groupingBy(ViewSources::of));
+            attached.forEach(
+                    t -> row(node, shown, t, viewsBySource.getOrDefault(Optional.of(t.name()), List.of()), sink));
             node.systemTables()
                     .forEach(t -> sink.row(t.database(), t.name(), t.uuid(), t.engine(), 0, "", "", "", "", "", "", "",
-                            null,
-                            null, "", 0, ""));
+                            null, null, "", 0, "",
+                            List.of(), "", 0, List.of(), List.of(), "", null, null, null, null, null, null, false, "",
+                            ""));
         });
     }
 
-    private static void row(NodeFacts node, ShownStatements shown, TableEntry t, RowSink sink) {
-        Optional<TableDefinition> definition = node.definition(t);
-        Optional<NodeFacts.RowsAndBytes> size = node.size(t);
-        sink.row(t.database(), t.name().name(), t.uuid(), t.engineName(), 0, shown.line(t), shown.engineFull(t),
-                t.query().map(query -> ShownStatements.line(SecretText.hideInUrls(SqlText.format(query)))).orElse(""),
-                definition.map(d -> text(d.partitionKey())).orElse(""),
-                definition.map(d -> list(d.sortingKey())).orElse(""),
-                definition.map(d -> list(d.primaryKey())).orElse(""), text(t.storage().sampleBy()),
-                size.<Object> map(NodeFacts.RowsAndBytes::rows).orElse(null),
-                size.<Object> map(NodeFacts.RowsAndBytes::bytes).orElse(null), t.comment(), t.schemaVersion(),
-                node.reasonNotUsable(t).orElse(""));
+    /** What needs the analysis of a view, or a look at parts, is lazy: most queries only list names. */
+    private static void row(NodeFacts node, ShownStatements shown, TableEntry t, List<TableEntry> views, RowSink sink) {
+        boolean isOnDisk = t.kind().has(TableKind.Feature.REPLICA);
+        Object parts = sumOfParts(node, t, _ -> 1);
+        sink.row(t.database(), t.name().name(), t.uuid(), t.engineName(), 0, RowSink.lazy(() -> shown.line(t)),
+                RowSink.lazy(() -> shown.engineFull(t)),
+                RowSink.lazy(() -> t.query().map(ShownStatements::line).orElse("")),
+                key(node, t, d -> text(d.partitionKey())), key(node, t, d -> list(d.sortingKey())),
+                key(node, t, d -> list(d.primaryKey())), text(t.storage().sampleBy()),
+                RowSink.lazy(() -> node.size(t).map(NodeFacts.RowsAndBytes::rows)),
+                RowSink.lazy(() -> node.size(t).map(NodeFacts.RowsAndBytes::bytes)), t.comment(), t.schemaVersion(),
+                RowSink.lazy(() -> node.reasonNotUsable(t).orElse("")),
+                isOnDisk ? List.of(node.dataDirectory().toAbsolutePath().normalize() + "/") : List.of(), "", 0,
+                views.stream().map(TableEntry::database).toList(),
+                views.stream().map(view -> view.name().name()).toList(),
+                t.kind().has(TableKind.Feature.PARTS) ? "default" : "",
+                sumOfParts(node, t, part -> part.stored().valueBytes()), parts, parts,
+                sumOfParts(node, t, part -> PartLayout.granuleCount(part.fact().rowCount())), null, null, isOnDisk,
+                t.target().map(QualifiedName::database).orElse(""), t.target().map(QualifiedName::name).orElse(""));
+    }
+
+    private static Object key(NodeFacts node, TableEntry t, Function<TableDefinition, String> text) {
+        return t.kind().isView() ? "" : RowSink.lazy(() -> node.definition(t).map(text).orElse(""));
+    }
+
+    private static Object sumOfParts(NodeFacts node, TableEntry t, ToLongFunction<VisiblePart> of) {
+        return RowSink
+                .lazy(() -> node.replica(t.uuid()).filter(_ -> t.kind().has(TableKind.Feature.PARTS)).map(replica -> {
+                    try (PartSnapshot snapshot = replica.storage().snapshot()) {
+                        return snapshot.parts().stream().mapToLong(of).sum();
+                    }
+                }));
     }
 
     static RowTable columns(NodeFacts node) {
@@ -125,6 +183,7 @@ final class CatalogTables {
                 numeric_precision_radix Nullable(UInt64)
                 numeric_scale Nullable(UInt64)
                 datetime_precision Nullable(UInt64)
+                column String ALIAS name
                 """, (sink, scan) -> {
             // Sizes cost a look at every part.
             boolean wantsSizes = scan.request().columns().stream().anyMatch(name -> name.endsWith("compressed_bytes"));
@@ -136,19 +195,28 @@ final class CatalogTables {
         });
     }
 
-    private static void columnsOf(TableDefinition system, RowSink sink) {
+    private static void columnsOf(TableDefinition table, RowSink sink) {
         long position = 1;
-        for (ColumnDefinition c : system.columns()) {
+        for (ColumnDefinition c : table.columns()) {
             Numeric numeric = Numeric.of(c.type());
-            sink.row(system.database(), system.name(), c.name(), c.declaredType().text(), position++,
+            sink.row(table.database(), table.name(), c.name(), c.declaredType().text(), position++,
                     c.expression() == null ? "" : c.kind().name(), text(c.expression()), 0, 0, 0, c.comment(),
-                    0, 0, 0, 0, "", null, numeric.precision(), numeric.radix(), numeric.scale(),
+                    0, 0, 0, 0, "", Numeric.octetLength(c.type()), numeric.precision(), numeric.radix(),
+                    numeric.scale(),
                     numeric.dateTimePrecision());
         }
     }
 
     private static void columnsOf(NodeFacts node, TableEntry t, Map<Integer, PartColumnTable.Sizes> sizes,
             RowSink sink) {
+        if (t.kind().isView() && t.columns().isEmpty()) {
+            List<Field> fields = node.viewColumns(t)
+                    .stream()
+                    .map(c -> new Field(c.name(), DataTypes.parse(SqlText.type(Objects.requireNonNull(c.type())))))
+                    .toList();
+            columnsOf(TableDefinition.plain(t.database(), t.name().name(), t.engineName(), fields), sink);
+            return;
+        }
         Optional<TableDefinition> definition = node.definition(t);
         long position = 1;
         for (CatalogColumn c : t.columns()) {
@@ -165,7 +233,7 @@ final class CatalogTables {
                     definition.map(d -> mentions(d.sortingKey(), c.name())).orElse(false),
                     definition.map(d -> mentions(d.primaryKey(), c.name())).orElse(false),
                     mentions(Stream.ofNullable(t.storage().sampleBy()).toList(), c.name()), codec(ShownCodecs.of(c)),
-                    null,
+                    Numeric.octetLength(c.type()),
                     numeric.precision(),
                     numeric.radix(), numeric.scale(), numeric.dateTimePrecision());
         }

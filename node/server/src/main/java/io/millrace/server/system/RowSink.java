@@ -20,13 +20,16 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.time.DateTime64Type;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +73,19 @@ final class RowSink {
         return builders.stream().map(ColumnBuilder::build).map(Column.class::cast).toList();
     }
 
+    /** A value that is computed only if its column is wanted. An empty {@link Optional} is NULL. */
+    static Object lazy(Supplier<Object> value) {
+        return new Lazy(value);
+    }
+
+    private record Lazy(Supplier<Object> value) {}
+
     private static void append(DataType type, ColumnBuilder builder, @Nullable Object value) {
+        if (value instanceof Lazy lazy) {
+            Object computed = lazy.value().get();
+            append(type, builder, computed instanceof Optional<?> optional ? optional.orElse(null) : computed);
+            return;
+        }
         if (value == null) {
             if (!(builder instanceof NullableColumnBuilder nullable)) {
                 throw new IllegalArgumentException("no value for " + type.text());
@@ -98,6 +113,11 @@ final class RowSink {
             case DictionaryColumnBuilder b -> {
                 byte[] bytes = value.toString().getBytes(StandardCharsets.UTF_8);
                 b.append(bytes, 0, bytes.length);
+            }
+            case FixedBytesColumnBuilder b when value instanceof InetAddress address -> {
+                byte[] own = address.getAddress();
+                b.append(own.length == 16 ? own : ByteBuffer.allocate(16).putLong(0).putInt(0xffff).put(own).array(), 0,
+                        16);
             }
             case FixedBytesColumnBuilder b -> {
                 UUID uuid = (UUID) value;

@@ -23,6 +23,7 @@ final class ServerTables {
                 readonly UInt8
                 type String
                 default String
+                is_obsolete UInt8
                 """, (sink, scan) -> {
             for (KnownSetting s : KnownSettings.get().all()) {
                 String value = scan.context()
@@ -30,8 +31,7 @@ final class ServerTables {
                         .orElse(node.profile().getOrDefault(s.name(), s.defaultText()));
                 sink.row(s.name(), SecretText.shown(s.name(), value), !value.equals(s.defaultText()), s.description(),
                         null, null, 0,
-                        s.type().text(),
-                        s.defaultText());
+                        s.type().text(), s.defaultText(), s.description().startsWith("Obsolete"));
             }
         });
     }
@@ -60,6 +60,9 @@ final class ServerTables {
                 supports_sort_order UInt8
                 supports_replication UInt8
                 supports_deduplication UInt8
+                supports_skipping_indices UInt8
+                supports_projections UInt8
+                supports_ttl UInt8
                 """, (sink, scan) -> {
             Map<String, TableKind> kinds = new TreeMap<>(
                     Map.of("View", TableKind.VIEW, "MaterializedView", TableKind.MATERIALIZED_VIEW));
@@ -68,7 +71,7 @@ final class ServerTables {
             }
             kinds.forEach((name, kind) -> {
                 int parts = kind.has(TableKind.Feature.PARTS) ? 1 : 0;
-                sink.row(name, kind.has(TableKind.Feature.SETTINGS) ? 1 : 0, parts, parts, parts);
+                sink.row(name, kind.has(TableKind.Feature.SETTINGS) ? 1 : 0, parts, parts, parts, parts, 0, parts);
             });
         });
     }

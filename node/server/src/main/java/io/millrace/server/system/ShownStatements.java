@@ -7,14 +7,22 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.catalog.UnreadDefinition;
 import io.millrace.server.collection.CollectionArguments;
+import io.millrace.sql.aggregate.registry.AggregateRegistry;
+import io.millrace.sql.function.FunctionDefinition;
+import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
 import io.millrace.sql.syntax.DdlStatement.TableElements;
 import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +48,7 @@ public final class ShownStatements {
     /** What SHOW CREATE prints, over several lines. */
     public String text(TableEntry table) {
         UnreadDefinition unread = table.unread();
-        return unread == null ? SecretText.hideInUrls(SqlText.format(shown(table)))
+        return unread == null ? SecretText.hideInUrls(format(shown(table)))
                 : SecretText.hide(unread.create());
     }
 
@@ -49,11 +57,45 @@ public final class ShownStatements {
         return line(text(table));
     }
 
+    static String line(Query query) {
+        return line(SecretText.hideInUrls(format(new Statement.SelectStatement(query))));
+    }
+
+    /** What SHOW CREATE prints for a table that every node has by itself. */
+    public static String builtIn(TableSource source) {
+        TableDefinition table = source.definition();
+        QualifiedName name = QualifiedName.of(table.database(), table.name());
+        TableElements columns = new TableElements(table.columns()
+                .stream()
+                .map(c -> new ColumnDefinition(c.name(), SqlParser.parseType(c.type().text()), null,
+                        c.expression() == null ? null : DdlStatement.DefaultKind.ALIAS, c.expression(), null, List.of(),
+                        null))
+                .toList(), List.of(), List.of());
+        return source.viewQuery()
+                .map(query -> SqlText
+                        .format(new DdlStatement.CreateView(false, false, name, null, null, columns, query, null)))
+                .orElseGet(() -> SqlText
+                        .format(new DdlStatement.CreateTable(DdlStatement.CreateMode.CREATE, false, false, name, null,
+                                null, columns, DdlStatement.Storage.NONE, null, null))
+                        + "\nENGINE = " + table.engine());
+    }
+
     /** Line ends inside literals are escaped, so every one that is left is layout. */
     static String line(String text) {
         return text.replaceAll("\\(\\s*\\n\\s*", "(")
                 .replaceAll("\\s*\\n\\s*\\)", ")")
                 .replaceAll("\\s*\\n\\s*", " ");
+    }
+
+    private static String format(Statement statement) {
+        return SqlText.show(statement, ShownStatements::spelling);
+    }
+
+    /** {@code count} for {@code COUNT}. An alias of a function stays. */
+    private static String spelling(String written) {
+        FunctionDefinition scalar = BuiltInFunctions.registry().find(written);
+        String own = scalar == null ? AggregateRegistry.builtIn().canonicalName(written) : scalar.name();
+        return own != null && own.equalsIgnoreCase(written) ? own : written;
     }
 
     private DdlStatement shown(TableEntry table) {
@@ -103,7 +145,7 @@ public final class ShownStatements {
         }
         DdlStatement.CreateTable bare = new DdlStatement.CreateTable(s.mode(), false, false, s.name(), null, null,
                 TableElements.NONE, s.storage(), null, null);
-        String text = line(SqlText.format(bare));
+        String text = line(format(bare));
         return text.substring(text.indexOf("ENGINE = ") + "ENGINE = ".length());
     }
 

@@ -1,26 +1,33 @@
 package io.millrace.server.system;
 
 import io.millrace.coordination.time.Ticker;
+import io.millrace.server.activity.Activity;
+import io.millrace.server.activity.MeterHistory;
 import io.millrace.server.collection.NamedCollection;
 import io.millrace.server.meter.MeterList;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.BuiltInTables;
 import io.millrace.sql.table.TableSource;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** The tables of database {@code system}, by name. Immutable. */
+/** The tables of the databases {@code system} and {@code information_schema}, by name. Immutable. */
 public final class SystemTables {
     public static final String DATABASE = "system";
+    public static final List<String> STANDARD_DATABASES = List.of("INFORMATION_SCHEMA", "information_schema");
 
-    private final Map<String, TableSource> byName = new TreeMap<>();
+    private final Map<QualifiedName, TableSource> byName = new LinkedHashMap<>();
 
     public SystemTables(NodeFacts node, MeterList meters, StorageFacts storage, Ticker ticker,
-            Supplier<Map<String, NamedCollection>> collections) {
-        List<RowTable> tables = new ArrayList<>(MeterTables.of(meters));
+            Supplier<Map<String, NamedCollection>> collections, Activity activity, MeterHistory history) {
+        List<TableSource> tables = new ArrayList<>(MeterTables.of(meters));
         tables.addAll(
                 List.of(CatalogTables.databases(node), CatalogTables.tables(node), CatalogTables.droppedTables(node),
                         CatalogTables.columns(node), PartColumnTable.of(node, storage),
@@ -40,10 +47,16 @@ public final class SystemTables {
                         DiskTables.disks(node, storage.merges()), DiskTables.storagePolicies(),
                         MergeTreeSettingTable.of("merge_tree_settings", node),
                         MergeTreeSettingTable.of("replicated_merge_tree_settings", node)));
-        tables.forEach(table -> byName.put(table.definition().name(), table));
+        tables.addAll(ActivityTables.of(node, activity, history));
+        tables.addAll(DialectTables.all());
+        tables.addAll(InformationSchema.views());
+        Stream.of("numbers", "zeros").forEach(name -> tables.add(BuiltInTables.system(DATABASE, name).orElseThrow()));
+        tables.sort(Comparator.comparing(table -> table.definition().fullName()));
+        tables.forEach(
+                table -> byName.put(QualifiedName.of(table.definition().database(), table.definition().name()), table));
     }
 
-    public Optional<TableSource> table(String name) {
+    public Optional<TableSource> table(QualifiedName name) {
         return Optional.ofNullable(byName.get(name));
     }
 

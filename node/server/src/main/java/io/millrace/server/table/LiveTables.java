@@ -9,7 +9,7 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.collection.NamedCollection;
 import io.millrace.server.ddl.TableHost;
-import io.millrace.server.letter.DeadLetterTables;
+import io.millrace.server.system.MergeFunction;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.engine.KafkaEngine;
@@ -25,7 +25,7 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.TypeName;
-import io.millrace.sql.table.BuiltInTables;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
@@ -34,7 +34,6 @@ import io.millrace.storage.store.DiskRoom;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -331,23 +330,28 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     @Override
     public Optional<TableSource> table(String database, String name) {
-        if (database.equals(SystemTables.DATABASE) && !DeadLetterTables.includes(QualifiedName.of(database, name))) {
-            SystemTables system = systemTables;
-            Optional<TableSource> own = system == null ? Optional.empty() : system.table(name);
-            return own.isPresent() ? own : BuiltInTables.system(database, name);
-        }
-        return catalog.attached(QualifiedName.of(database, name)).map(entry -> liveOf(entry).rows());
+        QualifiedName full = QualifiedName.of(database, name);
+        return builtIn(full).or(() -> catalog.attached(full).map(entry -> liveOf(entry).rows()));
     }
 
-    /** The tables of database {@code system}, by name. */
+    /** A system table or standard view. A stored table that had the name first keeps it. */
+    public Optional<TableSource> builtIn(QualifiedName name) {
+        return Optional.ofNullable(systemTables)
+                .flatMap(system -> system.table(name))
+                .filter(_ -> SystemTables.DATABASE.equals(name.database()) || catalog.entry(name).isEmpty());
+    }
+
+    @Override
+    public Optional<TableSource> tableFunction(String name, List<Object> arguments, QueryContext context) {
+        return name.equals("merge") ? Optional.of(MergeFunction.table(arguments, context, this)) : Optional.empty();
+    }
+
+    /** All that {@link #builtIn} finds, by name. */
     public List<TableDefinition> systemTableDefinitions() {
-        SystemTables system = systemTables;
-        Stream<TableSource> own = system == null ? Stream.empty() : system.all().stream();
-        Stream<TableSource> builtIn = Stream.of("numbers", "zeros")
-                .flatMap(name -> BuiltInTables.system(SystemTables.DATABASE, name).stream());
-        return Stream.concat(own, builtIn)
+        return Stream.ofNullable(systemTables)
+                .flatMap(system -> system.all().stream())
                 .map(TableSource::definition)
-                .sorted(Comparator.comparing(TableDefinition::name))
+                .filter(t -> builtIn(QualifiedName.of(t.database(), t.name())).isPresent())
                 .toList();
     }
 
@@ -367,7 +371,9 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     @Override
     public List<String> similarTables(String database, String name) {
         Stream<String> known = database.equals(SystemTables.DATABASE)
-                ? systemTableDefinitions().stream().map(TableDefinition::name)
+                ? systemTableDefinitions().stream()
+                        .filter(t -> t.database().equals(database))
+                        .map(TableDefinition::name)
                 : catalog.tables()
                         .filter(t -> t.database().equals(database) && !t.isDetached())
                         .map(t -> t.name().name());
@@ -376,7 +382,8 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     @Override
     public boolean databaseExists(String database) {
-        return database.equals(SystemTables.DATABASE) || catalog.database(database).isPresent();
+        return database.equals(SystemTables.DATABASE) || SystemTables.STANDARD_DATABASES.contains(database)
+                || catalog.database(database).isPresent();
     }
 
     @Override

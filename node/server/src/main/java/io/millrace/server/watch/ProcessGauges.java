@@ -9,7 +9,6 @@ import java.lang.management.MemoryMXBean;
 import java.lang.management.OperatingSystemMXBean;
 import java.lang.management.RuntimeMXBean;
 import java.lang.management.ThreadMXBean;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +19,6 @@ import org.slf4j.LoggerFactory;
 /** The process: its memory, its Java, its disk. Any thread. */
 public final class ProcessGauges {
     private static final Logger LOG = LoggerFactory.getLogger(ProcessGauges.class);
-    private static final Path STATUS = Path.of("/proc/self/status");
 
     private ProcessGauges() {}
 
@@ -28,6 +26,7 @@ public final class ProcessGauges {
     public static void showIn(Meters meters, Path data) {
         java(meters);
         system(meters);
+        LinuxGauges.showIn(meters);
         disk(meters, data);
     }
 
@@ -37,6 +36,8 @@ public final class ProcessGauges {
         List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans();
         List<BufferPoolMXBean> buffers = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class);
         meters.gauge("millrace_heap_used_bytes", "Java's heap in use, garbage included.",
+                () -> memory.getHeapMemoryUsage().getUsed());
+        meters.gauge("ClickHouseMetrics_MemoryTracking", "Bytes of Java's heap in use, garbage included.",
                 () -> memory.getHeapMemoryUsage().getUsed());
         meters.gauge("millrace_heap_limit_bytes", "Maximum size of the Java heap.",
                 () -> memory.getHeapMemoryUsage().getMax());
@@ -63,26 +64,12 @@ public final class ProcessGauges {
                 "System load average over one minute.",
                 () -> system.getSystemLoadAverage() < 0 ? Double.NaN : system.getSystemLoadAverage());
         meters.gauge("ClickHouseAsyncMetrics_MemoryResident", "Memory of the process, in bytes.",
-                ProcessGauges::resident);
+                LinuxGauges::residentBytes);
         if (system instanceof com.sun.management.OperatingSystemMXBean more) {
+            meters.gauge("ClickHouseProfileEvents_OSCPUVirtualTimeMicroseconds", "Processor time of the process.",
+                    () -> more.getProcessCpuTime() < 0 ? Double.NaN : Math.floor(more.getProcessCpuTime() / 1e3));
             meters.gauge("millrace_cpu_seconds_total", "Processor time of the process.",
                     () -> more.getProcessCpuTime() < 0 ? Double.NaN : more.getProcessCpuTime() / 1e9);
-        }
-    }
-
-    /** Linux alone tells it in a file. */
-    private static double resident() {
-        if (!Files.isReadable(STATUS)) {
-            return Double.NaN;
-        }
-        try (var lines = Files.lines(STATUS, StandardCharsets.UTF_8)) {
-            return lines.filter(line -> line.startsWith("VmRSS:"))
-                    .mapToDouble(line -> Long.parseLong(line.replaceAll("\\D", "")) * 1024.0)
-                    .findFirst()
-                    .orElse(Double.NaN);
-        } catch (IOException e) {
-            LOG.debug("{} cannot be read", STATUS, e);
-            return Double.NaN;
         }
     }
 

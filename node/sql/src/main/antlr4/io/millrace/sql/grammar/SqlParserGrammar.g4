@@ -51,8 +51,12 @@ statement
     | SHOW FULL? TEMPORARY? TABLES ((FROM | IN) identifier)? showFilter? # showTables
     | SHOW DATABASES showFilter? # showDatabases
     | SHOW CREATE (TABLE | VIEW | DICTIONARY | DATABASE)? qualifiedName # showCreate
-    | SHOW FULL? (COLUMNS | FIELDS) (FROM | IN) qualifiedName ((FROM | IN) identifier)? showFilter? # showColumns
-    | SHOW subject=identifier (FROM | IN) qualifiedName ((FROM | IN) database=identifier)? (WHERE aliasedExpression)? # showIndexes
+    | SHOW EXTENDED? FULL? (COLUMNS | FIELDS) (FROM | IN) qualifiedName ((FROM | IN) identifier)? showFilter? # showColumns
+    | SHOW (TABLE | VIEW | DICTIONARY | DATABASE) qualifiedName # showCreate
+    | SHOW DICTIONARIES ((FROM | IN) identifier)? showFilter? # showDictionaries
+    | SHOW CHANGED SETTINGS showFilter? # showChangedSettings
+    | SHOW (SETTING | CLUSTER) (identifier | STRING) # showNamed
+    | SHOW EXTENDED? subject=identifier (FROM | IN) qualifiedName ((FROM | IN) database=identifier)? (WHERE aliasedExpression)? # showIndexes
     | SHOW identifier showFilter? # showOther
     | (DESCRIBE | DESC) TABLE? tableItem # describe
     | EXISTS TEMPORARY? (TABLE | VIEW | DICTIONARY | DATABASE)? qualifiedName # exists
@@ -90,7 +94,7 @@ showFilter: (NOT? (LIKE | ILIKE) STRING | WHERE aliasedExpression) (LIMIT expres
 
 explainKind: AST | SYNTAX | PLAN | PIPELINE | ESTIMATE;
 
-systemWord: anyIdentifier | STRING | NUMBER | DOT;
+systemWord: anyIdentifier | STRING | NUMBER | DOT | COMMA;
 
 // ------------------------------------------------------------------------------------------------------------ INSERT
 
@@ -446,7 +450,7 @@ typeWord
     | PIPELINE | PLAN | POPULATE | PRECISION | PROJECTION | QUERY | RECOMPRESS | REFRESH | RENAME | ROLLUP | SECURITY | SETTING | SHOW
     | SIGNED | SQL | SUBSTRING | SYNC | SYNTAX | SYSTEM | TABLE | TABLES | TEMPORARY | TEST | TIMESTAMP | TO
     | TOTALS | TRAILING | TRIM | TRUNCATE | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
-    | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE
+    | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE | CHANGED | DICTIONARIES | EXTENDED
     ;
 
 // -------------------------------------------------------------------------------------------------------- identifiers
@@ -467,7 +471,7 @@ freeWord
     | POPULATE | PRECISION | PRIMARY | PROJECTION | QUERY | RECOMPRESS | REFRESH | REMOVE | RENAME | RESET | ROLLUP | SECURITY | SETTING
     | SHOW | SIGNED | SQL | SUBSTRING | SYNC | SYNTAX | SYSTEM | TABLE | TABLES | TEMPORARY | TEST | TIMESTAMP
     | TO | TOTALS | TRAILING | TRIM | TRUNCATE | TTL | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
-    | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE
+    | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE | CHANGED | DICTIONARIES | EXTENDED
     ;
 
 clauseWord

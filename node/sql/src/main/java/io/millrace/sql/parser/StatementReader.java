@@ -17,11 +17,14 @@ import io.millrace.sql.grammar.SqlParserGrammar.OutputSettingsContext;
 import io.millrace.sql.grammar.SqlParserGrammar.QueryContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SelectStatementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SetContext;
+import io.millrace.sql.grammar.SqlParserGrammar.ShowChangedSettingsContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ShowColumnsContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ShowCreateContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ShowDatabasesContext;
+import io.millrace.sql.grammar.SqlParserGrammar.ShowDictionariesContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ShowFilterContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ShowIndexesContext;
+import io.millrace.sql.grammar.SqlParserGrammar.ShowNamedContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ShowOtherContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ShowTablesContext;
 import io.millrace.sql.grammar.SqlParserGrammar.StatementContext;
@@ -122,9 +125,19 @@ final class StatementReader {
                         database == null ? table : QualifiedName.of(database, table.name()), show.FULL() != null,
                         filter(show.showFilter()));
             }
+            case ShowDictionariesContext show -> new Statement.ShowOther(ShowSubject.DICTIONARIES,
+                    TreeReader.identifierOrNull(show.identifier()), filter(show.showFilter()));
+            case ShowChangedSettingsContext show ->
+                new Statement.ShowOther(ShowSubject.CHANGED_SETTINGS, filter(show.showFilter()));
+            case ShowNamedContext show ->
+                new Statement.ShowOther(show.SETTING() == null ? ShowSubject.CLUSTER : ShowSubject.SETTING,
+                        show.STRING() == null ? TreeReader.identifier(show.identifier())
+                                : LiteralReader.text(show.STRING().getText()),
+                        null);
             case ShowIndexesContext show -> ShowIndexReader.read(show, tree);
             case ShowOtherContext show -> new Statement.ShowOther(
-                    Stream.of(ShowSubject.values())
+                    Stream.of(ShowSubject.PROCESSLIST, ShowSubject.FUNCTIONS, ShowSubject.SETTINGS, ShowSubject.ENGINES,
+                            ShowSubject.CLUSTERS, ShowSubject.MERGES)
                             .filter(subject -> subject.name().equalsIgnoreCase(show.identifier().getText()))
                             .findAny()
                             .orElseThrow(() -> SyntaxErrors.notSupported(

@@ -58,6 +58,10 @@ final class SystemReader {
     }
 
     private SystemCommand read() {
+        if (tokens.contains(",") && !startsWith(List.of("FLUSH", "LOGS"))) {
+            throw new UserException(ErrorCode.SYNTAX_ERROR,
+                    "Syntax error: unexpected comma in SYSTEM " + tokens.getFirst());
+        }
         if (skip("SEEK")) {
             return seek();
         }
@@ -83,7 +87,9 @@ final class SystemReader {
             } else if (isModifier(upper, command, target)) {
                 modifiers.add(upper);
                 next++;
-            } else if (target == null && !token.equals(".")) {
+            } else if (target != null && next + 1 < tokens.size() && skip(",")) {
+                name(); // one more log; none of them has anything to flush
+            } else if (target == null && !token.equals(".") && !token.equals(",")) {
                 target = name();
             } else {
                 throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: unexpected " + token + " in SYSTEM "

@@ -53,7 +53,8 @@ final class ExpressionText {
 
     /** Part of a larger expression: an operator, a lambda or an alias takes parentheses. */
     private void operand(Expression expression) {
-        if (expression instanceof Aliased || expression instanceof Lambda || isOperator(expression)) {
+        if (expression instanceof Aliased || expression instanceof Lambda
+                || (isOperator(expression) && !enclosesItself(expression))) {
             out.text("(");
             element(expression);
             out.text(")");
@@ -69,6 +70,12 @@ final class ExpressionText {
         } else {
             write(expression);
         }
+    }
+
+    private boolean enclosesItself(Expression expression) {
+        OperatorSymbol operator = expression instanceof FunctionCall call ? operator(call) : null;
+        return out.style().enclosesMembership() && operator != null
+                && operator.shape() == OperatorSymbol.Shape.MEMBERSHIP;
     }
 
     private static boolean isOperator(Expression expression) {
@@ -137,17 +144,20 @@ final class ExpressionText {
     private void call(FunctionCall call) {
         OperatorSymbol operator = operator(call);
         if (operator != null) {
+            boolean isEnclosed = enclosesItself(call);
+            out.text(isEnclosed ? "(" : "");
             operator(operator, call.arguments());
+            out.text(isEnclosed ? ")" : "");
             return;
         }
-        out.text(functionName(call.name()));
+        out.text(functionName(out.style().function(call.name())));
         if (!call.parameters().isEmpty()) {
             out.text("(");
             list(call.parameters());
             out.text(")");
         }
         out.text("(");
-        list(call.arguments());
+        out.style().arguments(call.arguments().size() > 1, () -> list(call.arguments()));
         out.text(")");
     }
 

@@ -91,6 +91,8 @@ final class QueryText {
             out.text("(");
             expressions.write(column);
             out.text(")");
+        } else if (column.alias() == null) {
+            out.style().keepSpelling(() -> expressions.element(column));
         } else {
             expressions.element(column);
         }

@@ -11,6 +11,7 @@ import io.millrace.values.text.Integers;
 import io.millrace.values.text.TextEscapes;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -34,6 +35,17 @@ public final class SqlText {
     /** The statement over several lines, without a semicolon. */
     public static String format(Statement statement) {
         TextWriter out = new TextWriter();
+        new StatementText(out).write(statement);
+        return out.toString();
+    }
+
+    /**
+    * As SHOW CREATE prints it. Never store this text.
+    *
+    * @param spelling of a function, given its written name
+    */
+    public static String show(Statement statement, UnaryOperator<String> spelling) {
+        TextWriter out = new TextWriter(TextStyle.shown(spelling));
         new StatementText(out).write(statement);
         return out.toString();
     }

@@ -62,11 +62,15 @@ public sealed interface Statement
 
     record ShowColumns(QualifiedName table, boolean full, @Nullable ShowFilter filter) implements Statement {}
 
-    /** SHOW PROCESSLIST, FUNCTIONS, SETTINGS, ENGINES, DICTIONARIES. */
-    record ShowOther(ShowSubject subject, @Nullable ShowFilter filter) implements Statement {}
+    /** @param name of the SETTING or CLUSTER, or the database of DICTIONARIES */
+    record ShowOther(ShowSubject subject, @Nullable String name, @Nullable ShowFilter filter) implements Statement {
+        public ShowOther(ShowSubject subject, @Nullable ShowFilter filter) {
+            this(subject, null, filter);
+        }
+    }
 
     enum ShowSubject {
-        PROCESSLIST, FUNCTIONS, SETTINGS, ENGINES, DICTIONARIES
+        PROCESSLIST, FUNCTIONS, SETTINGS, CHANGED_SETTINGS, SETTING, ENGINES, DICTIONARIES, CLUSTERS, CLUSTER, MERGES
     }
 
     /**

@@ -55,7 +55,11 @@ final class StatementText {
                 filter(show.filter());
             }
             case Statement.ShowOther show -> {
-                out.text("SHOW ").text(show.subject().name());
+                out.text("SHOW ").text(show.subject().name().replace('_', ' '));
+                if (show.name() != null) {
+                    out.text(show.subject() == Statement.ShowSubject.DICTIONARIES ? " FROM " : " ")
+                            .text(SqlText.identifier(show.name()));
+                }
                 filter(show.filter());
             }
             case Statement.Describe describe -> {

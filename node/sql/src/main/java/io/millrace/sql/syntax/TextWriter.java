@@ -7,7 +7,20 @@ import java.util.function.Consumer;
 final class TextWriter {
 
     private final StringBuilder out = new StringBuilder();
+    private final TextStyle style;
     private int indent;
+
+    TextWriter() {
+        this(TextStyle.stored());
+    }
+
+    TextWriter(TextStyle style) {
+        this.style = style;
+    }
+
+    TextStyle style() {
+        return style;
+    }
 
     TextWriter text(String text) {
         out.append(text);
@@ -40,7 +53,11 @@ final class TextWriter {
         out.append(keyword);
         if (elements.size() == 1) {
             out.append(' ');
-            writer.accept(elements.getFirst());
+            if (style.isShown()) {
+                indented(() -> writer.accept(elements.getFirst()));
+            } else {
+                writer.accept(elements.getFirst());
+            }
             return;
         }
         below(elements, writer);

@@ -148,6 +148,10 @@ public final class QueryContext implements FunctionContext {
         }
     }
 
+    public QueryUsage usage() {
+        return made.usage;
+    }
+
     public long readRows() {
         return readRows.sum();
     }
@@ -172,6 +176,7 @@ public final class QueryContext implements FunctionContext {
 
     /** Collects; spent after {@link #build}. */
     public static final class Builder {
+        private final QueryUsage usage = new QueryUsage();
         private Instant now = Instant.now();
         private ZoneId serverZone = ZoneId.of("UTC");
         private String currentDatabase = "default";

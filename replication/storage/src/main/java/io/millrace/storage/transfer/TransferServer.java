@@ -3,6 +3,7 @@ package io.millrace.storage.transfer;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
@@ -34,8 +35,11 @@ public final class TransferServer implements AutoCloseable {
     private final ThreadPoolExecutor checks;
     private final ChannelGroup open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
     private final Channel listener;
+    private final ChannelGroup peers;
 
-    private TransferServer(MultiThreadIoEventLoopGroup loops, ThreadPoolExecutor checks, Channel listener) {
+    private TransferServer(MultiThreadIoEventLoopGroup loops, ThreadPoolExecutor checks, Channel listener,
+            ChannelGroup peers) {
+        this.peers = peers;
         this.loops = loops;
         this.checks = checks;
         this.listener = listener;
@@ -65,10 +69,18 @@ public final class TransferServer implements AutoCloseable {
         ThreadPoolExecutor checks = new ThreadPoolExecutor(THREADS, THREADS, 10, TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(MAX_WAITING_CHECKS), new DefaultThreadFactory("transfer-check", true));
         checks.allowCoreThreadTimeOut(true);
+        ChannelGroup peers = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+        TransferPipeline pipeline = new TransferPipeline(clusterId, source, checks, guard, idleTimeout);
         ServerBootstrap bootstrap = new ServerBootstrap().group(loops)
                 .channel(NioServerSocketChannel.class)
                 .option(ChannelOption.SO_REUSEADDR, true)
-                .childHandler(new TransferPipeline(clusterId, source, checks, guard, idleTimeout));
+                .childHandler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel peer) {
+                        peers.add(peer);
+                        peer.pipeline().addLast(pipeline);
+                    }
+                });
         ChannelFuture bound = bootstrap.bind(host, port).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
@@ -77,7 +89,11 @@ public final class TransferServer implements AutoCloseable {
                     "cannot listen on " + host + ":" + port + " for part transfer: " + bound.cause().getMessage(),
                     bound.cause());
         }
-        return new TransferServer(loops, checks, bound.channel());
+        return new TransferServer(loops, checks, bound.channel(), peers);
+    }
+
+    public int connectionCount() {
+        return peers.size();
     }
 
     /** The port it listens on. */

@@ -32,6 +32,8 @@ public final class Allowance implements AutoCloseable {
     private long passingBytes;
     private long takenBytes;
     private volatile boolean cancelled;
+    private volatile long recentBytes;
+    private volatile long peakBytes;
 
     /**
      * @param limitBytes {@code max_memory_usage}; 0 for no other limit than the budget's
@@ -185,6 +187,10 @@ public final class Allowance implements AutoCloseable {
             }
             takenBytes += more;
         }
+        recentBytes = used;
+        if (used > peakBytes) {
+            peakBytes = used;
+        }
     }
 
     private void giveBack(long bytes) {
@@ -208,6 +214,20 @@ public final class Allowance implements AutoCloseable {
     /** Asks the statement to stop where it next looks. */
     public void cancel() {
         cancelled = true;
+    }
+
+    public boolean isCancelled() {
+        return cancelled;
+    }
+
+    /** Memory in use when the statement last asked for some. Any thread. */
+    public long recentBytes() {
+        return recentBytes;
+    }
+
+    /** The most memory that was in use. Any thread. */
+    public long peakBytes() {
+        return peakBytes;
     }
 
     public long elapsedNs() {

@@ -75,6 +75,10 @@ public final class DataTypes {
         return new DataTypeParser(text, DataTypes::family).parse();
     }
 
+    public static List<TypeFamily> families() {
+        return FAMILIES;
+    }
+
     private static TypeFamily family(String name) {
         TypeFamily family = BY_NAME.getOrDefault(name, BY_ANY_CASE.get(name));
         if (family == null) {

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -42,8 +43,9 @@ public final class TableWriter {
     private final Options options;
     private final Ticker ticker;
     private long blockNumber;
-    private long rows;
-    private long bytes;
+    /** Other threads read these two. */
+    private final AtomicLong rows = new AtomicLong();
+    private final AtomicLong bytes = new AtomicLong();
     private boolean isKeeperMapStrict;
     private boolean ignoresViewErrors;
 
@@ -110,8 +112,8 @@ public final class TableWriter {
             insert.awaitSent(outcome);
         }
         blockNumber++;
-        rows += block.rowCount();
-        bytes += block.sizeBytes();
+        rows.addAndGet(block.rowCount());
+        bytes.addAndGet(block.sizeBytes());
     }
 
     private Optional<BlockHash> hash(String viewPath, boolean isDeduplicating, String source, long number) {
@@ -197,10 +199,10 @@ public final class TableWriter {
     }
 
     public long writtenRows() {
-        return rows;
+        return rows.get();
     }
 
     public long writtenBytes() {
-        return bytes;
+        return bytes.get();
     }
 }

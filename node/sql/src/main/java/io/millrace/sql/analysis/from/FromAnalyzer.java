@@ -88,6 +88,7 @@ public final class FromAnalyzer {
         if (source.isEmpty()) {
             throw unknownTable(t, found);
         }
+        analyzer.context().usage().addTable(QualifiedName.of(found, name.name()));
         List<List<String>> qualifiers = qualifiers(t.alias(), found, name.name());
         TableSource stored = behindMaterializedViews(source.get());
         if (stored.samplingKey().isEmpty()) {

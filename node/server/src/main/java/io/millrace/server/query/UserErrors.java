@@ -1,0 +1,31 @@
+package io.millrace.server.query;
+
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.io.IOException;
+
+/** Gives any failure of a statement the code and message that its client gets. */
+public final class UserErrors {
+    private UserErrors() {}
+
+    public static UserException of(Throwable failure) {
+        return switch (failure) {
+            case UserException user -> user;
+            case StackOverflowError deep -> new UserException(ErrorCode.TOO_DEEP_RECURSION,
+                    "Stack overflow: the statement is nested too deeply", deep);
+            case RetriableException retry -> new UserException(ErrorCode.KEEPER_EXCEPTION,
+                    String.valueOf(retry.getMessage()), retry);
+            case UnknownOutcomeException unknown -> new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
+                    String.valueOf(unknown.getMessage()), unknown);
+            case CorruptionException corrupt -> new UserException(ErrorCode.CORRUPTED_DATA,
+                    String.valueOf(corrupt.getMessage()), corrupt);
+            case IOException io -> new UserException(ErrorCode.CANNOT_WRITE_TO_FILE_DESCRIPTOR,
+                    "Cannot write the answer: " + io.getMessage(), io);
+            default -> new UserException(ErrorCode.LOGICAL_ERROR,
+                    "Logical error: " + failure + ". The server's log has more", failure);
+        };
+    }
+}
