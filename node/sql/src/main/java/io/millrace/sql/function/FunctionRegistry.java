@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -81,6 +82,18 @@ public final class FunctionRegistry {
 
         public void add(String name, ScalarFunction function, Trait... traits) {
             add(name, List.of(), function, traits);
+        }
+
+        /** The function sees only arguments that it takes. */
+        public void add(String name, Takes takes, ScalarFunction function, Trait... traits) {
+            add(name, (a, c) -> { takes.check(name, a); return function.resolve(a, c); }, traits);
+        }
+
+        /** Another name, in any letter case, for a function that is registered already. */
+        public void alias(String function, String alias) {
+            FunctionDefinition definition = Objects.requireNonNull(registry.find(function), function);
+            registry.add(definition, alias);
+            registry.byLowerName.put(alias.toLowerCase(Locale.ROOT), definition);
         }
 
         /** Aliases share the canonical name in column names. */

@@ -1,6 +1,7 @@
 package io.millrace.sql.analysis.binding;
 
 import io.millrace.sql.analysis.scope.QueryLine;
+import io.millrace.sql.function.Signatures;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.sql.syntax.Literal;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Calls that mean other calls: CASE x WHEN, tuples compared member by member, intervals added to times. */
@@ -26,9 +28,14 @@ final class CallRewriter {
         return switch (call.name()) {
             case "caseWithExpression" -> caseWithExpression(a);
             case "plus", "minus" -> a.size() == 2 ? interval(call, intervals) : null;
+            case "tumble", "tumbleStart", "tumbleEnd" -> tumble(call, intervals);
+            case "groupConcat", "group_concat", "GROUP_CONCAT", "string_agg", "STRING_AGG" ->
+                a.size() == 2 ? separatorAsParameter(call) : null;
+            case "time_bucket", "date_bin" ->
+                requireInterval(call, a.size() >= 2 ? startOfInterval(a, intervals) : null);
             case "toStartOfInterval" -> a.size() >= 2 ? startOfInterval(a, intervals) : null;
             case "dateAdd", "date_add", "DATE_ADD", "dateSub", "date_sub", "DATE_SUB", "timestampAdd", "timestamp_add",
-                    "addInterval", "subtractInterval" ->
+                    "addInterval", "subtractInterval", "addDate", "subDate" ->
                 added(call, intervals);
             case "tupleElement" -> tupleElement(a, tuples);
             case "distinctJSONPaths" -> FunctionCall.of("arraySort",
@@ -101,6 +108,30 @@ final class CallRewriter {
         out.add(new Literal.StringLiteral(unit(interval).toLowerCase(Locale.ROOT)));
         out.addAll(a.subList(2, a.size()));
         return FunctionCall.of("toStartOfInterval", out);
+    }
+
+    private static Expression tumble(FunctionCall call, Function<Expression, @Nullable FunctionCall> intervals) {
+        List<Expression> a = call.arguments();
+        Signatures.count(call.name(), a, 2, 3);
+        Expression start = requireInterval(call, startOfInterval(a, intervals));
+        Expression end = FunctionCall.of("plus", start, a.get(1));
+        return call.name().equals("tumbleStart") ? start
+                : call.name().equals("tumbleEnd") ? end : FunctionCall.of("tuple", start, end);
+    }
+
+    private static Expression requireInterval(FunctionCall call, @Nullable Expression rewritten) {
+        if (rewritten == null) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                    "Function " + call.name() + " takes a time and then an interval: " + QueryLine.of(call));
+        }
+        return rewritten;
+    }
+
+    private static Expression separatorAsParameter(FunctionCall call) {
+        List<Expression> parameters = Stream
+                .concat(Stream.of(call.arguments().getLast()), call.parameters().stream().skip(1))
+                .toList();
+        return new FunctionCall(call.name(), parameters, call.arguments().subList(0, 1));
     }
 
     private static @Nullable Expression added(FunctionCall call,

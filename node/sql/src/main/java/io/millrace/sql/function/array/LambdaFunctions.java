@@ -36,8 +36,10 @@ public final class LambdaFunctions implements FunctionFamily {
         counted(r, "arrayCount", NumberType.UINT32, LambdaFunctions::count);
         counted(r, "arrayFirstIndex", NumberType.UINT32, (truths, from, end) -> first(truths, from, end) - from + 1L);
         counted(r, "arrayLastIndex", NumberType.UINT32, (truths, from, end) -> last(truths, from, end) - from + 1L);
-        r.addHigherOrder("arrayFirst", new Picking(true));
-        r.addHigherOrder("arrayLast", new Picking(false));
+        r.addHigherOrder("arrayFirst", new Picking(true, false));
+        r.addHigherOrder("arrayFirstOrNull", new Picking(true, true));
+        r.addHigherOrder("arrayLast", new Picking(false, false));
+        r.addHigherOrder("arrayLastOrNull", new Picking(false, true));
         r.addHigherOrder("arrayMin", new Extreme(-1));
         r.addHigherOrder("arrayMax", new Extreme(1));
         r.addHigherOrder("arraySort", new Sorting(1));
@@ -49,6 +51,8 @@ public final class LambdaFunctions implements FunctionFamily {
         r.addHigherOrder("mapSort", new OverMaps(new Sorting(1), false, false));
         r.addHigherOrder("mapReverseSort", new OverMaps(new Sorting(-1), false, false));
         // The order after the limit is not defined, so sorting everything is right for any limit.
+        r.addHigherOrder("arrayPartialSort", new Sorting(1, true));
+        r.addHigherOrder("arrayPartialReverseSort", new Sorting(-1, true));
         r.addHigherOrder("mapPartialSort", new OverMaps(new Sorting(1), false, true));
         r.addHigherOrder("mapPartialReverseSort", new OverMaps(new Sorting(-1), false, true));
     }
@@ -158,17 +162,21 @@ public final class LambdaFunctions implements FunctionFamily {
         return new ArrayColumn(offsets, 0, array.rowCount(), array.elements().gather(kept, n));
     }
 
-    private record Picking(boolean fromStart) implements HigherOrderFunction {
+    private record Picking(boolean fromStart, boolean orNull) implements HigherOrderFunction {
         @Override
         public DataType resultType(String name, DataType lambdaType, DataType elementType) {
             condition(name, lambdaType);
-            return elementType;
+            return picked(elementType);
+        }
+
+        private DataType picked(DataType elementType) {
+            return orNull ? TypeTraits.asNullable(elementType) : elementType;
         }
 
         @Override
         public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
             byte[] truths = LogicFunctions.truths(results, lambdaType, results.rowCount());
-            ColumnBuilder out = elementType.newBuilder(array.rowCount());
+            ColumnBuilder out = picked(elementType).newBuilder(array.rowCount());
             for (int row = 0; row < array.rowCount(); row++) {
                 int from = array.startAt(row);
                 int at = fromStart ? first(truths, from, array.endAt(row)) : last(truths, from, array.endAt(row));
@@ -221,7 +229,11 @@ public final class LambdaFunctions implements FunctionFamily {
         }
     }
 
-    private record Sorting(int sign) implements HigherOrderFunction {
+    private record Sorting(int sign, boolean takesLimit) implements HigherOrderFunction {
+        Sorting(int sign) {
+            this(sign, false);
+        }
+
         @Override
         public DataType resultType(String name, DataType lambdaType, DataType elementType) {
             return new ArrayType(elementType);

@@ -1,22 +1,28 @@
 package io.millrace.sql.function.builtin;
 
 import io.millrace.sql.function.FunctionRegistry;
+import io.millrace.sql.function.array.ArrayChoiceFunctions;
 import io.millrace.sql.function.array.ArrayFunctions;
 import io.millrace.sql.function.array.ArrayPartFunctions;
 import io.millrace.sql.function.array.ArraySetFunctions;
 import io.millrace.sql.function.array.ArraySplitFunctions;
 import io.millrace.sql.function.array.ArraySumFunctions;
 import io.millrace.sql.function.array.LambdaFunctions;
+import io.millrace.sql.function.array.VectorFunctions;
 import io.millrace.sql.function.conversion.AccurateCastFunctions;
 import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.sql.function.conversion.ReinterpretFunctions;
+import io.millrace.sql.function.geo.GeoFunctions;
+import io.millrace.sql.function.hash.ChecksumFunctions;
 import io.millrace.sql.function.hash.HashFunctions;
+import io.millrace.sql.function.id.IdFunctions;
 import io.millrace.sql.function.ip.IpNetworkFunctions;
 import io.millrace.sql.function.ip.IpTextFunctions;
 import io.millrace.sql.function.json.DynamicFunctions;
 import io.millrace.sql.function.json.JsonFunctions;
 import io.millrace.sql.function.json.JsonMergeFunctions;
 import io.millrace.sql.function.json.JsonObjectFunctions;
+import io.millrace.sql.function.json.JsonPathFunctions;
 import io.millrace.sql.function.json.SimpleJsonFunctions;
 import io.millrace.sql.function.logic.ComparisonFunctions;
 import io.millrace.sql.function.logic.ConditionalFunctions;
@@ -27,16 +33,29 @@ import io.millrace.sql.function.map.MapArithmetic;
 import io.millrace.sql.function.map.MapFunctions;
 import io.millrace.sql.function.map.MapSearchFunctions;
 import io.millrace.sql.function.number.ArithmeticFunctions;
+import io.millrace.sql.function.number.BitFunctions;
+import io.millrace.sql.function.number.BucketFunctions;
 import io.millrace.sql.function.number.DivisionFunctions;
 import io.millrace.sql.function.number.MathFunctions;
+import io.millrace.sql.function.number.RandomFunctions;
+import io.millrace.sql.function.number.SpecialFunctions;
+import io.millrace.sql.function.string.AlphabetFunctions;
 import io.millrace.sql.function.string.EncodingFunctions;
+import io.millrace.sql.function.string.MultiSearchFunctions;
+import io.millrace.sql.function.string.ReadableFunctions;
 import io.millrace.sql.function.string.RegexpGroupFunctions;
 import io.millrace.sql.function.string.SearchFunctions;
+import io.millrace.sql.function.string.SimilarityFunctions;
+import io.millrace.sql.function.string.SiteFunctions;
 import io.millrace.sql.function.string.SplitFunctions;
 import io.millrace.sql.function.string.StringFunctions;
+import io.millrace.sql.function.string.TextEditFunctions;
 import io.millrace.sql.function.string.TextLayoutFunctions;
+import io.millrace.sql.function.string.TokenFunctions;
 import io.millrace.sql.function.string.UrlFunctions;
+import io.millrace.sql.function.time.CalendarFunctions;
 import io.millrace.sql.function.time.DateTimeTextFunctions;
+import io.millrace.sql.function.time.JodaFormatFunctions;
 import io.millrace.sql.function.time.MakeTimeFunctions;
 import io.millrace.sql.function.time.ParseTimeFunctions;
 import io.millrace.sql.function.time.TimeFunctions;
@@ -51,12 +70,18 @@ import java.util.List;
 public final class BuiltInFunctions {
     private static final FunctionRegistry REGISTRY = new FunctionRegistry(List.of(
             new AccurateCastFunctions(),
+            new AlphabetFunctions(),
             new ArithmeticFunctions(),
+            new ArrayChoiceFunctions(),
             new ArrayFunctions(),
             new ArrayPartFunctions(),
             new ArraySetFunctions(),
             new ArraySplitFunctions(),
             new ArraySumFunctions(),
+            new BitFunctions(),
+            new BucketFunctions(),
+            new CalendarFunctions(),
+            new ChecksumFunctions(),
             new ComparisonFunctions(),
             new ConditionalFunctions(),
             new ConversionFunctions(),
@@ -64,37 +89,54 @@ public final class BuiltInFunctions {
             new DivisionFunctions(),
             new DynamicFunctions(),
             new EncodingFunctions(),
+            new GeoFunctions(),
             new HashFunctions(),
+            new IdFunctions(),
+            new InspectionFunctions(),
             new IpNetworkFunctions(),
             new IpTextFunctions(),
+            new JodaFormatFunctions(),
             new JsonFunctions(),
             new JsonMergeFunctions(),
             new JsonObjectFunctions(),
+            new JsonPathFunctions(),
             new KeyValueFunctions(),
             new LambdaFunctions(),
             new LogicFunctions(),
+            new LongerForms(),
             new MakeTimeFunctions(),
             new MapArithmetic(),
             new MapFunctions(),
             new MapSearchFunctions(),
             new MathFunctions(),
+            new MultiSearchFunctions(),
+            new NeighborFunctions(),
             new ParseTimeFunctions(),
+            new RandomFunctions(),
+            new ReadableFunctions(),
             new RegexpGroupFunctions(),
             new ReinterpretFunctions(),
             new SearchFunctions(),
             new ServerFunctions(),
+            new SimilarityFunctions(),
             new SimpleJsonFunctions(),
+            new SiteFunctions(),
+            new SpecialFunctions(),
             new SplitFunctions(),
             new StringFunctions(),
+            new TextEditFunctions(),
             new TextLayoutFunctions(),
             new TimeFunctions(),
             new TimeRoundFunctions(),
             new TimeShiftFunctions(),
+            new TokenFunctions(),
             new TransformFunctions(),
             new TupleArithmetic(),
             new TupleFunctions(),
             new TupleNameFunctions(),
-            new UrlFunctions()));
+            new UrlFunctions(),
+            new VectorFunctions(),
+            new OtherNames()));
 
     private BuiltInFunctions() {}
 

@@ -6,6 +6,7 @@ import io.millrace.values.hash.IntHash;
 import io.millrace.values.hash.MurmurHash;
 import io.millrace.values.hash.SipHash;
 import io.millrace.values.hash.XxHash;
+import io.millrace.values.hash.Xxh3;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -86,6 +87,17 @@ enum HashAlgorithm {
         @Override
         long bytes(byte[] b, int from, int length) {
             return MurmurHash.second32(b, from, length, 0x9747b28c) & LOW;
+        }
+    },
+    XXH3(true, false) {
+        @Override
+        long bytes(byte[] b, int from, int length) {
+            return Xxh3.hash(b, from, length);
+        }
+
+        @Override
+        long combine(long first, long second) {
+            return CityHash.combine(first, second);
         }
     },
     XX_32(false, false) {

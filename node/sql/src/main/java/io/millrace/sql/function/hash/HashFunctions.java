@@ -64,6 +64,7 @@ public final class HashFunctions implements FunctionFamily {
         any(r, "kafkaMurmurHash", HashAlgorithm.KAFKA_MURMUR);
         any(r, "xxHash32", HashAlgorithm.XX_32);
         any(r, "xxHash64", HashAlgorithm.XX_64);
+        any(r, "xxh3", HashAlgorithm.XXH3);
         halves(r, "sipHash128", SipHash::hash128);
         halves(r, "murmurHash3_128", MurmurHash::third128);
         digest(r, "MD5", "MD5", 16);
@@ -72,6 +73,7 @@ public final class HashFunctions implements FunctionFamily {
         digest(r, "SHA256", "SHA-256", 32);
         digest(r, "SHA384", "SHA-384", 48);
         digest(r, "SHA512", "SHA-512", 64);
+        digest(r, "SHA512_256", "SHA-512/256", 32);
         r.add("halfMD5", ArgumentCasts.asBytes(type -> true,
                 (a, c) -> Kernels.measureString("halfMD5", a, NumberType.UINT64, (b, from, end) -> {
                     MessageDigest md5 = algorithm("MD5");

@@ -91,31 +91,11 @@ public final class JsonFunctions implements FunctionFamily {
         r.add("isValidJSON",
                 (a, c) -> Kernels.measureString("isValidJSON", a, NumberType.UINT8, (b, from, end) -> new JsonCursor()
                         .open(b, from, end) ? 1 : 0));
-        r.add("JSON_VALUE", (a, c) -> byPath("JSON_VALUE", a, (cursor, out) -> {
-            if (cursor.kind() == '"') {
-                cursor.string(out);
-            } else if (cursor.kind() != '{' && cursor.kind() != '[') {
-                cursor.minified(out);
-            }
-        }));
-        r.add("JSON_QUERY", (a, c) -> byPath("JSON_QUERY", a, (cursor, out) -> {
-            out.put('[');
-            cursor.minified(out);
-            out.put(']');
-        }));
-        r.add("JSON_EXISTS", (a, c) -> {
-            Signatures.count("JSON_EXISTS", a, 2);
-            Resolved found = byPath("JSON_EXISTS", a, (cursor, out) -> out.put('1'));
-            return new Resolved(NumberType.UINT8, (columns, n) -> {
-                StringInput text = StringInput.of(found.kernel().apply(columns, n));
-                return Kernels.longs(NumberType.UINT8, n, text::length);
-            });
-        });
         registration.add("toJSONString", (a, c) -> toJson(a, c), Trait.PLAIN_RESULT, Trait.KEEPS_NULLS);
     }
 
     /** None of these is LowCardinality when its argument is. They see a JSON column as its text. */
-    private record Plain(FunctionRegistry.Registration registration) {
+    record Plain(FunctionRegistry.Registration registration) {
         void add(String name, ScalarFunction function) {
             registration.add(name, ArgumentCasts.casting(t -> t instanceof JsonType ? StringType.STRING : t, function),
                     Trait.PLAIN_RESULT, Trait.KEEPS_NULLS);
@@ -371,29 +351,6 @@ public final class JsonFunctions implements FunctionFamily {
                                 .apply(Arrays
                                         .copyOf(columns, columns.length - 1), n),
                             columns[columns.length - 1]}, n));
-    }
-
-    /** JSON paths of member names and array places: {@code $.a.b[0]}. */
-    private static Resolved byPath(String name, List<Argument> a, ToText text) {
-        Signatures.count(name, a, 2);
-        Signatures.string(name, a, 0);
-        String path = Signatures.constantString(name, a, 1);
-        List<Object> steps = JsonPath.parse(name, path);
-        return new Resolved(StringType.STRING, (columns, n) -> {
-            StringInput json = StringInput.of(columns[0]);
-            JsonCursor cursor = new JsonCursor();
-            return Kernels.strings(n, (row, out) -> {
-                boolean there = cursor.open(json.bytes(), json.start(row), json.end(row));
-                for (Object step : steps) {
-                    there = there && (step instanceof byte[] key ? cursor.member(key, 0, key.length)
-                            : cursor.kind() == '[' && cursor
-                                    .element((Integer) step + 1L));
-                }
-                if (there) {
-                    text.put(cursor, out);
-                }
-            });
-        });
     }
 
     private static Resolved toJson(List<Argument> a, FunctionContext c) {

@@ -17,7 +17,7 @@ import java.util.List;
 public final class UrlFunctions implements FunctionFamily {
 
     /** From a URL to a part of it. */
-    private interface Part {
+    interface Part {
         String of(String url);
     }
 
@@ -94,7 +94,7 @@ public final class UrlFunctions implements FunctionFamily {
         list(r, "extractURLParameterNames", parameter -> parameter.substring(0, Math.max(0, parameter.indexOf('='))));
     }
 
-    private static void part(FunctionRegistry.Registration r, String name, Part part) {
+    static void part(FunctionRegistry.Registration r, String name, Part part) {
         r.add(name,
                 (a, c) -> Kernels.mapString(name, a,
                         (b, from, end, out) -> SearchFunctions.put(out, part.of(SearchFunctions
@@ -132,7 +132,7 @@ public final class UrlFunctions implements FunctionFamily {
         return -1;
     }
 
-    private static String beforeAny(String text, String any) {
+    static String beforeAny(String text, String any) {
         int at = firstOf(text, any);
         return at < 0 ? text : text.substring(0, at);
     }
@@ -143,7 +143,7 @@ public final class UrlFunctions implements FunctionFamily {
     }
 
     /** The host: what stands before port and path and behind a user's name. */
-    private static String domain(String url) {
+    static String domain(String url) {
         int start = url.indexOf("://");
         String rest = start >= 0 ? url.substring(start + 3) : url.startsWith("//") ? url.substring(2) : url;
         String authority = beforeAny(rest, "/?#");

@@ -169,6 +169,11 @@ public final class TimeFunctions implements FunctionFamily {
         return zone == null ? c.serverZone() : zone;
     }
 
+    /** The digits after the point in a time or a decimal number of seconds. */
+    public static int fractionDigits(DataType type) {
+        return type instanceof DateTime64Type t ? t.precision() : type.scale();
+    }
+
     /** Reads dates and times of any type as local days and seconds. */
     static Column parts(Column column, DataType type, ZoneId zone, DataType result, int n, LocalPart part) {
         LongInput in = LongInput.of(column, type);
@@ -190,7 +195,7 @@ public final class TimeFunctions implements FunctionFamily {
         }
     }
 
-    private static void part(FunctionRegistry.Registration r, String name, List<String> aliases, DataType type,
+    static void part(FunctionRegistry.Registration r, String name, List<String> aliases, DataType type,
             LocalPart part) {
         r.add(name, aliases, (a, c) -> {
             Signatures.count(name, a, 1, 2);

@@ -1,0 +1,39 @@
+package io.millrace.sql.function.string;
+
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.StringInput;
+
+/** How a function reads text: as bytes or as UTF-8, with or without regard to case. */
+enum Letters {
+    BYTES(""), ASCII_ANY_CASE("CaseInsensitive"), UTF8("UTF8"), UTF8_ANY_CASE("CaseInsensitiveUTF8");
+
+    private final String suffix;
+
+    Letters(String suffix) {
+        this.suffix = suffix;
+    }
+
+    /** Of the function's name. */
+    String suffix() {
+        return suffix;
+    }
+
+    /** A code point for each letter, in lower case if case does not count. */
+    String read(StringInput in, int row) {
+        Allowance.ask(4L * in.length(row));
+        return switch (this) {
+            case BYTES -> in.latin1(row);
+            case UTF8 -> in.string(row);
+            case ASCII_ANY_CASE -> lowered(in.latin1(row), 'Z');
+            case UTF8_ANY_CASE -> lowered(in.string(row), Character.MAX_VALUE);
+        };
+    }
+
+    private static String lowered(String text, char highest) {
+        char[] chars = text.toCharArray();
+        for (int i = 0; i < chars.length; i++) {
+            chars[i] = chars[i] <= highest ? Character.toLowerCase(chars[i]) : chars[i];
+        }
+        return new String(chars);
+    }
+}
