@@ -244,6 +244,7 @@ QUESTION: '?';
 COMMA: ',';
 // One token, so that a.1.2 is not read as the number 1.2.
 TUPLE_INDEX: '.' [0-9]+;
+DOT_CARET: '.^';
 DOT: '.';
 SEMICOLON: ';';
 LPAREN: '(';

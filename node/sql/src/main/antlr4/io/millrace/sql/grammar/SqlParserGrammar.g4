@@ -353,6 +353,7 @@ inversion: NOT inversion | operand;
 operand
     : operand TUPLE_INDEX # tupleIndex
     | operand DOT (NUMBER | anyIdentifier) # member
+    | operand (DOT COLON anyIdentifier | DOT_CARET anyIdentifier | LBRACKET RBRACKET) # jsonStep
     | operand LBRACKET aliasedExpression RBRACKET # subscript
     | operand DOUBLE_COLON typeName # typeCast
     | MINUS operand # negation
@@ -433,6 +434,7 @@ typeArgument
     | columnName typeName # fieldArgument
     | typeName # typeArgumentType
     | NULL # nullArgument
+    | IDENTIFIER (REGEXP STRING | columnName) # skipArgument
     ;
 
 typeWord

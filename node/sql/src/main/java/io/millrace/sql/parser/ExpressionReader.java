@@ -13,6 +13,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.ExpressionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ExpressionListContext;
 import io.millrace.sql.grammar.SqlParserGrammar.IdentifierPrimaryContext;
 import io.millrace.sql.grammar.SqlParserGrammar.InversionContext;
+import io.millrace.sql.grammar.SqlParserGrammar.JsonStepContext;
 import io.millrace.sql.grammar.SqlParserGrammar.LambdaContext;
 import io.millrace.sql.grammar.SqlParserGrammar.LiteralPrimaryContext;
 import io.millrace.sql.grammar.SqlParserGrammar.MatchingContext;
@@ -133,6 +134,7 @@ final class ExpressionReader {
                 case TupleIndexContext member -> FunctionCall.of("tupleElement", operand(member.operand(), negative),
                         new IntegerLiteral(new BigInteger(member.TUPLE_INDEX().getText().substring(1))));
                 case MemberContext member -> member(member, negative);
+ case JsonStepContext step -> jsonStep(step);
                 case SubscriptContext subscript ->
                     FunctionCall.of("arrayElement", operand(subscript.operand(), negative),
                             aliased(subscript.aliasedExpression()));
@@ -248,8 +250,28 @@ final class ExpressionReader {
         return FunctionCall.of("tupleElement", base, new StringLiteral(name));
     }
 
+    /** {@code .:Type}, {@code .^name} and {@code []} become parts of the name, spelled as ClickHouse names these subcolumns. */
+    private Expression jsonStep(JsonStepContext context) {
+        OperandContext before = context.operand();
+        int arrays = 1;
+        while (context.LBRACKET() != null && before instanceof JsonStepContext step && step.LBRACKET() != null) {
+            before = step.operand();
+            arrays++;
+        }
+        String name = context.LBRACKET() == null ? TreeReader.identifier(context.anyIdentifier()) : "Array(".repeat(arrays) + "JSON" + ")".repeat(arrays);
+        String part = (context.DOT_CARET() == null ? ":`" : "^`") + name + "`";
+        Expression base = operand(before);
+        if (base instanceof Identifier identifier) {
+            return new Identifier(Stream.concat(identifier.parts().stream(), Stream.of(part)).toList());
+        }
+        if (context.LBRACKET() != null) {
+            throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: [] without an index must follow the name of a JSON path");
+        }
+        return FunctionCall.of("getSubcolumn", base, new StringLiteral(part));
+    }
+
     private static boolean isName(OperandContext context) {
-        return context instanceof MemberContext || context instanceof PrimaryOperandContext primary
+        return context instanceof MemberContext || context instanceof JsonStepContext || context instanceof PrimaryOperandContext primary
                 && (primary.primary() instanceof IdentifierPrimaryContext
                         || primary.primary() instanceof ParameterPrimaryContext);
     }

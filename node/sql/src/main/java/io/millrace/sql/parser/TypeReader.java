@@ -5,6 +5,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.FieldArgumentContext;
 import io.millrace.sql.grammar.SqlParserGrammar.NullArgumentContext;
 import io.millrace.sql.grammar.SqlParserGrammar.NumberArgumentContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SettingArgumentContext;
+import io.millrace.sql.grammar.SqlParserGrammar.SkipArgumentContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TypeArgumentContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TypeArgumentTypeContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TypeNameContext;
@@ -30,10 +31,11 @@ final class TypeReader {
             }
         }
         return new TypeName(words.length() == name.length() ? name : words.toString().toUpperCase(Locale.ROOT),
-                context.typeArgument().stream().map(TypeReader::argument).toList());
+                context.typeArgument().stream().map(argument -> argument(argument, name)).toList());
     }
 
-    private static TypeName.Argument argument(TypeArgumentContext context) {
+    private static TypeName.Argument argument(TypeArgumentContext context, String family) {
+        boolean isSkip = family.equalsIgnoreCase("JSON") && context.getChild(0).getText().equalsIgnoreCase("SKIP");
         return switch (context) {
             case EnumArgumentContext element -> new TypeName.Argument.Text(
                     LiteralReader.text(element.STRING().getText()), element.NUMBER() == null ? null
@@ -42,6 +44,11 @@ final class TypeReader {
                     LiteralReader.number(number.NUMBER().getText(), number.MINUS() != null));
             case SettingArgumentContext setting -> new TypeName.Argument.Setting(
                     TreeReader.identifier(setting.identifier()), LiteralReader.read(setting.literal()));
+            case SkipArgumentContext skip when isSkip -> skip.STRING() == null ? new TypeName.Argument.Skip(TreeReader.columnName(skip.columnName()), false)
+                    : new TypeName.Argument.Skip(LiteralReader.text(skip.STRING().getText()), true);
+            case SkipArgumentContext other -> throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: expected a type after " + other.IDENTIFIER().getText() + " in " + family);
+            // SKIP is no keyword, so the grammar takes SKIP x for a name and a type.
+            case FieldArgumentContext field when isSkip && field.typeName().getChildCount() == 1 -> new TypeName.Argument.Skip(read(field.typeName()).name(), false);
             case FieldArgumentContext field -> new TypeName.Argument.Field(TreeReader.columnName(field.columnName()),
                     read(field.typeName()));
             case TypeArgumentTypeContext type -> new TypeName.Argument.Type(read(type.typeName()));

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * is never asked. Owned by one call of {@link SqlText}.
  */
 final class ExpressionText {
+    private static final Pattern JSON_STEP = Pattern.compile("[:^]`[^`\\\\]+`");
 
     /** Reserved words that may be functions, too. */
     private static final Set<String> FUNCTION_WORDS = Set.of("and", "or", "not", "in", "like", "ilike");
@@ -233,7 +234,11 @@ final class ExpressionText {
     }
 
     private static String name(List<String> parts) {
-        return String.join(".", parts.stream().map(SqlText::identifier).toList());
+        StringJoiner name = new StringJoiner(".");
+        for (String part : parts) {
+            name.add(name.length() > 0 && JSON_STEP.matcher(part).matches() ? part : SqlText.identifier(part));
+        }
+        return name.toString();
     }
 
     private TextWriter qualifier(List<String> parts) {

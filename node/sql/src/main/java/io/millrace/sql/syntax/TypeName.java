@@ -36,6 +36,9 @@ public record TypeName(String name, List<Argument> arguments) {
 
         /** {@code max_dynamic_paths = 8}. */
         record Setting(String name, Literal value) implements Argument {}
+
+        /** {@code SKIP a.b} or {@code SKIP REGEXP 'a.*'}, in JSON. */
+        record Skip(String text, boolean isRegexp) implements Argument {}
     }
 
     /** Canonical text: one space after commas and around equals. */

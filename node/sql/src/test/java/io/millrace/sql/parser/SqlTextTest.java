@@ -121,7 +121,7 @@ class SqlTextTest {
         "Decimal(10, 2)", "Map(String, Array(Int8))", "Tuple(a UInt8, `b c` String)", "Nested(a Int8, b Int8)",
         "AggregateFunction(quantiles(0.5, 0.9), UInt64)", "SimpleAggregateFunction(sum, UInt64)",
         "DOUBLE PRECISION", "BIGINT UNSIGNED", "FixedString(16)", "Enum('it\\'s' = 1)",
-        "JSON(max_dynamic_paths = 8, a.b UInt32)", "Nullable(DateTime('Europe/Berlin'))"})
+        "JSON(max_dynamic_paths = 8, `a.b` UInt32, SKIP x, SKIP REGEXP 'y')", "Nullable(DateTime('Europe/Berlin'))"})
     void writesTypesAsTheyWereRead(String type) {
         assertThat(SqlParser.parseType(type)).hasToString(type);
     }
