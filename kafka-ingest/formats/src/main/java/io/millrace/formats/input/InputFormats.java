@@ -1,6 +1,7 @@
 package io.millrace.formats.input;
 
 import io.millrace.formats.layout.JsonColumnsKind;
+import io.millrace.formats.layout.SchemalessLayout;
 import io.millrace.formats.protobuf.ProtobufFraming;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -67,6 +68,7 @@ public final class InputFormats {
                 "JSONAsString");
         add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.LINE), "LineAsString");
         add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.MESSAGE), "RawBLOB");
+        add(WholeTextReader::objects, "JSONAsObject");
         add(NativeReader::new, "Native");
         add(AvroReader::container, "Avro");
         add(AvroReader::confluent, "AvroConfluent");
@@ -121,6 +123,7 @@ public final class InputFormats {
         if (format == null) {
             throw new UserException(ErrorCode.UNKNOWN_FORMAT, "Unknown format " + name);
         }
+        SchemalessLayout.checkFormat(name, schema);
         return format.open(schema, settings, fallback);
     }
 }

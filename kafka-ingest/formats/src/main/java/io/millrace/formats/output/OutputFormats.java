@@ -2,6 +2,7 @@ package io.millrace.formats.output;
 
 import io.millrace.formats.arrow.ArrowWriter;
 import io.millrace.formats.layout.JsonColumnsKind;
+import io.millrace.formats.layout.SchemalessLayout;
 import io.millrace.formats.output.DelimitedEncoder.Notation;
 import io.millrace.formats.parquet.ParquetWriter;
 import io.millrace.formats.protobuf.ProtobufFraming;
@@ -52,6 +53,7 @@ public final class OutputFormats {
      * @throws UserException UNKNOWN_FORMAT (73)
      */
     public static BlockEncoder encoder(String name, Schema schema, FormatSettings settings) {
+        SchemalessLayout.checkFormat(name, schema);
         String lower = name.toLowerCase(Locale.ROOT);
         boolean names = lower.endsWith("withnames") || lower.endsWith("withnamesandtypes");
         boolean types = lower.endsWith("withnamesandtypes");

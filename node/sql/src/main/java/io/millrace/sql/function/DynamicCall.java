@@ -29,10 +29,10 @@ final class DynamicCall implements Kernel {
     private static final Pattern CONVERSION = Pattern
             .compile("to(String|(U?Int|Float|Decimal|Date|DateTime|IPv)\\d*|Bool|UUID|UnixTimestamp)|accurateCast");
     /** These have an answer of their own for NULL, and give it for a type that they cannot convert. */
-    private static final Pattern ATTEMPT = Pattern.compile("to\\w+OrDefault|accurateCastOr\\w+");
+    private static final Pattern ATTEMPT = Pattern.compile("to\\w+OrDefault|accurateCastOr\\w+|transform");
     /** Other functions that handle NULL themselves take a Dynamic as it is: if, tuple, CAST. */
     private static final Pattern LOOKS_INTO_FIRST = Pattern
-            .compile("array(?!WithConstant)\\w+|map\\w+|hasAll|hasAny|tupleElement|transform|isIPAddressInRange");
+            .compile("array(?!WithConstant)\\w+|map\\w+|hasAll|hasAny|tupleElement|isIPAddressInRange");
     /** These look into either argument, and answer 0 for NULL. */
     private static final Set<String> SEARCHES = Set.of("has", "indexOf", "countEqual");
     private static final Set<String> ALWAYS_DYNAMIC = Set.of("plus", "minus", "multiply", "divide", "modulo", "intDiv",

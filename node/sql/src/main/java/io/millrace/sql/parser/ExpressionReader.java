@@ -47,6 +47,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Expressions down to operators; what operators join is read by {@link PrimaryReader}. Owned by one parse. */
@@ -134,7 +135,7 @@ final class ExpressionReader {
                 case TupleIndexContext member -> FunctionCall.of("tupleElement", operand(member.operand(), negative),
                         new IntegerLiteral(new BigInteger(member.TUPLE_INDEX().getText().substring(1))));
                 case MemberContext member -> member(member, negative);
- case JsonStepContext step -> jsonStep(step);
+                case JsonStepContext step -> jsonStep(step);
                 case SubscriptContext subscript ->
                     FunctionCall.of("arrayElement", operand(subscript.operand(), negative),
                             aliased(subscript.aliasedExpression()));
@@ -258,22 +259,25 @@ final class ExpressionReader {
             before = step.operand();
             arrays++;
         }
-        String name = context.LBRACKET() == null ? TreeReader.identifier(context.anyIdentifier()) : "Array(".repeat(arrays) + "JSON" + ")".repeat(arrays);
+        String name = context.LBRACKET() == null ? TreeReader.identifier(context.anyIdentifier())
+                : "Array(".repeat(arrays) + "JSON" + ")".repeat(arrays);
         String part = (context.DOT_CARET() == null ? ":`" : "^`") + name + "`";
         Expression base = operand(before);
         if (base instanceof Identifier identifier) {
             return new Identifier(Stream.concat(identifier.parts().stream(), Stream.of(part)).toList());
         }
         if (context.LBRACKET() != null) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: [] without an index must follow the name of a JSON path");
+            throw new UserException(ErrorCode.SYNTAX_ERROR,
+                    "Syntax error: [] without an index must follow the name of a JSON path");
         }
         return FunctionCall.of("getSubcolumn", base, new StringLiteral(part));
     }
 
     private static boolean isName(OperandContext context) {
-        return context instanceof MemberContext || context instanceof JsonStepContext || context instanceof PrimaryOperandContext primary
-                && (primary.primary() instanceof IdentifierPrimaryContext
-                        || primary.primary() instanceof ParameterPrimaryContext);
+        return context instanceof MemberContext || context instanceof JsonStepContext
+                || context instanceof PrimaryOperandContext primary
+                        && (primary.primary() instanceof IdentifierPrimaryContext
+                                || primary.primary() instanceof ParameterPrimaryContext);
     }
 
     /** A number is cast from its text, so that no digit of a Decimal is lost, as in ClickHouse. */

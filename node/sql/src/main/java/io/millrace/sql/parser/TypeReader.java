@@ -44,11 +44,14 @@ final class TypeReader {
                     LiteralReader.number(number.NUMBER().getText(), number.MINUS() != null));
             case SettingArgumentContext setting -> new TypeName.Argument.Setting(
                     TreeReader.identifier(setting.identifier()), LiteralReader.read(setting.literal()));
-            case SkipArgumentContext skip when isSkip -> skip.STRING() == null ? new TypeName.Argument.Skip(TreeReader.columnName(skip.columnName()), false)
-                    : new TypeName.Argument.Skip(LiteralReader.text(skip.STRING().getText()), true);
-            case SkipArgumentContext other -> throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: expected a type after " + other.IDENTIFIER().getText() + " in " + family);
+            case SkipArgumentContext skip when isSkip ->
+                skip.STRING() == null ? new TypeName.Argument.Skip(TreeReader.columnName(skip.columnName()), false)
+                        : new TypeName.Argument.Skip(LiteralReader.text(skip.STRING().getText()), true);
+            case SkipArgumentContext other -> throw new UserException(ErrorCode.SYNTAX_ERROR,
+                    "Syntax error: expected a type after " + other.IDENTIFIER().getText() + " in " + family);
             // SKIP is no keyword, so the grammar takes SKIP x for a name and a type.
-            case FieldArgumentContext field when isSkip && field.typeName().getChildCount() == 1 -> new TypeName.Argument.Skip(read(field.typeName()).name(), false);
+            case FieldArgumentContext field when isSkip && field.typeName().getChildCount() == 1 ->
+                new TypeName.Argument.Skip(read(field.typeName()).name(), false);
             case FieldArgumentContext field -> new TypeName.Argument.Field(TreeReader.columnName(field.columnName()),
                     read(field.typeName()));
             case TypeArgumentTypeContext type -> new TypeName.Argument.Type(read(type.typeName()));

@@ -18,6 +18,8 @@ import io.millrace.sql.syntax.Literal.IntegerLiteral;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -110,7 +110,9 @@ public final class SqlText {
                 case TypeName.Argument.Type nested -> type(nested.type(), inner, out);
                 case TypeName.Argument.Field field -> {
                     out.append(
-                            type.name().equalsIgnoreCase("JSON") && field.name().equalsIgnoreCase("SKIP") ? quotedIdentifier(field.name()) : identifier(field.name()))
+                            type.name().equalsIgnoreCase("JSON") && field.name().equalsIgnoreCase("SKIP")
+                                    ? quotedIdentifier(field.name())
+                                    : identifier(field.name()))
                             .append(' ');
                     type(field.type(), inner, out);
                 }
@@ -120,8 +122,9 @@ public final class SqlText {
                         out.append(" = ").append(text.value());
                     }
                 }
-                case TypeName.Argument.Skip skip -> out.append(skip.isRegexp() ? "SKIP REGEXP " + string(skip.text()) : "SKIP " + identifier(skip.text()));
- case TypeName.Argument.NumberValue number -> out.append(literal(number.value()));
+                case TypeName.Argument.Skip skip -> out.append(
+                        skip.isRegexp() ? "SKIP REGEXP " + string(skip.text()) : "SKIP " + identifier(skip.text()));
+                case TypeName.Argument.NumberValue number -> out.append(literal(number.value()));
                 case TypeName.Argument.Setting setting ->
                     out.append(identifier(setting.name())).append(" = ").append(literal(setting.value()));
             }

@@ -9,6 +9,7 @@ import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeFamily;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.map.MapType;
@@ -48,6 +49,7 @@ public final class DataTypes {
             LowCardinalityType.families(),
             TupleType.families(),
             MapType.families(),
+            SchemalessType.families(),
             StateFamilies.families(),
             ArrayType.families()).flatMap(List::stream).toList();
     private static final Map<String, TypeFamily> BY_NAME = new HashMap<>();

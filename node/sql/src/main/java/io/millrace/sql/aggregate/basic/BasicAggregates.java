@@ -14,6 +14,7 @@ import io.millrace.values.column.Shape;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
@@ -128,9 +129,13 @@ public final class BasicAggregates {
         return type;
     }
 
+    private static boolean hasNoOrder(DataType type) {
+        return StateType.isIn(type) || SchemalessType.isIn(type);
+    }
+
     private static AggregateFunction chosen(AggregateUse use, ValueChoice choice) {
         DataType type = use.onlyType();
-        if (choice.compares() && StateType.isIn(type)) {
+        if (choice.compares() && hasNoOrder(type)) {
             throw use.illegal(type);
         }
         return use.function(type, () -> OrderedLongs.holds(type) ? new ChosenNumber(type, choice)
@@ -144,7 +149,7 @@ public final class BasicAggregates {
 
     private static AggregateFunction argument(AggregateUse use, ValueChoice choice) {
         use.requireArguments(2, 2);
-        if (StateType.isIn(use.types().getLast())) {
+        if (hasNoOrder(use.types().getLast())) {
             throw use.illegal(use.types().getLast());
         }
         return use.function(use.types().getFirst(),

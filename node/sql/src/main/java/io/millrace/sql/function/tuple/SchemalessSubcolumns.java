@@ -93,19 +93,18 @@ public final class SchemalessSubcolumns {
             return at(json, path);
         }
         Subcolumn value = at(json, path.substring(0, mark));
-        return further(hinted(json, value, path.substring(mark + TYPE_MARK.length(), end)), path.substring(end + 1));
+        Subcolumn hinted = hinted(json, value, path.substring(mark + TYPE_MARK.length(), end));
+        return hinted == null ? null : further(hinted, path.substring(end + 1));
     }
 
-    private static Subcolumn hinted(JsonType json, Subcolumn value, String hint) {
+    private static @Nullable Subcolumn hinted(JsonType json, Subcolumn value, String hint) {
         boolean isObjects = ARRAYS_OF_OBJECTS.matcher(hint).matches();
         DataType type = DataTypes.parse(isObjects ? hint.replace("JSON", json.inArrays().text()) : hint);
         if (value.type() instanceof DynamicType) {
             return chain(value, ofType(type));
         }
         boolean fits = value.type().equals(type) || isObjects && value.type().text().startsWith(hint.replace(")", ""));
-        return fits ? value
-                : chain(chain(value, new Subcolumn(json.dynamic(), DynamicCasts.toDynamic(value.type()))),
-                        ofType(type));
+        return fits ? value : null;
     }
 
     private static Subcolumn at(JsonType json, String path) {
