@@ -1,7 +1,9 @@
 package io.millrace.server.wire;
 
+import java.util.concurrent.CancellationException;
+
 /** Nobody is there to take the answer: the connection is closed, or was not read for too long. */
-public final class ClientGoneException extends RuntimeException {
+public final class ClientGoneException extends CancellationException {
     private static final long serialVersionUID = 1L;
 
     public ClientGoneException(String message) {

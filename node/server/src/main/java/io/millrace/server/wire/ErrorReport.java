@@ -1,12 +1,10 @@
 package io.millrace.server.wire;
 
-import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.server.query.UserErrors;
 import io.millrace.sql.settings.ServerVersion;
-import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 
@@ -14,7 +12,7 @@ import java.io.StringWriter;
 public record ErrorReport(int code, String text) {
 
     public static ErrorReport of(Throwable failure, boolean withStackTrace) {
-        UserException user = asUserException(failure);
+        UserException user = UserErrors.of(failure);
         StringBuilder text = new StringBuilder(user.describe()).append(" (")
                 .append(ServerVersion.describe())
                 .append(')');
@@ -32,22 +30,5 @@ public record ErrorReport(int code, String text) {
                 || failure instanceof RetriableException || failure instanceof UnknownOutcomeException;
     }
 
-    /** The code and the message that a client gets. */
-    public static UserException asUserException(Throwable failure) {
-        return switch (failure) {
-            case UserException user -> user;
-            case StackOverflowError deep -> new UserException(ErrorCode.TOO_DEEP_RECURSION,
-                    "Stack overflow: the statement is nested too deeply", deep);
-            case RetriableException retry -> new UserException(ErrorCode.KEEPER_EXCEPTION,
-                    String.valueOf(retry.getMessage()), retry);
-            case UnknownOutcomeException unknown -> new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
-                    String.valueOf(unknown.getMessage()), unknown);
-            case CorruptionException corrupt -> new UserException(ErrorCode.CORRUPTED_DATA,
-                    String.valueOf(corrupt.getMessage()), corrupt);
-            case IOException io -> new UserException(ErrorCode.CANNOT_WRITE_TO_FILE_DESCRIPTOR,
-                    "Cannot write the answer: " + io.getMessage(), io);
-            default -> new UserException(ErrorCode.LOGICAL_ERROR,
-                    "Logical error: " + failure + ". The server's log has more", failure);
-        };
-    }
+    
 }
