@@ -145,6 +145,8 @@ final class ReplicaTables {
                 is_local UInt8
                 user String
                 default_database String
+                errors_count UInt32
+                slowdowns_count UInt32
                 """, (sink, scan) -> {
             int number = 1;
             for (NodeInfo member : node.members()) {
@@ -153,7 +155,7 @@ final class ReplicaTables {
                 int colon = address.lastIndexOf(':');
                 String host = address.substring(0, colon);
                 sink.row("default", 1, 1, number++, host, host, Integer.parseInt(address.substring(colon + 1)),
-                        member.name().equals(node.nodeName()), "default", "");
+                        member.name().equals(node.nodeName()), "default", "", 0, 0); // no query is sent to another node
             }
         });
     }

@@ -95,7 +95,7 @@ final class ActivityTest {
     @Test
     void hashesTheShapeOfAStatement() {
         assertThat(SqlWords.shapeHash("SELECT a IN (1, 2, 3)"))
-                .isEqualTo(SqlWords.shapeHash("SELECT  a IN ('x') -- note"))
-                .isNotEqualTo(SqlWords.shapeHash("SELECT b IN (1)"));
+                .isEqualTo(SqlWords.shapeHash("SELECT  a /* note */ IN ('x', 'y')"))
+                .isNotEqualTo(SqlWords.shapeHash("SELECT b IN (1, 2)"));
     }
 }

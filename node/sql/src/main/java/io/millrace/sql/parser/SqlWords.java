@@ -1,9 +1,10 @@
 package io.millrace.sql.parser;
 
 import io.millrace.sql.grammar.SqlLexer;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.hash.SipHash;
+import io.millrace.values.text.ByteSink;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -57,23 +58,60 @@ public final class SqlWords {
         return Optional.of(new String(bytes, 0, Math.min(wordOffset, token.getStartIndex()), StandardCharsets.UTF_8));
     }
 
-    /** The same for texts that differ only in literals, in the lengths of lists of literals, in spaces and in comments. */
-    public static long shapeHash(String text) {
-        Lexer lexer = Tokens.newLexer(text.getBytes(StandardCharsets.UTF_8), 0);
-        List<String> words = new ArrayList<>();
-        for (Token token = lexer.nextToken(); token.getType() != Token.EOF; token = lexer.nextToken()) {
-            if (token.getChannel() != Token.DEFAULT_CHANNEL) {
-                continue;
-            }
-            if (!LITERALS.contains(token.getType())) {
-                words.add(token.getText());
-            } else if (words.size() > 1 && words.getLast().equals(",") && words.get(words.size() - 2).equals("?")) {
-                words.removeLast();
-            } else {
-                words.add("?");
-            }
-        }
-        byte[] shape = String.join(" ", words).getBytes(StandardCharsets.UTF_8);
-        return SipHash.hash(shape, 0, shape.length);
-    }
+    /** The same for texts that {@link #normalize} makes equal. */
+public static long shapeHash(String text) {
+ByteSink shape = new ByteSink(text.length());
+normalize(text.getBytes(StandardCharsets.UTF_8), shape);
+return SipHash.hash(shape.array(), 0, shape.length());
+}
+
+/** Writes {@code ?} for a literal, {@code ?..} for a list of them, and one space for spaces and comments. Stops where tokens end. */
+public static void normalize(byte[] text, ByteSink out) {
+Lexer lexer = Tokens.newLexer(text, 0);
+int literals = 0;
+boolean hasComma = false; // both are held back: another literal drops them
+boolean hasSpace = false;
+int end = 0;
+while (true) {
+Allowance.checkCurrent();
+Token token = lexer.nextToken();
+int type = token.getType();
+if (token.getChannel() != Token.DEFAULT_CHANNEL) {
+continue;
+}
+hasSpace |= end > 0 && token.getStartIndex() > end;
+end = token.getStopIndex() + 1;
+if (literals > 0 && type == SqlLexer.COMMA) {
+hasComma = true;
+continue;
+}
+if (literals > 0 && LITERALS.contains(type)) {
+out.put(++literals == 2 ? ".." : "");
+} else {
+out.put((hasComma ? "," : "") + (hasSpace ? " " : ""));
+if (type == Token.EOF || Tokens.isNoToken(token)) {
+return;
+}
+literals = LITERALS.contains(type) || type == SqlLexer.TUPLE_INDEX ? 1 : 0;
+if (literals > 0) {
+out.put(type == SqlLexer.TUPLE_INDEX ? ".?" : "?");
+} else {
+word(text, token.getStartIndex(), end, out);
+}
+}
+hasComma = false;
+hasSpace = false;
+}
+}
+
+/** A name that looks made by a program is replaced too, unless it is a function's. */
+private static void word(byte[] text, int from, int end, ByteSink out) {
+boolean looksGenerated = end - from >= 36 || IntStream.range(from, end).anyMatch(i -> Character.isWhitespace(text[i] & 0xff))
+|| IntStream.range(from, end).filter(i -> text[i] >= '0' && text[i] <= '9').count() > 2;
+if (looksGenerated && (end == text.length || text[end] != '(')) {
+out.put("`?`");
+} else {
+IntStream.range(from, end).forEach(i -> out.put(text[i]));
+}
+}
 }

@@ -8,6 +8,7 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.conversion.ConversionFunctions;
+import io.millrace.sql.parser.SqlWords;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
@@ -20,11 +21,12 @@ import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Texts made for people: printf, bar, initcap. */
+/** Texts made for people: printf, bar, initcap, normalizeQuery. */
 public final class TextLayoutFunctions implements FunctionFamily {
     /** An eighth to seven eighths of a block. */
     private static final String PARTS_OF_BLOCK = "▏▎▍▌▋▊▉";
@@ -33,7 +35,8 @@ public final class TextLayoutFunctions implements FunctionFamily {
     @Override
     public void register(FunctionRegistry.Registration r) {
         r.add("printf", (a, c) -> printf(a), Trait.ANY_CASE);
-        r.add("bar", (a, c) -> bar(a));
+        r.add("normalizeQuery", (a, c) -> Kernels.mapString("normalizeQuery", a, (bytes, from, end, out) -> SqlWords.normalize(Arrays.copyOfRange(bytes, from, end), out)));
+r.add("bar", (a, c) -> bar(a));
         r.add("initcap", (a, c) -> {
             Resolved text = Kernels.mapString("initcap", a, TextLayoutFunctions::capitalized);
             return a.getFirst().type() instanceof FixedStringType fixed
