@@ -58,7 +58,8 @@ final class LaterNames {
             }
         }
         return nodes.stream()
-                .flatMap(node -> node instanceof Expression.FunctionCall call ? call(call, aliases) : node instanceof FromItem.Table table ? LaterSystemTables.of(table.name()) : type(node));
+                .flatMap(node -> node instanceof Expression.FunctionCall call ? call(call, aliases)
+                        : node instanceof FromItem.Table table ? LaterSystemTables.of(table.name()) : type(node));
     }
 
     static Stream<LaterFeature> in(TypeName type) {

@@ -23,8 +23,9 @@ public final class UserErrors {
                     String.valueOf(unknown.getMessage()), unknown);
             case CorruptionException corrupt -> new UserException(ErrorCode.CORRUPTED_DATA,
                     String.valueOf(corrupt.getMessage()), corrupt);
-            case CancellationException gone -> new UserException(ErrorCode.QUERY_WAS_CANCELLED, "Query was cancelled: " + gone.getMessage(), gone);
-case IOException io -> new UserException(ErrorCode.CANNOT_WRITE_TO_FILE_DESCRIPTOR,
+            case CancellationException gone ->
+                new UserException(ErrorCode.QUERY_WAS_CANCELLED, "Query was cancelled: " + gone.getMessage(), gone);
+            case IOException io -> new UserException(ErrorCode.CANNOT_WRITE_TO_FILE_DESCRIPTOR,
                     "Cannot write the answer: " + io.getMessage(), io);
             default -> new UserException(ErrorCode.LOGICAL_ERROR,
                     "Logical error: " + failure + ". The server's log has more", failure);

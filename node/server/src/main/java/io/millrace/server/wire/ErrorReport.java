@@ -30,5 +30,4 @@ public record ErrorReport(int code, String text) {
                 || failure instanceof RetriableException || failure instanceof UnknownOutcomeException;
     }
 
-    
 }

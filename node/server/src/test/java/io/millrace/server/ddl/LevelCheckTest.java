@@ -79,15 +79,16 @@ final class LevelCheckTest {
 
     @Test
     void aViewOfANewSystemTableNeedsLevelFive() {
-register("n1", FormatLevel.FOURTH);
-assertThat(require("CREATE VIEW v AS SELECT name FROM system.tables")).isEqualTo(FormatLevel.FIRST);
-for (String table : List.of("system.query_log", "INFORMATION_SCHEMA.TABLES")) {
-assertThatThrownBy(() -> require("CREATE VIEW v AS SELECT 1 FROM " + table)).hasMessageContaining("format level 4");
-}
-}
+        register("n1", FormatLevel.FOURTH);
+        assertThat(require("CREATE VIEW v AS SELECT name FROM system.tables")).isEqualTo(FormatLevel.FIRST);
+        for (String table : List.of("system.query_log", "INFORMATION_SCHEMA.TABLES")) {
+            assertThatThrownBy(() -> require("CREATE VIEW v AS SELECT 1 FROM " + table))
+                    .hasMessageContaining("format level 4");
+        }
+    }
 
-@Test
-void theErrorModeOfAViewWaitsForLevelFour() {
+    @Test
+    void theErrorModeOfAViewWaitsForLevelFour() {
         register("n1", FormatLevel.THIRD);
         assertThatThrownBy(() -> require(
                 "CREATE MATERIALIZED VIEW v TO t AS SELECT a FROM u SETTINGS materialized_view_error_mode = 'skip'"))

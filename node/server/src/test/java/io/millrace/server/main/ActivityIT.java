@@ -117,11 +117,12 @@ final class ActivityIT {
 
     @Test
     void refusesAMaterializedViewThatWouldGetNoRows() {
-assertThat(ask("CREATE MATERIALIZED VIEW kept ENGINE = Memory AS SELECT query FROM system.query_log")).startsWith("Code: 48");
-}
+        assertThat(ask("CREATE MATERIALIZED VIEW kept ENGINE = Memory AS SELECT query FROM system.query_log"))
+                .startsWith("Code: 48");
+    }
 
-@Test
-void samplesMeters() {
+    @Test
+    void samplesMeters() {
         await("SELECT sum(ProfileEvent_Query) > 0, max(CurrentMetric_MemoryTracking) > 0 FROM merge('system', '^metric_log')",
                 "1\t1");
         await("SELECT max(value) > 0 FROM system.asynchronous_metric_log WHERE metric = 'Uptime'", "1");

@@ -59,59 +59,60 @@ public final class SqlWords {
     }
 
     /** The same for texts that {@link #normalize} makes equal. */
-public static long shapeHash(String text) {
-ByteSink shape = new ByteSink(text.length());
-normalize(text.getBytes(StandardCharsets.UTF_8), shape);
-return SipHash.hash(shape.array(), 0, shape.length());
-}
+    public static long shapeHash(String text) {
+        ByteSink shape = new ByteSink(text.length());
+        normalize(text.getBytes(StandardCharsets.UTF_8), shape);
+        return SipHash.hash(shape.array(), 0, shape.length());
+    }
 
-/** Writes {@code ?} for a literal, {@code ?..} for a list of them, and one space for spaces and comments. Stops where tokens end. */
-public static void normalize(byte[] text, ByteSink out) {
-Lexer lexer = Tokens.newLexer(text, 0);
-int literals = 0;
-boolean hasComma = false; // both are held back: another literal drops them
-boolean hasSpace = false;
-int end = 0;
-while (true) {
-Allowance.checkCurrent();
-Token token = lexer.nextToken();
-int type = token.getType();
-if (token.getChannel() != Token.DEFAULT_CHANNEL) {
-continue;
-}
-hasSpace |= end > 0 && token.getStartIndex() > end;
-end = token.getStopIndex() + 1;
-if (literals > 0 && type == SqlLexer.COMMA) {
-hasComma = true;
-continue;
-}
-if (literals > 0 && LITERALS.contains(type)) {
-out.put(++literals == 2 ? ".." : "");
-} else {
-out.put((hasComma ? "," : "") + (hasSpace ? " " : ""));
-if (type == Token.EOF || Tokens.isNoToken(token)) {
-return;
-}
-literals = LITERALS.contains(type) || type == SqlLexer.TUPLE_INDEX ? 1 : 0;
-if (literals > 0) {
-out.put(type == SqlLexer.TUPLE_INDEX ? ".?" : "?");
-} else {
-word(text, token.getStartIndex(), end, out);
-}
-}
-hasComma = false;
-hasSpace = false;
-}
-}
+    /** Writes {@code ?} for a literal, {@code ?..} for a list of them, and one space for spaces and comments. Stops where tokens end. */
+    public static void normalize(byte[] text, ByteSink out) {
+        Lexer lexer = Tokens.newLexer(text, 0);
+        int literals = 0;
+        boolean hasComma = false; // both are held back: another literal drops them
+        boolean hasSpace = false;
+        int end = 0;
+        while (true) {
+            Allowance.checkCurrent();
+            Token token = lexer.nextToken();
+            int type = token.getType();
+            if (token.getChannel() != Token.DEFAULT_CHANNEL) {
+                continue;
+            }
+            hasSpace |= end > 0 && token.getStartIndex() > end;
+            end = token.getStopIndex() + 1;
+            if (literals > 0 && type == SqlLexer.COMMA) {
+                hasComma = true;
+                continue;
+            }
+            if (literals > 0 && LITERALS.contains(type)) {
+                out.put(++literals == 2 ? ".." : "");
+            } else {
+                out.put((hasComma ? "," : "") + (hasSpace ? " " : ""));
+                if (type == Token.EOF || Tokens.isNoToken(token)) {
+                    return;
+                }
+                literals = LITERALS.contains(type) || type == SqlLexer.TUPLE_INDEX ? 1 : 0;
+                if (literals > 0) {
+                    out.put(type == SqlLexer.TUPLE_INDEX ? ".?" : "?");
+                } else {
+                    word(text, token.getStartIndex(), end, out);
+                }
+            }
+            hasComma = false;
+            hasSpace = false;
+        }
+    }
 
-/** A name that looks made by a program is replaced too, unless it is a function's. */
-private static void word(byte[] text, int from, int end, ByteSink out) {
-boolean looksGenerated = end - from >= 36 || IntStream.range(from, end).anyMatch(i -> Character.isWhitespace(text[i] & 0xff))
-|| IntStream.range(from, end).filter(i -> text[i] >= '0' && text[i] <= '9').count() > 2;
-if (looksGenerated && (end == text.length || text[end] != '(')) {
-out.put("`?`");
-} else {
-IntStream.range(from, end).forEach(i -> out.put(text[i]));
-}
-}
+    /** A name that looks made by a program is replaced too, unless it is a function's. */
+    private static void word(byte[] text, int from, int end, ByteSink out) {
+        boolean looksGenerated = end - from >= 36
+                || IntStream.range(from, end).anyMatch(i -> Character.isWhitespace(text[i] & 0xff))
+                || IntStream.range(from, end).filter(i -> text[i] >= '0' && text[i] <= '9').count() > 2;
+        if (looksGenerated && (end == text.length || text[end] != '(')) {
+            out.put("`?`");
+        } else {
+            IntStream.range(from, end).forEach(i -> out.put(text[i]));
+        }
+    }
 }

@@ -19,8 +19,8 @@ import java.util.Set;
 
 /** Reads as its target. Insert plans run its query, and send rows that are inserted into it to the target. */
 record MaterializedViewEngine(TableEntry entry) implements TableEngine {
-/** ClickHouse inserts into these. Here they are lists in memory. */
-private static final Set<String> LOGS = Set.of("query_log", "metric_log", "asynchronous_metric_log");
+    /** ClickHouse inserts into these. Here they are lists in memory. */
+    private static final Set<String> LOGS = Set.of("query_log", "metric_log", "asynchronous_metric_log");
 
     @Override
     public void check(Catalog after, boolean isNew) {
@@ -31,9 +31,10 @@ private static final Set<String> LOGS = Set.of("query_log", "metric_log", "async
                             + SqlText.format(entry.query().orElseThrow()));
         }
         if (isNew && SystemTables.DATABASE.equals(source.database()) && LOGS.contains(source.name())) {
-throw new UserException(ErrorCode.NOT_IMPLEMENTED, "A materialized view of " + source + " is not supported: it would get no rows. Copy them with INSERT SELECT");
-}
-if (isNew && ViewSources.isFinal(entry.query().orElseThrow())) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "A materialized view of " + source
+                    + " is not supported: it would get no rows. Copy them with INSERT SELECT");
+        }
+        if (isNew && ViewSources.isFinal(entry.query().orElseThrow())) {
             throw new UserException(ErrorCode.QUERY_IS_NOT_SUPPORTED_IN_MATERIALIZED_VIEW,
                     "Materialized view " + entry.name() + " cannot read " + source
                             + " with FINAL: it sees only the inserted block");
