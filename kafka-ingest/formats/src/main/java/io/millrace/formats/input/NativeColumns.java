@@ -11,6 +11,7 @@ import io.millrace.values.column.Shape;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.BinaryScan;
+import io.millrace.values.text.ByteFeed;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
@@ -21,12 +22,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A position in Native data, from which whole columns are read. Every value takes at least one byte, so each count is checked against
  * the bytes that are left before memory is taken for it. Used by one thread, for one block.
  */
-final class NativeColumns {
+public final class NativeColumns {
     private static final long SHARED_DICTIONARIES = 1;
     private static final int HAS_ADDITIONAL_KEYS = 0x200;
     private static final int HAS_GLOBAL_DICTIONARY = 0x100;
@@ -35,8 +37,10 @@ final class NativeColumns {
 
     private final ReadContext context;
     private final NativeSchemalessInput schemaless;
-    private final byte[] bytes;
-    private final int end;
+    /** Where more bytes come from; null if all are there. */
+    private @Nullable ByteFeed feed;
+    private byte[] bytes;
+    private int end;
     private int at;
 
     NativeColumns(ReadContext context, byte[] bytes, int from, int endExclusive) {
@@ -47,19 +51,57 @@ final class NativeColumns {
         this.end = endExclusive;
     }
 
+    /**
+     * Reads one column from a stream, and waits for its bytes.
+     *
+     * @throws ParseFailure the bytes are wrong, or end too early
+     */
+    public static Column read(ReadContext context, ByteFeed feed, DataType type, int rows) {
+        NativeColumns in = new NativeColumns(context, feed.array(), feed.position(), feed.endExclusive());
+        in.feed = feed;
+        Column column = in.readColumn(type, rows);
+        feed.consumeTo(in.at);
+        return column;
+    }
+
+    private boolean fill(long wantedEndExclusive) {
+        if (feed == null || !feed.fill(wantedEndExclusive)) {
+            return false;
+        }
+        bytes = feed.array();
+        end = feed.endExclusive();
+        return true;
+    }
+
+    /** Waits for more bytes if their lack caused the failure; otherwise throws it. */
+    private void fillAfter(ParseFailure failure) {
+        boolean isCut = failure.code() == ErrorCode.CANNOT_READ_ALL_DATA
+                || failure.code() == ErrorCode.ATTEMPT_TO_READ_AFTER_EOF;
+        if (!isCut || !fill(end + 1L)) {
+            throw failure;
+        }
+    }
+
     int position() {
         return at;
     }
 
     int readCount() {
-        long read = BinaryScan.varint(bytes, at, end);
-        at = BinaryScan.position(read);
-        return BinaryScan.value(read);
+        while (true) {
+            try {
+                long read = BinaryScan.varint(bytes, at, end);
+                at = BinaryScan.position(read);
+                return BinaryScan.value(read);
+            } catch (ParseFailure e) {
+                fillAfter(e);
+            }
+        }
     }
 
     String readText() {
         int length = readCount();
-        return new String(bytes, skip(length), length, StandardCharsets.UTF_8);
+        int from = skip(length);
+        return new String(bytes, from, length, StandardCharsets.UTF_8);
     }
 
     Column readColumn(DataType type, int rows) {
@@ -69,8 +111,14 @@ final class NativeColumns {
 
     /** Appends the values of a type that has no inner types. */
     void readLeaves(ValueReader reader, int rows) {
-        for (int row = 0; row < rows; row++) {
-            at = reader.binary(bytes, at, end);
+        int row = 0;
+        while (row < rows) {
+            try {
+                at = reader.binary(bytes, at, end);
+                row++;
+            } catch (ParseFailure e) {
+                fillAfter(e);
+            }
         }
     }
 
@@ -170,10 +218,11 @@ final class NativeColumns {
     }
 
     long unsigned(int widthBytes) {
-        return ValueReader.littleEndian(bytes, skip(widthBytes), end, widthBytes) & -1L >>> 64 - 8 * widthBytes;
+        int from = skip(widthBytes);
+        return ValueReader.littleEndian(bytes, from, end, widthBytes) & -1L >>> 64 - 8 * widthBytes;
     }
 
-    /** Returns where the skipped bytes start. */
+    /** Returns where the skipped bytes start. May replace {@link #bytes}. */
     private int skip(int count) {
         require(count, 1);
         at += count;
@@ -182,7 +231,7 @@ final class NativeColumns {
 
     void require(int count, int bytesEach) {
         long size = (long) count * bytesEach;
-        if (size > end - at) {
+        if (size > end - at && !fill(at + size)) {
             throw ValueReader.allData(at, end, (int) Math.min(size, Integer.MAX_VALUE));
         }
     }

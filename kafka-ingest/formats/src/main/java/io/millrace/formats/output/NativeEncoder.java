@@ -34,6 +34,10 @@ import java.util.List;
  * the number of rows, a code for each row. With {@code low_cardinality_allow_in_native_format = 0} it is sent as its inner type.
  */
 public final class NativeEncoder implements BlockEncoder {
+    /** The newest revision of the protocol whose blocks this class writes. */
+    public static final int NEWEST_REVISION = 54_460;
+
+    private static final int REVISION_WITH_LOW_CARDINALITY = 54_405;
     private static final int REVISION_WITH_CUSTOM_SERIALIZATION = 54_454;
     private static final int MAX_ROWS = 65_409;
     private static final int DICTIONARY_VERSION = 1;
@@ -48,7 +52,9 @@ public final class NativeEncoder implements BlockEncoder {
     /** {@code clientRevision}: the client's protocol version, 0 when it gave none. */
     public NativeEncoder(Schema schema, FormatSettings settings, int clientRevision) {
         this.schema = schema;
-        this.settings = settings;
+        this.settings = clientRevision > 0 && clientRevision < REVISION_WITH_LOW_CARDINALITY
+                ? settings.with(FormatSetting.LOW_CARDINALITY_ALLOW_IN_NATIVE_FORMAT, "0")
+                : settings;
         this.clientRevision = clientRevision;
     }
 
@@ -60,11 +66,12 @@ public final class NativeEncoder implements BlockEncoder {
     @Override
     public void write(Block block, ByteSink out) {
         for (int from = 0; from < block.rowCount(); from += MAX_ROWS) {
-            block(block.slice(from, Math.min(block.rowCount(), from + MAX_ROWS)), out);
+            writeWhole(block.slice(from, Math.min(block.rowCount(), from + MAX_ROWS)), out);
         }
     }
 
-    private void block(Block block, ByteSink out) {
+    /** Writes exactly one block. Without rows it has only names and types. */
+    public void writeWhole(Block block, ByteSink out) {
         if (clientRevision > 0) {
             out.put(new byte[] {1, 0, 2, -1, -1, -1, -1, 0});
         }
@@ -80,6 +87,9 @@ public final class NativeEncoder implements BlockEncoder {
             RowBinaryEncoder.string(sent.text(), out);
             if (clientRevision >= REVISION_WITH_CUSTOM_SERIALIZATION) {
                 out.put(0);
+            }
+            if (block.rowCount() == 0) {
+                continue;
             }
             Column c = block.column(i);
             column(sent.valueType(), c instanceof ConstColumn k ? k.copyFull() : c, out);
