@@ -9,6 +9,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.multipart.Attribute;
 import io.netty.handler.codec.http.multipart.DefaultHttpDataFactory;
+import io.netty.handler.codec.http.multipart.HttpData;
 import io.netty.handler.codec.http.multipart.HttpPostMultipartRequestDecoder;
 import io.netty.handler.codec.http.multipart.HttpPostRequestDecoder.ErrorDataDecoderException;
 import io.netty.handler.codec.http.multipart.InterfaceHttpData;
@@ -18,9 +19,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** A statement sent as a form: fields {@code query}, {@code param_x} and settings, as in a URL. */
+/** A statement sent as a form: fields {@code query}, {@code param_x} and settings, as in a URL, and files. */
 final class MultipartForm {
     static final int MAX_BYTES = 16 << 20;
+
+    record Content(List<UrlEncoding.Pair> fields, List<UrlEncoding.Pair> files) {}
 
     private MultipartForm() {}
 
@@ -28,12 +31,13 @@ final class MultipartForm {
         return contentType.toLowerCase(Locale.ROOT).startsWith("multipart/form-data");
     }
 
-    /** @throws UserException INCORRECT_DATA (117) for a broken form; NOT_IMPLEMENTED (48) for a file, an external table */
-    static List<UrlEncoding.Pair> read(InputStream body, String contentType) throws IOException {
+    /** @throws UserException INCORRECT_DATA (117) for a broken form */
+    static Content read(InputStream body, String contentType) throws IOException {
         byte[] bytes = body.readNBytes(MAX_BYTES + 1);
         if (bytes.length > MAX_BYTES) {
             throw new UserException(ErrorCode.INCORRECT_DATA,
-                    "The form has more than " + MAX_BYTES + " bytes; send the statement as the body instead");
+                    "The form has more than " + MAX_BYTES
+                            + " bytes; send a long statement as the body, and many rows to a temporary table");
         }
         DefaultFullHttpRequest request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/",
                 Unpooled.wrappedBuffer(bytes));
@@ -42,15 +46,12 @@ final class MultipartForm {
             HttpPostMultipartRequestDecoder decoder = new HttpPostMultipartRequestDecoder(
                     new DefaultHttpDataFactory(false), request);
             try {
-                List<UrlEncoding.Pair> pairs = new ArrayList<>();
+                Content content = new Content(new ArrayList<>(), new ArrayList<>());
                 for (InterfaceHttpData part : decoder.getBodyHttpDatas()) {
-                    if (!(part instanceof Attribute field)) {
-                        throw new UserException(ErrorCode.NOT_IMPLEMENTED, "The form's part " + part.getName()
-                                + " is a file: external tables are not supported");
-                    }
-                    pairs.add(new UrlEncoding.Pair(field.getName(), field.get()));
+                    List<UrlEncoding.Pair> kind = part instanceof Attribute ? content.fields() : content.files();
+                    kind.add(new UrlEncoding.Pair(part.getName(), ((HttpData) part).get()));
                 }
-                return pairs;
+                return content;
             } finally {
                 decoder.destroy();
             }

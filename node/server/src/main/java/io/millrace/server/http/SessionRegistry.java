@@ -98,8 +98,7 @@ final class SessionRegistry {
             named.put(key, found);
             Session session = found.session;
             if (database.isPresent()) {
-                session = new Session(database.get());
-                session.settings().putAll(found.session.settings());
+                session = session.in(database.get());
             }
             return new Held(session, key, database.orElse(null), forget);
         }
@@ -108,10 +107,12 @@ final class SessionRegistry {
     private synchronized void giveBack(Held held) {
         Named found = held.key == null ? null : named.get(held.key);
         if (held.key == null || found == null) {
+            held.session.end();
             return;
         }
         if (held.forget) {
             named.remove(held.key);
+            found.session.end();
             return;
         }
         if (held.databaseOverride != null) {
@@ -129,7 +130,13 @@ final class SessionRegistry {
     /** Forgets sessions whose time is over. */
     synchronized void expire() {
         long now = nanoClock.getAsLong();
-        named.values().removeIf(s -> !s.locked && now - s.unusedSinceNs > s.timeoutNs);
+        for (Iterator<Named> all = named.values().iterator(); all.hasNext();) {
+            Named each = all.next();
+            if (!each.locked && now - each.unusedSinceNs > each.timeoutNs) {
+                each.session.end();
+                all.remove();
+            }
+        }
     }
 
     synchronized int count() {
@@ -139,7 +146,9 @@ final class SessionRegistry {
     private void forgetOldest() {
         Iterator<Named> oldest = named.values().iterator();
         while (named.size() >= MAX_SESSIONS && oldest.hasNext()) {
-            if (!oldest.next().locked) {
+            Named each = oldest.next();
+            if (!each.locked) {
+                each.session.end();
                 oldest.remove();
             }
         }

@@ -15,6 +15,7 @@ import io.millrace.server.wire.RowWindow;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
@@ -27,6 +28,7 @@ import java.io.OutputStream;
 import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +51,8 @@ final class StatementExchange {
     private final Runnable onOver;
     private final AnswerHeaders headers;
     private final AnswerBody answer;
+    private final ZoneId zone;
+    private final FormTables externalTables = new FormTables();
 
     private Map<String, String> reserved = Map.of();
     private SessionRegistry.@Nullable Held held;
@@ -70,6 +74,7 @@ final class StatementExchange {
         this.authentication = options.authentication();
         this.sessions = sessions;
         this.onOver = onOver;
+        this.zone = options.zone();
         this.headers = new AnswerHeaders(options);
         this.answer = new AnswerBody(exchange.responses(), this::head, exchange.chunkedAllowed(), exchange.isHead(),
                 options.holdBackBytes(), options.spillDirectory());
@@ -135,7 +140,9 @@ final class StatementExchange {
                 "1".equals(reserved.get("decompress")) || "true".equals(reserved.get("decompress")));
         String contentType = exchange.header(HttpHeaderNames.CONTENT_TYPE);
         if (MultipartForm.isForm(contentType)) {
-            pairs.addAll(MultipartForm.read(body, contentType));
+            MultipartForm.Content form = MultipartForm.read(body, contentType);
+            pairs.addAll(form.fields());
+            form.files().forEach(file -> externalTables.add(file, pairs));
             body = InputStream.nullInputStream();
         }
         StatementParameters parameters = StatementParameters.of(pairs);
@@ -153,12 +160,15 @@ final class StatementExchange {
                     .settings()
                     .putIfAbsent(FormatSetting.LOW_CARDINALITY_ALLOW_IN_NATIVE_FORMAT.settingName(), "0");
         }
+        externalTables.decode(
+                () -> FormatSettings.defaults(zone).with(session.session().settings()).with(parameters.settings()),
+                queries);
         boolean readOnly = !exchange.method().equals(HttpMethod.POST) || known.user().isReadOnly();
         try (InputStream text = statementText(parameters.query(), body)) {
             exchange.running(headers.queryId());
             QueryResult opened = queries
                     .execute(new QueryRequest(headers.queryId(), session.session(), known.name(), text,
-                            parameters.settings(), parameters.parameters(), readOnly));
+                            parameters.settings(), parameters.parameters(), readOnly, externalTables));
             result = opened;
             switch (opened) {
                 case QueryResult.Done done -> progress = done.progress();
@@ -255,6 +265,7 @@ final class StatementExchange {
             }
         } finally {
             exchange.running(null);
+            externalTables.close();
             if (held != null) {
                 held.release();
             }

@@ -102,6 +102,7 @@ public final class FirstStart {
             InitialStatement statement = statements.get(i);
             if (!statement.file().equals(file)) {
                 file = statement.file();
+                session.end();
                 session = new Session(Catalog.DEFAULT_DATABASE);
             }
             Versioned<InitialProgress> progress = InitialProgress.read(znodes)
@@ -121,6 +122,7 @@ public final class FirstStart {
             execute(statement, session); // step 4
             progress.value().with(i, statement.hash()).replace(znodes, progress.version()); // step 5
         }
+        session.end();
         Versioned<InitialProgress> last = InitialProgress.read(znodes)
                 .orElseThrow(() -> new RetriableException(InitialProgress.PATH + " was deleted"));
         last.value().complete().replace(znodes, last.version()); // step 6

@@ -3,6 +3,7 @@ package io.millrace.server.main;
 import io.millrace.server.query.QueryRequest;
 import io.millrace.server.query.QueryResult;
 import io.millrace.server.query.QueryService;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
@@ -58,5 +59,16 @@ final class AwaitedQueries implements QueryService {
     public boolean kill(String queryId) {
         QueryService queries = service;
         return queries != null && queries.kill(queryId);
+    }
+
+    @Override
+    public Allowance newAllowance() {
+        return await().newAllowance();
+    }
+
+    @Override
+    public boolean lacksDatabase(String name) {
+        QueryService queries = service;
+        return queries != null && queries.lacksDatabase(name);
     }
 }

@@ -13,9 +13,16 @@ import java.util.Map;
  * @param settings settings of this request alone; they win over the session's
  * @param parameters values for {@code {name:Type}}, as text
  * @param readOnly refuse everything that changes something (code 164), as a GET request does
+ * @param link external tables and blocks of the client
  */
 public record QueryRequest(String queryId, Session session, String user, InputStream text, Map<String, String> settings,
-        Map<String, String> parameters, boolean readOnly) {
+        Map<String, String> parameters, boolean readOnly, ClientLink link) {
+    /** Of a client that sends only the text. */
+    public QueryRequest(String queryId, Session session, String user, InputStream text, Map<String, String> settings,
+            Map<String, String> parameters, boolean readOnly) {
+        this(queryId, session, user, text, settings, parameters, readOnly, ClientLink.NONE);
+    }
+
     public QueryRequest {
         settings = Map.copyOf(settings);
         parameters = Map.copyOf(parameters);

@@ -1,5 +1,7 @@
 package io.millrace.server.query;
 
+import io.millrace.values.allowance.Allowance;
+
 /** Runs statements. Thread-safe; each call runs on the caller's thread and may block. */
 public interface QueryService {
 
@@ -13,4 +15,14 @@ public interface QueryService {
 
     /** Asks a running query to stop. @return whether one of that id was running */
     boolean kill(String queryId);
+
+    /** A share of the statements' memory, for what a face holds itself. The caller closes it. */
+    default Allowance newAllowance() {
+        return Allowance.unlimited();
+    }
+
+    /** Whether the database is known not to exist. Never waits. */
+    default boolean lacksDatabase(String name) {
+        return false;
+    }
 }

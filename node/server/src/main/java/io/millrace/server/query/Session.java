@@ -1,16 +1,33 @@
 package io.millrace.server.query;
 
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-/** What USE and SET change. Owned by one request at a time: the face refuses a second one (373 SESSION_IS_LOCKED). */
+/** What USE, SET and CREATE TEMPORARY TABLE change. Owned by one request at a time. */
 public final class Session {
     private final Map<String, String> settings = new LinkedHashMap<>();
+    private final Map<String, TemporaryTable> tables;
     private String database;
     private ClientFacts client = ClientFacts.LOCAL;
 
     public Session(String database) {
+        this(database, new HashMap<>());
+    }
+
+    private Session(String database, Map<String, TemporaryTable> tables) {
         this.database = database;
+        this.tables = tables;
+    }
+
+    /** A session in another database, with a copy of the settings and the same temporary tables. */
+    public Session in(String otherDatabase) {
+        Session other = new Session(otherDatabase, tables);
+        other.settings.putAll(settings);
+        return other;
     }
 
     public String database() {
@@ -33,5 +50,25 @@ public final class Session {
 
     public void client(ClientFacts facts) {
         client = facts;
+    }
+
+    /** The temporary tables, by name. */
+    public Map<String, TemporaryTable> tables() {
+        return Collections.unmodifiableMap(tables);
+    }
+
+    /** Takes ownership, and drops an earlier table of that name. */
+    public void putTable(TemporaryTable table) {
+        dropTable(table.definition().name());
+        tables.put(table.definition().name(), table);
+    }
+
+    public void dropTable(String name) {
+        Optional.ofNullable(tables.remove(name)).ifPresent(TemporaryTable::close);
+    }
+
+    /** Gives the memory of the temporary tables back. */
+    public void end() {
+        List.copyOf(tables.keySet()).forEach(this::dropTable);
     }
 }

@@ -70,7 +70,7 @@ record DdlRun(CatalogHolder catalog, DdlService ddl, LiveTables tables, Inserts 
         return schema.fields().stream().map(DdlRun::column).toList();
     }
 
-    private static DdlStatement.ColumnDefinition column(Field field) {
+    static DdlStatement.ColumnDefinition column(Field field) {
         TypeName type = SqlParser.parseType(field.declaredType().text());
         return DdlStatement.ColumnDefinition.of(field.name(), type);
     }

@@ -9,10 +9,13 @@ import io.millrace.formats.input.StreamDecoder;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.letter.ViewErrorMode;
+import io.millrace.server.query.ClientLink;
 import io.millrace.server.query.EffectiveSettings;
 import io.millrace.server.query.QueryProgress;
 import io.millrace.server.query.QueryResult;
+import io.millrace.server.query.TemporaryTable;
 import io.millrace.server.table.LiveTables;
+import io.millrace.server.table.insert.InsertWriter;
 import io.millrace.server.table.insert.TableWriter;
 import io.millrace.server.table.mergetree.InsertLimits;
 import io.millrace.sql.execution.SelectExecutor;
@@ -42,7 +45,9 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,57 +66,74 @@ final class Inserts {
         this.schemas = schemas;
     }
 
-    QueryResult run(Statement.Insert insert, SentStatement text, EffectiveSettings settings,
+    QueryResult run(Statement.Insert insert, SentStatement text, ClientLink client, EffectiveSettings settings,
             QueryContext context) {
         if (!(insert.target() instanceof Statement.InsertTarget.Table target)) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "INSERT INTO FUNCTION is not supported");
         }
-        TableEntry table = catalog.catalog().require(target.name().inDatabase(context.currentDatabase()));
-
-        TableWriter writer = tables.writer(table, options(insert.source(), settings));
-        List<ColumnDefinition> columns = columns(insert, writer.definition(), table);
-        context.usage().addTable(table.name());
+        InsertWriter writer = writer(target.name(), insert.source(), settings, context);
+        List<ColumnDefinition> columns = columns(insert, writer.definition());
         context.usage().followWrites(writer::writtenRows, writer::writtenBytes);
-        writer.setIgnoresViewErrors(text(settings, ViewErrorMode.IGNORE_ERRORS).equals("1"));
-        writer.setKeeperMapStrict(text(settings, "keeper_map_strict_mode").equals("1"));
         switch (insert.source()) {
             case Statement.InsertSource.FromQuery q -> fromQuery(q.query(), columns, writer, settings, context);
-            case Statement.InsertSource.InlineData d ->
-                fromData(d.format(), text, columns, writer, settings, context);
+            case Statement.InsertSource.InlineData d -> {
+                Optional<Supplier<@Nullable Block>> blocks = text.hasData() ? Optional.empty()
+                        : client.requestRows(writer.definition(), schema(columns), settings);
+                blocks.ifPresentOrElse(sent -> fromClient(sent, columns, writer, settings, context),
+                        () -> fromData(d.format(), text, columns, writer, settings, context));
+            }
         }
         return new QueryResult.Done(new QueryProgress(context.readRows(), context.readBytes(), writer.writtenRows(),
                 writer.writtenBytes(), writer.writtenRows(), writer.writtenBytes(), context.elapsedNs()));
     }
 
+    private InsertWriter writer(QualifiedName name, Statement.InsertSource source, EffectiveSettings settings,
+            QueryContext context) {
+        Optional<TemporaryTable> temporary = TemporaryTable.find(name, context);
+        if (temporary.isPresent()) {
+            return new TemporaryWriter(temporary.get(), context);
+        }
+        TableEntry table = catalog.catalog().require(name.inDatabase(context.currentDatabase()));
+        context.usage().addTable(table.name());
+        TableWriter writer = tables.writer(table, options(source, settings));
+        writer.setIgnoresViewErrors(text(settings, ViewErrorMode.IGNORE_ERRORS).equals("1"));
+        writer.setKeeperMapStrict(text(settings, "keeper_map_strict_mode").equals("1"));
+        return writer;
+    }
+
     /** The rows of CREATE TABLE … AS SELECT. */
     void fill(QualifiedName name, Query query, EffectiveSettings settings, QueryContext context) {
         TableEntry table = catalog.catalog().require(name);
-        List<ColumnDefinition> columns = tables.definition(table)
+        fill(tables.writer(table, options(new Statement.InsertSource.FromQuery(query), settings)), query, settings,
+                context);
+    }
+
+    void fill(InsertWriter writer, Query query, EffectiveSettings settings, QueryContext context) {
+        List<ColumnDefinition> columns = writer.definition()
                 .columns()
                 .stream()
                 .filter(ColumnDefinition::isOrdinary)
                 .toList();
-        TableWriter writer = tables.writer(table, options(new Statement.InsertSource.FromQuery(query), settings));
         fromQuery(query, columns, writer, settings, context);
     }
 
-    private static List<ColumnDefinition> columns(Statement.Insert insert, TableDefinition definition,
-            TableEntry table) {
+    private static List<ColumnDefinition> columns(Statement.Insert insert, TableDefinition definition) {
         if (!insert.columns().isEmpty()) {
             List<ColumnDefinition> named = new ArrayList<>();
             Set<String> seen = new HashSet<>();
             for (String name : insert.columns()) {
                 ColumnDefinition column = definition.column(name)
                         .orElseThrow(() -> new UserException(ErrorCode.NO_SUCH_COLUMN_IN_TABLE,
-                                "No such column " + name + " in table " + table.name()));
+                                "No such column " + name + " in table " + definition.fullName()));
                 if (column.kind() == ColumnDefinition.Kind.MATERIALIZED
                         || column.kind() == ColumnDefinition.Kind.ALIAS) {
                     throw new UserException(ErrorCode.ILLEGAL_COLUMN,
                             "Cannot insert column " + name + ", because it is " + column.kind() + " column");
                 }
                 if (!seen.add(name)) {
-                    throw new UserException(ErrorCode.DUPLICATE_COLUMN, "Column " + name + " in table " + table.name()
-                            + " specified more than once");
+                    throw new UserException(ErrorCode.DUPLICATE_COLUMN,
+                            "Column " + name + " in table " + definition.fullName()
+                                    + " specified more than once");
                 }
                 named.add(column);
             }
@@ -165,28 +187,58 @@ final class Inserts {
         return new Schema(columns.stream().map(c -> new Field(c.name(), c.declaredType())).toList());
     }
 
-    private void fromQuery(Query query, List<ColumnDefinition> columns, TableWriter writer, EffectiveSettings settings,
+    private void fromQuery(Query query, List<ColumnDefinition> columns, InsertWriter writer, EffectiveSettings settings,
             QueryContext context) {
-        Schema target = schema(columns);
-        long blockRows = number(settings, "min_insert_block_size_rows");
-        long blockBytes = Math.min(number(settings, "min_insert_block_size_bytes"), mostBlockBytes(context));
         try (SelectResult result = SelectExecutor.execute(query, context, tables)) {
-            SelectedColumns selected = new SelectedColumns(result.schema(), target,
+            SelectedColumns selected = new SelectedColumns(result.schema(), schema(columns),
                     text(settings, "insert_null_as_default").equals("1"), CastSettings.of(context));
-            BlockGatherer gathered = new BlockGatherer(target, context.allowance());
-            OmittedMask omitted = mask(columns);
-            for (Block block = result.next(); block != null; block = result.next()) {
-                gathered.add(selected.apply(block, omitted, gathered.rowCount()));
-                if (gathered.rowCount() >= blockRows || gathered.sizeBytes() >= blockBytes) {
-                    write(gathered, omitted, writer);
-                    omitted = mask(columns);
-                }
-            }
-            write(gathered, omitted, writer);
+            fromBlocks(result::next, _ -> selected, columns, writer, settings, context);
         }
     }
 
-    static void write(BlockGatherer gathered, @Nullable OmittedMask omitted, TableWriter writer) {
+    /** A client's blocks may have the columns in any order, and with other types. */
+    private static void fromClient(Supplier<@Nullable Block> sent, List<ColumnDefinition> columns, InsertWriter writer,
+            EffectiveSettings settings, QueryContext context) {
+        Schema target = schema(columns);
+        boolean nullAsDefault = text(settings, "input_format_null_as_default").equals("1");
+        fromBlocks(() -> {
+            context.allowance().nextBatch();
+            Block block = sent.get();
+            return block == null ? null : inOrderOf(target, block);
+        }, source -> new SelectedColumns(source, target, nullAsDefault, CastSettings.of(context)), columns, writer,
+                settings, context);
+    }
+
+    private static Block inOrderOf(Schema target, Block block) {
+        List<String> wanted = target.fields().stream().map(Field::name).toList();
+        Schema sent = block.schema();
+        if (sent.size() != wanted.size() || wanted.stream().anyMatch(name -> sent.indexOf(name) < 0)) {
+            throw new UserException(ErrorCode.INCORRECT_DATA, "The INSERT has the columns " + wanted
+                    + ", but a block has " + sent.fields().stream().map(Field::name).toList());
+        }
+        return new Block(new Schema(wanted.stream().map(name -> sent.field(sent.indexOf(name))).toList()),
+                wanted.stream().map(block::column).toList(), block.rowCount());
+    }
+
+    private static void fromBlocks(Supplier<@Nullable Block> blocks, Function<Schema, SelectedColumns> conversion,
+            List<ColumnDefinition> columns, InsertWriter writer, EffectiveSettings settings, QueryContext context) {
+        long blockRows = number(settings, "min_insert_block_size_rows");
+        long blockBytes = Math.min(number(settings, "min_insert_block_size_bytes"), mostBlockBytes(context));
+        BlockGatherer gathered = new BlockGatherer(schema(columns), context.allowance());
+        OmittedMask omitted = mask(columns);
+        for (Block block = blocks.get(); block != null; block = blocks.get()) {
+            if (block.rowCount() > 0) {
+                gathered.add(conversion.apply(block.schema()).apply(block, omitted, gathered.rowCount()));
+            }
+            if (gathered.rowCount() >= blockRows || gathered.sizeBytes() >= blockBytes) {
+                write(gathered, omitted, writer);
+                omitted = mask(columns);
+            }
+        }
+        write(gathered, omitted, writer);
+    }
+
+    static void write(BlockGatherer gathered, @Nullable OmittedMask omitted, InsertWriter writer) {
         write(gathered.take(), omitted, writer);
         gathered.clear();
     }
@@ -196,7 +248,7 @@ final class Inserts {
         return Math.max(1 << 20, context.allowance().budgetBytes() / 8);
     }
 
-    private static void write(Block block, @Nullable OmittedMask omitted, TableWriter writer) {
+    private static void write(Block block, @Nullable OmittedMask omitted, InsertWriter writer) {
         Allowance.leaving(written -> 0, () -> {
             Allowance.ask(block.sizeBytes());
             writer.write(block, omitted);
@@ -204,7 +256,7 @@ final class Inserts {
         });
     }
 
-    private void fromData(String format, SentStatement text, List<ColumnDefinition> columns, TableWriter writer,
+    private void fromData(String format, SentStatement text, List<ColumnDefinition> columns, InsertWriter writer,
             EffectiveSettings settings, QueryContext context) {
         Schema schema = schema(columns);
         Map<String, String> formatSettings = new HashMap<>();
@@ -234,7 +286,7 @@ final class Inserts {
 
     /** Short data: nothing is inserted when any row of them is bad. */
     private static void fromMemory(RowDecoder decoder, SentStatement text, BlockBuilder builder, long maxRows,
-            TableWriter writer) {
+            InsertWriter writer) {
         int offset = text.parsed().dataOffset();
         try {
             decoder.decode(text.bytes(), offset, text.bytes().length - offset, builder);
@@ -257,7 +309,7 @@ final class Inserts {
     }
 
     /** Long data: blocks before a bad row are inserted, as ClickHouse does; sent again, they are found to be duplicates. */
-    private static void fromStream(StreamDecoder decoder, InputStream data, TableWriter writer, QueryContext context) {
+    private static void fromStream(StreamDecoder decoder, InputStream data, InsertWriter writer, QueryContext context) {
         byte[] chunk = new byte[CHUNK_BYTES];
         try {
             for (int length = data.read(chunk); length >= 0; length = data.read(chunk)) {
@@ -272,7 +324,7 @@ final class Inserts {
         writeAll(decoder, writer, context);
     }
 
-    private static void writeAll(StreamDecoder decoder, TableWriter writer, QueryContext context) {
+    private static void writeAll(StreamDecoder decoder, InsertWriter writer, QueryContext context) {
         for (BlockBuilder full = decoder.next(); full != null; full = decoder.next()) {
             OmittedMask omitted = full.omitted();
             write(full.build(), omitted, writer);

@@ -13,6 +13,7 @@ import java.io.SequenceInputStream;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,6 +105,12 @@ final class SentStatement {
     /** Whether the data are in memory, from {@link ParsedStatement#dataOffset} of {@link #bytes} on. */
     boolean isWhole() {
         return rest == null;
+    }
+
+    /** Whether an INSERT has more than white space and a semicolon behind its head. */
+    boolean hasData() {
+        return rest != null || IntStream.range(parsed.dataOffset(), head.length)
+                .anyMatch(i -> head[i] != ';' && !Character.isWhitespace(head[i]));
     }
 
     /** All that was read so far. */

@@ -25,7 +25,8 @@ final class ShowQueries {
     private ShowQueries() {}
 
     static Query tables(Statement.ShowTables show, QueryContext context, TableResolver tables) {
-        return query(show.full() ? "name, engine" : "name", "tables", inDatabase(show.database(), context, tables),
+        return query(show.full() ? "name, engine" : "name", "tables",
+                show.temporary() ? "is_temporary" : inDatabase(show.database(), context, tables),
                 "name", "name", show.filter());
     }
 

@@ -5,6 +5,7 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.query.EffectiveSettings;
+import io.millrace.server.query.TemporaryTable;
 import io.millrace.server.system.ShownCodecs;
 import io.millrace.server.system.ShownStatements;
 import io.millrace.server.system.SystemTables;
@@ -61,6 +62,10 @@ final class Shows {
             return texts(List.of("statement"),
                     List.of(List.of("CREATE DATABASE " + SqlText.identifier(name) + "\nENGINE = " + engine)));
         }
+        Optional<TableEntry> temporary = TemporaryTable.find(s.name(), context).flatMap(TemporaryTable::entry);
+        if (temporary.isPresent()) {
+            return texts(List.of("statement"), List.of(List.of(ShownStatements.temporaryText(temporary.get()))));
+        }
         QualifiedName name = s.name().inDatabase(context.currentDatabase());
         Optional<TableSource> builtIn = tables.builtIn(name);
         if (builtIn.isPresent()) {
@@ -73,7 +78,9 @@ final class Shows {
     Answer describe(Statement.Describe s, EffectiveSettings settings, QueryContext context) {
         boolean withSubcolumns = settings.text("describe_include_subcolumns").filter("1"::equals).isPresent();
         List<List<String>> rows = switch (s.source()) {
-            case FromItem.Table t -> ofTable(t.name().inDatabase(context.currentDatabase()), context);
+            case FromItem.Table t -> context.temporaryTable(t.name())
+                    .map(table -> ofColumns(table.definition(), Optional.empty(), context))
+                    .orElseGet(() -> ofTable(t.name().inDatabase(context.currentDatabase()), context));
             case FromItem.QuerySource q -> ofSchema(SelectExecutor.describe(q.query(), context, tables), context);
             default -> ofSchema(SelectExecutor.describe(all(s.source()), context, tables), context);
         };
@@ -102,6 +109,11 @@ final class Shows {
         if (entry.isPresent() && definition.columns().isEmpty() && entry.get().target().isPresent()) {
             return ofTable(entry.get().target().get(), context);
         }
+        return ofColumns(definition, entry, context);
+    }
+
+    private static List<List<String>> ofColumns(TableDefinition definition, Optional<TableEntry> entry,
+            QueryContext context) {
         List<List<String>> rows = new ArrayList<>();
         for (ColumnDefinition c : definition.columns()) {
             boolean isPlain = c.kind() == ColumnDefinition.Kind.PLAIN;
@@ -138,8 +150,9 @@ final class Shows {
                 QualifiedName name = s.name().inDatabase(context.currentDatabase());
 
                 Optional<TableEntry> entry = catalog.catalog().attached(name);
-                yield !s.temporary() && (tables.builtIn(name).isPresent() || entry.isPresent()
-                        && (s.kind() == Statement.EntityKind.TABLE || entry.get().kind().isView()));
+                yield s.temporary() ? context.temporaryTable(s.name()).isPresent()
+                        : (tables.builtIn(name).isPresent() || entry.isPresent()
+                                && (s.kind() == Statement.EntityKind.TABLE || entry.get().kind().isView()));
             }
         };
         ByteColumnBuilder result = new ByteColumnBuilder(1);

@@ -126,6 +126,7 @@ public final class StatementRunner implements QueryService {
             settings.put("readonly", "1"); // for the output format, whatever the query's SETTINGS say
         }
         life.begin(parsed.statement(), context);
+        request.link().started(context);
         return allowance.during(() -> run(text, request, settings, context));
     }
 
@@ -133,6 +134,16 @@ public final class StatementRunner implements QueryService {
         long limitNs = Math.round(Double.parseDouble(text(settings, "max_execution_time")) * 1e9);
         return new Allowance(memory, number(settings, "max_memory_usage"), limitNs,
                 text(settings, "timeout_overflow_mode").equals("break"));
+    }
+
+    @Override
+    public Allowance newAllowance() {
+        return new Allowance(memory, 0, 0, false);
+    }
+
+    @Override
+    public boolean lacksDatabase(String name) {
+        return !tables.databaseExists(name);
     }
 
     @Override
@@ -199,6 +210,7 @@ public final class StatementRunner implements QueryService {
                 .uptimeSeconds(Duration.between(startedAt, Instant.now()).toSeconds())
                 .settings(withDefaults(settings))
                 .parameters(request.parameters())
+                .temporaryTables(TemporaryStatements.visibleTo(request))
                 .macros(config.get().macros())
                 .allowance(allowance)
                 .readOnly(isReadOnly)
@@ -231,7 +243,7 @@ public final class StatementRunner implements QueryService {
         String format = parsed.format();
         return switch (parsed.statement()) {
             case Statement.SelectStatement s -> select(s.query(), format, effective, context);
-            case Statement.Insert s -> inserts.run(s, text, effective, context);
+            case Statement.Insert s -> inserts.run(s, text, request.link(), effective, context);
             case Statement.Use s -> {
                 if (!tables.databaseExists(s.database())) {
                     throw new UserException(ErrorCode.UNKNOWN_DATABASE, "Database " + s.database() + " does not exist");
@@ -264,8 +276,6 @@ public final class StatementRunner implements QueryService {
                 yield answer.columns().isEmpty() ? done(context)
                         : rows(Shows.texts(answer.columns(), answer.rows()), format, effective, context);
             }
-            case Statement.ShowTables s when s.temporary() ->
-                rows(Shows.texts(List.of("name"), List.of()), format, effective, context);
             case Statement.ShowTables s -> select(ShowQueries.tables(s, context, tables), format, effective, context);
             case Statement.ShowDatabases s -> select(ShowQueries.databases(s), format, effective, context);
             case Statement.ShowCreate s -> rows(shows.create(s, context), format, effective, context);
@@ -275,6 +285,11 @@ public final class StatementRunner implements QueryService {
             case Statement.CheckTable s ->
                 rows(new TableCheck(catalog.catalog(), tables, context).run(s), format, effective, context);
             case Statement.Exists s -> rows(shows.exists(s, context), format, effective, context);
+            case DdlStatement s when TemporaryStatements.takes(s, context) -> {
+                new TemporaryStatements(catalog.catalog(), tables, inserts, memory, request.session(), context).run(s,
+                        effective);
+                yield done(context);
+            }
             case DdlStatement s when small.takes(s, context) -> {
                 small.run(s, context);
                 yield done(context);

@@ -12,6 +12,7 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.VisiblePart;
@@ -118,8 +119,10 @@ final class CatalogTables {
                     .collect(Collectors.groupingBy(ViewSources::of));
             attached.forEach(
                     t -> row(node, shown, t, viewsBySource.getOrDefault(Optional.of(t.name()), List.of()), sink));
-            node.systemTables()
-                    .forEach(t -> sink.row(t.database(), t.name(), t.uuid(), t.engine(), 0, "", "", "", "", "", "", "",
+            Stream.concat(node.systemTables().stream(),
+                    scan.context().temporaryTables().values().stream().map(TableSource::definition))
+                    .forEach(t -> sink.row(t.database(), t.name(), t.uuid(), t.engine(), t.database().isEmpty(), "", "",
+                            "", "", "", "", "",
                             null, null, "", 0, "",
                             List.of(), "", 0, List.of(), List.of(), "", null, null, null, null, null, null, false, "",
                             ""));

@@ -52,7 +52,15 @@ public final class ShownStatements {
                 : SecretText.hide(unread.create());
     }
 
-    /** The same as {@code system.tables} has it. */
+    /** What SHOW CREATE prints for a temporary table. */
+    public static String temporaryText(TableEntry table) {
+        return SqlText.format(new DdlStatement.CreateTable(DdlStatement.CreateMode.CREATE, true, false,
+                QualifiedName.of(table.name().name()), null, null,
+                new TableElements(columns(table), List.of(), table.elements().constraints()), table.storage(), null,
+                table.comment().isEmpty() ? null : table.comment()));
+    }
+
+    /** The CREATE statement as {@code system.tables} has it. */
     String line(TableEntry table) {
         return line(text(table));
     }

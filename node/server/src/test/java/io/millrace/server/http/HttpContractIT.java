@@ -287,7 +287,8 @@ final class HttpContractIT {
         assertThat(request.settings()).isEqualTo(Map.of("max_block_size", "5"));
         String file = "--b\r\nContent-Disposition: form-data; name=\"ext\"; filename=\"f\"\r\n\r\n1\r\n--b--\r\n";
         assertThat(client.post("/?query=SELECT+1", file.getBytes(StandardCharsets.UTF_8),
-                "Content-Type: multipart/form-data; boundary=b\r\n").text()).startsWith("Code: 48.");
+                "Content-Type: multipart/form-data; boundary=b\r\n").text()).startsWith("Code: 36.")
+                .contains("ext_structure");
     }
 
     @Test

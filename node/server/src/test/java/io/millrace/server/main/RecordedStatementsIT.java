@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Statements with tables, on a whole node, against what they must answer; {@link StatementRecords} tells the form of the
- * files in {@code statements/}. Each case has a database of its own.
+ * files in {@code statements/}. Each case has a database and a session of its own.
  */
 final class RecordedStatementsIT {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -102,7 +102,8 @@ final class RecordedStatementsIT {
 
     /** The answer's lines, marked as rows or as refusal. */
     private static List<String> answer(String database, String statement) throws IOException, InterruptedException {
-        URI uri = URI.create("http://127.0.0.1:" + node.httpPort() + "/?database=" + database);
+        URI uri = URI
+                .create("http://127.0.0.1:" + node.httpPort() + "/?database=" + database + "&session_id=" + database);
         HttpResponse<String> response = client.send(HttpRequest.newBuilder(uri)
                 .timeout(PATIENCE)
                 .POST(BodyPublishers.ofString(statement))

@@ -4,6 +4,7 @@ import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.settings.SettingType;
+import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -63,6 +64,16 @@ public final class QueryContext implements FunctionContext {
     /** Whether the statement must change nothing. No SETTINGS clause lifts this. */
     public boolean isReadOnly() {
         return made.isReadOnly;
+    }
+
+    /** The session's temporary tables and the statement's external tables, by name. */
+    public Map<String, TableSource> temporaryTables() {
+        return made.temporaryTables;
+    }
+
+    /** A name without a database means a temporary table first. */
+    public Optional<TableSource> temporaryTable(QualifiedName name) {
+        return Optional.ofNullable(name.database() == null ? made.temporaryTables.get(name.name()) : null);
     }
 
     /** Memory and time of the query. */
@@ -188,6 +199,7 @@ public final class QueryContext implements FunctionContext {
         private Map<String, String> settings = Map.of();
         private Map<String, String> parameters = Map.of();
         private Map<String, String> macros = Map.of();
+        private Map<String, TableSource> temporaryTables = Map.of();
         private Allowance allowance = Allowance.unlimited();
 
         private Builder() {}
@@ -239,6 +251,11 @@ public final class QueryContext implements FunctionContext {
 
         public Builder macros(Map<String, String> value) {
             this.macros = Map.copyOf(value);
+            return this;
+        }
+
+        public Builder temporaryTables(Map<String, TableSource> value) {
+            this.temporaryTables = Map.copyOf(value);
             return this;
         }
 

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * The blocks of one INSERT. Each block is committed by itself: into the table and all targets of its views, or nowhere. Owned by
  * the inserting thread.
  */
-public final class TableWriter {
+public final class TableWriter implements InsertWriter {
     private static final Logger LOG = LoggerFactory.getLogger(TableWriter.class);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
     private static final Duration LAST_PAUSE = Duration.ofSeconds(2);
@@ -82,6 +82,7 @@ public final class TableWriter {
      * @throws UserException what is wrong with the rows; TABLE_IS_READ_ONLY (242) when it certainly was not inserted, and may be
      *         sent again; UNKNOWN_STATUS_OF_INSERT (319) when it perhaps was
      */
+    @Override
     public void write(Block block, @Nullable OmittedMask omitted) {
         if (block.rowCount() == 0) {
             return;
@@ -184,6 +185,7 @@ public final class TableWriter {
     }
 
     /** The table as it was when the INSERT began. All its blocks are written so, even after an ALTER. */
+    @Override
     public TableDefinition definition() {
         return plan.table().describe();
     }
@@ -198,10 +200,12 @@ public final class TableWriter {
         ignoresViewErrors = ignores;
     }
 
+    @Override
     public long writtenRows() {
         return rows.get();
     }
 
+    @Override
     public long writtenBytes() {
         return bytes.get();
     }

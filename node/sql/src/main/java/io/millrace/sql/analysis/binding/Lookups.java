@@ -97,6 +97,7 @@ public final class Lookups {
     Bound membership(List<Bound> values, Expression.Identifier written, boolean isNegated) {
         QualifiedName name = nameOf(written.parts());
         if (binder.scope().commonTable(written.joined()) != null
+                || analyzer.context().temporaryTables().containsKey(written.joined())
                 || !(find(name).orElse(null) instanceof LookupTable table
                         && table.purpose() instanceof LookupTable.Purpose.Membership)) {
             return null;

@@ -81,7 +81,9 @@ public final class FromAnalyzer {
         }
         String database = name.inDatabase(analyzer.context().currentDatabase()).database();
         String found = database == null ? "" : database;
-        Optional<TableSource> source = analyzer.resolver().table(found, name.name());
+        Optional<TableSource> source = analyzer.context()
+                .temporaryTable(name)
+                .or(() -> analyzer.resolver().table(found, name.name()));
         if (source.isEmpty()) {
             source = BuiltInTables.system(found, name.name());
         }
