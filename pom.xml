@@ -62,6 +62,7 @@
     <metrics.version>4.1.12.1</metrics.version>
     <netty.version>4.2.18.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <orc-format.version>1.1.1</orc-format.version>
     <parquet.version>1.16.0</parquet.version>
     <protobuf.version>4.36.2</protobuf.version>
     <re2j.version>1.8</re2j.version>
@@ -243,6 +244,11 @@
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.orc</groupId>
+        <artifactId>orc-format</artifactId>
+        <version>${orc-format.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.parquet</groupId>

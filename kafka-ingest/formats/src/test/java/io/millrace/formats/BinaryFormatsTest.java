@@ -32,12 +32,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Protobuf, MsgPack and BSONEachRow against ClickHouse 26.7. Inputs of the "reads" files are in hex; errors are only their code. */
+/**
+ * Protobuf, MsgPack and BSONEachRow against ClickHouse 26.7, and CapnProto against {@code capnp encode}. Inputs of the "reads" files are in
+ * hex; errors are only their code.
+ */
 final class BinaryFormatsTest {
     private static final HexFormat HEX = HexFormat.of();
 
     private static List<Golden> load(String kind) {
-        return Stream.of("protobuf-", "msgpack-bson-")
+        return Stream.of("protobuf-", "msgpack-bson-", "capnproto-")
                 .flatMap(family -> Golden.load(family + kind + ".txt").stream())
                 .toList();
     }
@@ -134,7 +137,7 @@ final class BinaryFormatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Protobuf", "ProtobufList", "ProtobufSingle", "MsgPack", "BSONEachRow"})
+    @ValueSource(strings = {"Protobuf", "ProtobufList", "ProtobufSingle", "MsgPack", "BSONEachRow", "CapnProto"})
     void randomRowsComeBackFromAStreamThatIsCutAnywhere(String format) {
         Random random = new Random(2);
         Schema schema = Golden.schema("a Int64, b UInt64, s String, l Array(Int32), m Map(String, Array(UInt8))");
@@ -165,7 +168,9 @@ final class BinaryFormatsTest {
 
     @ParameterizedTest
     @CsvSource({"Protobuf,ffffffff07", "ProtobufSingle,0affffffffffffffffff01", "ProtobufList,7f0a7e",
-        "MsgPack,ddffffffff", "MsgPack,91dbffffffff", "BSONEachRow,ffffff7f00"})
+        "MsgPack,ddffffffff", "MsgPack,91dbffffffff", "BSONEachRow,ffffff7f00", "CapnProto,ffffffff00000000",
+        "CapnProto,00000000ffffffff", "CapnProto,00000000ffffff00",
+        "CapnProto,0000000002000000000000000000010001000000feffffff"})
     void aHugeLengthIsAnErrorWithItsPlace(String format, String hex) {
         assertThatThrownBy(() -> decode(format, Golden.schema("a Array(String)"), Golden.DEFAULTS, HEX.parseHex(hex)))
                 .hasMessageContaining(" of the row): (at row 1)");
@@ -180,7 +185,7 @@ final class BinaryFormatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Protobuf", "MsgPack", "BSONEachRow"})
+    @ValueSource(strings = {"Protobuf", "MsgPack", "BSONEachRow", "CapnProto"})
     void allocatesNothingForARow(String format) {
         Schema schema = Golden.schema(
                 "a Nullable(Int64), s LowCardinality(String), t DateTime64(3), u UUID, e Enum8('x' = 1), m Map(String, Float64)");

@@ -19,19 +19,15 @@ import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
-import java.io.ByteArrayInputStream;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,22 +42,21 @@ final class ColumnarFormatsTest {
     }
 
     static List<String> formats() {
-        return List.of("Parquet", "Arrow", "ArrowStream");
+        return List.of("Parquet", "Arrow", "ArrowStream", "ORC");
     }
 
-    static List<Sample> samples() throws IOException {
+    static List<Sample> samples() {
         List<Sample> samples = new ArrayList<>();
         Block rows = null;
-        for (String line : (Golden.resource("parquet-files.txt") + Golden.resource("arrow-files.txt")).lines()
+        for (String line : (Golden.resource("parquet-files.txt") + Golden.resource("arrow-files.txt")
+                + Golden.resource("orc-files.txt")).lines()
                 .filter(l -> !l.startsWith("#"))
                 .toList()) {
             String[] cell = line.split("\\|", -1);
-            try (var in = new GZIPInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(cell[2])))) {
-                if (cell[0].equals("RowBinary")) {
-                    rows = decode(cell[0], Golden.schema(cell[1]), Golden.DEFAULTS, in.readAllBytes());
-                } else {
-                    samples.add(new Sample(cell[0], cell[1], rows, in.readAllBytes()));
-                }
+            if (cell[0].equals("RowBinary")) {
+                rows = decode(cell[0], Golden.schema(cell[1]), Golden.DEFAULTS, Golden.unpacked(cell[2]));
+            } else {
+                samples.add(new Sample(cell[0], cell[1], rows, Golden.unpacked(cell[2])));
             }
         }
         return samples;
@@ -81,8 +76,10 @@ final class ColumnarFormatsTest {
         "Parquet,string_as_string,0", "Parquet,fixed_string_as_fixed_byte_array,0", "Parquet,date_as_uint16,1",
         "Parquet,datetime_as_uint32,1", "Parquet,enum_as_byte_array,0", "Arrow,compression_method,none",
         "ArrowStream,compression_method,zstd", "Arrow,string_as_string,0", "Arrow,fixed_string_as_fixed_byte_array,0",
-        "Arrow,date_as_uint16,1"})
-    void settingsChangeTheBytesButNotTheRows(String format, String name, String value) throws IOException {
+        "Arrow,date_as_uint16,1", "ORC,compression_method,none", "ORC,compression_method,zlib",
+        "ORC,compression_method,snappy", "ORC,compression_method,lz4", "ORC,compression_block_size,7",
+        "ORC,string_as_string,0"})
+    void settingsChangeTheBytesButNotTheRows(String format, String name, String value) {
         Block rows = samples().getFirst().rows();
         byte[] file = encode(format, rows, setting("output", format, name, value));
         assertThat(file).isNotEqualTo(encode(format, rows, Golden.DEFAULTS));
@@ -96,7 +93,7 @@ final class ColumnarFormatsTest {
         Schema schema = sample.rows().schema();
         RowDecoder decoder = InputFormats.decoder(sample.format(), schema, Golden.DEFAULTS);
         int rejected = 0;
-        for (int i = 0; i < 80; i++) {
+        for (int i = 0; i < Integer.getInteger("fuzz.rounds", 80); i++) {
             byte[] file = sample.file().clone();
             int at = random.nextInt(file.length - 4);
             Arrays.fill(file, at, at + 1 + random.nextInt(4),

@@ -13,6 +13,7 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -21,7 +22,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.zip.GZIPInputStream;
 
 /**
  * Cases recorded from ClickHouse 26.7:
@@ -61,6 +64,15 @@ record Golden(String format, Schema schema, FormatSettings settings, byte[] inpu
                 throw new IllegalArgumentException(resource);
             }
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Bytes that are recorded as gzip and Base64. */
+    static byte[] unpacked(String text) {
+        try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(Base64.getDecoder().decode(text)))) {
+            return in.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

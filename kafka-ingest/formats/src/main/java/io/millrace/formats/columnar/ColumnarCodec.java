@@ -12,15 +12,19 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterInputStream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
+import java.util.zip.Inflater;
+import java.util.zip.InflaterInputStream;
 import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4FrameOutputStream;
 import org.xerial.snappy.Snappy;
 
 /** Compression of pages and buffers. */
 public enum ColumnarCodec {
-    NONE, SNAPPY, GZIP, ZSTD, LZ4_BLOCK, LZ4_FRAME;
+    NONE, SNAPPY, GZIP, DEFLATE, ZSTD, LZ4_BLOCK, LZ4_FRAME;
 
     /** @param in a slice that has not been read from */
     public ByteBuffer unpack(ByteBuffer in, long sizeBytes, UnpackBudget budget) {
@@ -28,18 +32,28 @@ public enum ColumnarCodec {
             return ColumnarBytes.slice(in, 0, sizeBytes);
         }
         byte[] out = new byte[budget.reserve(sizeBytes)];
-        try {
-            if (unpackInto(in, out) != sizeBytes) {
-                throw ColumnarBytes.damaged(this + " data does not decompress to the stated " + sizeBytes + " bytes");
-            }
-        } catch (IOException | ZstdException e) {
-            throw new UserException(ErrorCode.INCORRECT_DATA,
-                    "Cannot decompress " + this + " data: " + Objects.toString(e.getMessage(), "it ends early"), e);
+        if (unpackInto(in, out) != sizeBytes) {
+            throw ColumnarBytes.damaged(this + " data does not decompress to the stated " + sizeBytes + " bytes");
         }
         return ColumnarBytes.wrap(out);
     }
 
-    private long unpackInto(ByteBuffer in, byte[] out) throws IOException {
+    /** For data whose size is only known to fit in {@code out}. Returns the size. */
+    public int unpackInto(ByteBuffer in, byte[] out) {
+        try {
+            long sizeBytes = decompress(in, out);
+            if (sizeBytes < 0) {
+                throw ColumnarBytes
+                        .damaged(this + " data decompresses to more than the stated " + out.length + " bytes");
+            }
+            return (int) sizeBytes;
+        } catch (IOException | ZstdException e) {
+            throw new UserException(ErrorCode.INCORRECT_DATA,
+                    "Cannot decompress " + this + " data: " + Objects.toString(e.getMessage(), "it ends early"), e);
+        }
+    }
+
+    private long decompress(ByteBuffer in, byte[] out) throws IOException {
         byte[] b = in.array();
         int from = in.arrayOffset();
         int length = in.limit();
@@ -47,18 +61,28 @@ public enum ColumnarCodec {
             case NONE -> throw new IllegalStateException("nothing to decompress");
             // Snappy does not check the size of its target.
             case SNAPPY ->
-                Snappy.uncompressedLength(b, from, length) == out.length ? Snappy.uncompress(b, from, length, out, 0)
+                Integer.toUnsignedLong(Snappy.uncompressedLength(b, from, length)) <= out.length
+                        ? Snappy.uncompress(b, from, length, out, 0)
                         : -1;
             case GZIP -> {
                 try (InputStream gzip = new GZIPInputStream(new ByteArrayInputStream(b, from, length))) {
-                    int count = gzip.readNBytes(out, 0, out.length);
-                    yield gzip.read() < 0 ? count : -1;
+                    yield readAll(gzip, out);
+                }
+            }
+            case DEFLATE -> {
+                try (Inflater raw = new Inflater(true)) {
+                    yield readAll(new InflaterInputStream(new ByteArrayInputStream(b, from, length), raw), out);
                 }
             }
             case ZSTD -> Zstd.decompressByteArray(out, 0, out.length, b, from, length);
             case LZ4_BLOCK -> LinkedLz4.block(in, out, 0);
             case LZ4_FRAME -> LinkedLz4.frame(in, out);
         };
+    }
+
+    private static int readAll(InputStream in, byte[] out) throws IOException {
+        int count = in.readNBytes(out, 0, out.length);
+        return in.read() < 0 ? count : -1;
     }
 
     public byte[] pack(byte[] data) {
@@ -68,6 +92,11 @@ public enum ColumnarCodec {
                 case SNAPPY -> Snappy.compress(data);
                 case ZSTD -> Zstd.compress(data);
                 case LZ4_BLOCK -> LZ4Factory.safeInstance().fastCompressor().compress(data);
+                case DEFLATE -> {
+                    try (Deflater raw = new Deflater(Deflater.DEFAULT_COMPRESSION, true)) {
+                        yield new DeflaterInputStream(new ByteArrayInputStream(data), raw).readAllBytes();
+                    }
+                }
                 case GZIP, LZ4_FRAME -> {
                     ByteArrayOutputStream packed = new ByteArrayOutputStream();
                     try (OutputStream out = this == GZIP ? new GZIPOutputStream(packed)

@@ -1,5 +1,6 @@
 package io.millrace.formats.columnar;
 
+import io.millrace.values.type.DataType;
 import java.util.List;
 
 /** A field of the current batch. */
@@ -13,6 +14,11 @@ public interface ColumnarField {
 
     /** The element of a list, or the fields of a record. */
     List<? extends ColumnarField> children();
+
+    /** This field as a column of a plain type reads it, for a format that stores several types in the same way. */
+    default ColumnarField readAs(DataType type) {
+        return this;
+    }
 
     /** @param inner cursors of the children that will be read; at least one for a list or a record */
     FieldCursor open(List<FieldCursor> inner);

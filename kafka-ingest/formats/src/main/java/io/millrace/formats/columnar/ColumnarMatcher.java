@@ -88,8 +88,9 @@ final class ColumnarMatcher {
             return list(field, rest.isEmpty() ? field.children() : rest, to);
         }
         if (field.kind() != ColumnarKind.RECORD) {
-            FieldCursor cursor = field.open(List.of());
-            Runnable put = ColumnarScalars.of(field, cursor, to);
+            ColumnarField scalar = field.readAs(TypeTraits.plain(to.type()));
+            FieldCursor cursor = scalar.open(List.of());
+            Runnable put = ColumnarScalars.of(scalar, cursor, to);
             return new Step(cursor, _ -> put.run());
         }
         if (rest.isEmpty()) {

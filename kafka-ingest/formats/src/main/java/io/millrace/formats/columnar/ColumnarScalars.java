@@ -16,7 +16,7 @@ final class ColumnarScalars {
     private ColumnarScalars() {}
 
     static Runnable of(ColumnarField field, FieldCursor in, TypedInput to) {
-        int scale = field.scale();
+        in.digits = field.scale();
         boolean isString = TypeTraits.plain(to.type()) == StringType.STRING;
         Runnable fixed = () -> to.putFixedBytes(in.bytes, in.from, in.length);
         return switch (field.kind()) {
@@ -27,9 +27,9 @@ final class ColumnarScalars {
             case FLOAT -> () -> to.putFloat(Float.intBitsToFloat((int) in.bits));
             case DOUBLE -> () -> to.putDouble(Double.longBitsToDouble(in.bits));
             case DAY -> () -> to.putDay((int) in.bits);
-            case INSTANT -> () -> to.putInstant(in.bits, scale);
-            case DECIMAL -> () -> to.putDecimal(in.bits, scale);
-            case BIG_ENDIAN_DECIMAL -> () -> to.putDecimal(in.bytes, in.from, in.length, scale);
+            case INSTANT -> () -> to.putInstant(in.bits, in.digits);
+            case DECIMAL -> () -> to.putDecimal(in.bits, in.digits);
+            case BIG_ENDIAN_DECIMAL -> () -> to.putDecimal(in.bytes, in.from, in.length, in.digits);
             case JULIAN_INSTANT -> () -> putJulian(in, to);
             case BYTES -> () -> to.putBytes(in.bytes, in.from, in.length);
             case FIXED_BYTES -> fixed;

@@ -11,6 +11,8 @@ public abstract class FieldCursor {
     public byte[] bytes = {};
     public int from;
     public int length;
+    /** After the point. It starts as {@link ColumnarField#scale}, and a format may change it for each value. */
+    public int digits;
 
     /** Moves to a value. Returns false for NULL, whose children must not be read. */
     public abstract boolean read(int position);

@@ -4,6 +4,8 @@ import io.millrace.formats.arrow.ArrowFile;
 import io.millrace.formats.columnar.ColumnarBytes;
 import io.millrace.formats.columnar.ColumnarFile;
 import io.millrace.formats.columnar.ColumnarRows;
+import io.millrace.formats.orc.OrcFile;
+import io.millrace.formats.orc.OrcTimestamps;
 import io.millrace.formats.parquet.ParquetFile;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -11,6 +13,7 @@ import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Schema;
 import java.nio.ByteBuffer;
+import java.time.zone.ZoneRules;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +37,13 @@ final class ColumnarReader extends RowReader {
                 settings.isOn(FormatSetting.INPUT_FORMAT_PARQUET_CASE_INSENSITIVE_COLUMN_MATCHING));
         return new ColumnarReader(schema, settings, matching,
                 data -> new ParquetFile(data, settings.isOn(FormatSetting.INPUT_FORMAT_PARQUET_VERIFY_CHECKSUMS)));
+    }
+
+    static ColumnarReader orc(Schema schema, FormatSettings settings) {
+        var matching = new ColumnarRows.Matching(settings.isOn(FormatSetting.INPUT_FORMAT_ORC_ALLOW_MISSING_COLUMNS),
+                settings.isOn(FormatSetting.INPUT_FORMAT_ORC_CASE_INSENSITIVE_COLUMN_MATCHING));
+        ZoneRules zone = OrcTimestamps.rulesOf(settings.text(FormatSetting.INPUT_FORMAT_ORC_READER_TIME_ZONE_NAME));
+        return new ColumnarReader(schema, settings, matching, data -> new OrcFile(data, zone));
     }
 
     static ColumnarReader arrow(Schema schema, FormatSettings settings, boolean isStream) {

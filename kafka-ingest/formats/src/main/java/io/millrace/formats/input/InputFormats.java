@@ -62,6 +62,7 @@ public final class InputFormats {
         add((schema, settings) -> new ProtobufReader(schema, settings, ProtobufFraming.SINGLE), "ProtobufSingle");
         add((schema, settings) -> new ProtobufReader(schema, settings, ProtobufFraming.LIST), "ProtobufList");
         add((schema, settings) -> new ProtobufReader(schema, settings, ProtobufFraming.CONFLUENT), "ProtobufConfluent");
+        add(CapnProtoReader::new, "CapnProto");
         add(TaggedReader::msgPack, "MsgPack");
         add(TaggedReader::bson, "BSONEachRow");
         add((schema, settings) -> new WholeTextReader(schema, settings, WholeTextReader.Unit.JSON_OBJECT),
@@ -73,6 +74,7 @@ public final class InputFormats {
         add(AvroReader::container, "Avro");
         add(AvroReader::confluent, "AvroConfluent");
         add(ColumnarReader::parquet, "Parquet");
+        add(ColumnarReader::orc, "ORC");
         add((schema, settings) -> ColumnarReader.arrow(schema, settings, false), "Arrow");
         add((schema, settings) -> ColumnarReader.arrow(schema, settings, true), "ArrowStream");
         BY_NAME.put("Values", ValuesReader::new);

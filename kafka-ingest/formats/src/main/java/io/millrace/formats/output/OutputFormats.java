@@ -3,6 +3,7 @@ package io.millrace.formats.output;
 import io.millrace.formats.arrow.ArrowWriter;
 import io.millrace.formats.layout.JsonColumnsKind;
 import io.millrace.formats.layout.SchemalessLayout;
+import io.millrace.formats.orc.OrcWriter;
 import io.millrace.formats.output.DelimitedEncoder.Notation;
 import io.millrace.formats.parquet.ParquetWriter;
 import io.millrace.formats.protobuf.ProtobufFraming;
@@ -44,7 +45,7 @@ public final class OutputFormats {
     public static boolean isRowBased(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
         return !lower.startsWith("pretty") && !lower.contains("columns") && !lower.equals("native")
-                && !lower.equals("parquet") && !lower.startsWith("arrow");
+                && !lower.equals("parquet") && !lower.equals("orc") && !lower.startsWith("arrow");
     }
 
     /**
@@ -95,6 +96,7 @@ public final class OutputFormats {
             case "protobufsingle" -> new ProtobufEncoder(schema, settings, ProtobufFraming.SINGLE);
             case "protobuflist" -> new ProtobufEncoder(schema, settings, ProtobufFraming.LIST);
             case "protobufconfluent" -> new ProtobufEncoder(schema, settings, ProtobufFraming.CONFLUENT);
+            case "capnproto" -> new CapnProtoEncoder(schema, settings);
             case "msgpack" -> new TaggedEncoder(new MsgPackOutput(schema, settings));
             case "bsoneachrow" -> new TaggedEncoder(new BsonOutput(schema, settings));
             case "jsoncolumns" -> new JsonColumnsEncoder(schema, settings, JsonColumnsKind.NAMED);
@@ -118,6 +120,7 @@ public final class OutputFormats {
                 new PrettyEncoder(schema, settings, PrettyGrid.Style.SPACE, false);
             case "avro" -> new AvroEncoder(schema, settings);
             case "avroconfluent" -> new AvroConfluentEncoder(schema, settings);
+            case "orc" -> new ColumnarEncoder(new OrcWriter(schema, settings));
             case "parquet" -> new ColumnarEncoder(new ParquetWriter(schema, settings));
             case "arrow", "arrowstream" ->
                 new ColumnarEncoder(new ArrowWriter(schema.fields().stream().map(Field::name).toList(),

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** What is asked about a type for each value, computed once. Owned by one thread. */
-final class StoredType {
+public final class StoredType {
     final DataType plain;
     final Shape shape;
     final StoredType[] inner;
@@ -38,7 +38,7 @@ final class StoredType {
     private final boolean wraps;
     private final String columnName;
 
-    private StoredType(String columnName, DataType type, FormatSettings settings) {
+    public StoredType(String columnName, DataType type, FormatSettings settings) {
         this.columnName = columnName;
         this.plain = TypeTraits.plain(type);
         this.shape = plain.shape();
@@ -61,7 +61,7 @@ final class StoredType {
                 .toArray(StoredType[]::new);
     }
 
-    void putInteger(long value, TypedInput to) {
+    public void putInteger(long value, TypedInput to) {
         if (plain instanceof NumberType) {
             to.putLong(value);
         } else if (plain instanceof DecimalType) {
@@ -86,7 +86,7 @@ final class StoredType {
         return cut;
     }
 
-    void putUnsigned(long value, TypedInput to) {
+    public void putUnsigned(long value, TypedInput to) {
         if (value >= 0) {
             putInteger(value, to);
         } else if (plain instanceof TimeType || plain instanceof DecimalType || plain instanceof IpType) {
@@ -102,7 +102,7 @@ final class StoredType {
     }
 
     /** Bytes of the type's width are the stored value. Others are its text. */
-    void putBinary(byte[] bytes, int from, int length, TypedInput to) {
+    public void putBinary(byte[] bytes, int from, int length, TypedInput to) {
         if (length != shape.widthBytes()) {
             to.putBytes(bytes, from, length);
         } else if (shape instanceof Shape.OfLongPair) {
@@ -125,7 +125,7 @@ final class StoredType {
         return column instanceof StringColumn strings ? strings.lengthAt(row) : shape.widthBytes();
     }
 
-    void writeBytes(Column column, int row, ByteSink out) {
+    public void writeBytes(Column column, int row, ByteSink out) {
         if (column instanceof StringColumn strings) {
             out.put(strings.bytes(), strings.startAt(row), strings.lengthAt(row));
         } else {

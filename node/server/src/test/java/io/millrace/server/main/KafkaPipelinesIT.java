@@ -127,7 +127,7 @@ final class KafkaPipelinesIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"Parquet", "ArrowStream"})
+    @CsvSource({"Parquet", "ArrowStream", "ORC"})
     void aBlockTravelsAsOneColumnarMessage(String format) throws Exception {
         broker.createTopic(format, 1);
         send(format, "\tnot a file");
@@ -156,6 +156,23 @@ final class KafkaPipelinesIT {
         Files.writeString(file, "syntax = 'proto3'; message Row { uint64 id = 1; string name = 2; }");
         run("SYSTEM DROP FORMAT SCHEMA CACHE", "INSERT INTO q VALUES (2, 'b')");
         await("SELECT id, name FROM v ORDER BY id", "1\t\n2\tb");
+    }
+
+    @Test
+    void capnProtoWaitsForItsFileAndFollowsItsChanges() throws Exception {
+        broker.createTopic("capn", 1);
+        run("CREATE TABLE q (id UInt8) ENGINE = Kafka('" + broker.bootstrap() + "', 'capn', 'capn', 'CapnProto')"
+                + " SETTINGS kafka_handle_error_mode = 'stream', kafka_schema = 'row:Row'",
+                "CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY id AS SELECT id FROM q");
+        send("capn", "\t\0\0\0\0\1" + "\0".repeat(11)); // all fields have their defaults
+        await("SELECT count() FROM system.kafka_consumers WHERE toString(exceptions.text) LIKE '%row.capnp does not exist%'",
+                "1");
+        Path file = Files.writeString(dir.resolve("schemas/row.capnp"), "struct Row { id @0 :UInt8 = 1; }");
+        await("SELECT id FROM v", "1");
+
+        Files.writeString(file, "struct Row { id @0 :UInt8; }");
+        run("SYSTEM DROP FORMAT SCHEMA CACHE", "INSERT INTO q VALUES (2)");
+        await("SELECT id FROM v ORDER BY id", "1\n2");
     }
 
     @Test
