@@ -130,4 +130,9 @@ final class CustomReader extends HeaderedReader {
     int resync(byte[] b, int rowStart, int p, int end) {
         return layout.afterRow().resync(layout.betweenRows(), b, rowStart, p, end);
     }
+
+    @Override
+    boolean namesEveryRow() {
+        return true;
+    }
 }

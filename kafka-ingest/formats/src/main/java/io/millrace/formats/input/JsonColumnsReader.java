@@ -50,6 +50,14 @@ final class JsonColumnsReader extends RowReader {
         if (at == end || b[at] == ';') {
             return NO_ROW;
         }
+        try {
+            return document(b, end);
+        } catch (ParseFailure e) {
+            throw JsonEnvelope.placed(e, at);
+        }
+    }
+
+    private int document(byte[] b, int end) {
         if (kind != JsonColumnsKind.WITH_METADATA) {
             return columns(b, at, end);
         }

@@ -38,6 +38,14 @@ final class JsonDocumentReader extends RowReader {
 
     @Override
     int prefix(byte[] b, int p, int end) {
+        try {
+            return beforeRows(b, p, end);
+        } catch (ParseFailure e) {
+            throw JsonEnvelope.placed(e, p);
+        }
+    }
+
+    private int beforeRows(byte[] b, int p, int end) {
         int from = JsonScan.skipSpace(b, ByteOrderMark.skip(b, p, end), end);
         boolean mayBeRows = rows instanceof JsonEachRowReader;
         isDocument = false;
@@ -103,11 +111,20 @@ final class JsonDocumentReader extends RowReader {
 
     @Override
     int suffix(byte[] b, int p, int end) {
-        return isDocument ? envelope.close(b, JsonEnvelope.token(']', b, p, end), end) : rows.suffix(b, p, end);
+        try {
+            return isDocument ? envelope.close(b, JsonEnvelope.token(']', b, p, end), end) : rows.suffix(b, p, end);
+        } catch (ParseFailure e) {
+            throw e.with("(after the last row)");
+        }
     }
 
     @Override
     boolean canResync() {
         return !isDocument;
+    }
+
+    @Override
+    boolean namesEveryRow() {
+        return true;
     }
 }

@@ -57,4 +57,9 @@ final class JsonObjectsReader extends RowReader {
     boolean canResync() {
         return false;
     }
+
+    @Override
+    boolean namesEveryRow() {
+        return true;
+    }
 }

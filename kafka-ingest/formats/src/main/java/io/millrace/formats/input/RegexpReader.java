@@ -101,4 +101,9 @@ final class RegexpReader extends RowReader {
     int resync(byte[] b, int rowStart, int p, int end) {
         return Lines.skip(b, rowStart, end, 1);
     }
+
+    @Override
+    boolean namesEveryRow() {
+        return true;
+    }
 }

@@ -91,4 +91,9 @@ final class RowBinaryReader extends HeaderedReader {
     boolean canResync() {
         return false;
     }
+
+    @Override
+    boolean namesEveryRow() {
+        return true;
+    }
 }

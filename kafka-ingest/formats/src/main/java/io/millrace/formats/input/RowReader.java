@@ -41,7 +41,12 @@ abstract class RowReader {
 
     /** A failure as the user is to see it; {@code rowNumber} counts from 1. */
     ParseFailure atRow(ParseFailure e, long rowNumber) {
-        return e.isOfRow() ? e.with("(at row " + rowNumber + ")\n") : e;
+        return e.isOfRow() || namesEveryRow() ? e.with("(at row " + rowNumber + ")\n") : e;
+    }
+
+    /** Whether the row is also named for errors in which ClickHouse leaves it out, such as an early end. */
+    boolean namesEveryRow() {
+        return false;
     }
 
     /** Whether bad rows can be skipped at all. */

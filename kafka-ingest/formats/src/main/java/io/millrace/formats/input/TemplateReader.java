@@ -124,4 +124,9 @@ final class TemplateReader extends RowReader {
     int resync(byte[] b, int rowStart, int p, int end) {
         return slots.getLast().after().resync(layout.betweenRows(), b, rowStart, p, end);
     }
+
+    @Override
+    boolean namesEveryRow() {
+        return true;
+    }
 }

@@ -1,6 +1,7 @@
 package io.millrace.formats.layout;
 
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
@@ -8,6 +9,7 @@ import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.JsonText;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -20,7 +22,16 @@ public final class JsonEnvelope {
     private final int maxDepth;
 
     /** A column that the document declares. */
-    public record Declared(String name, String type) {}
+    public record Declared(String name, String type) {
+        private DataType parseType(int p) {
+            try {
+                return DataTypes.parse(type);
+            } catch (UserException e) {
+                throw new ParseFailure(e.code(), e.getMessage() + ": (in the type of column " + name + ")", p)
+                        .inHeader();
+            }
+        }
+    }
 
     public JsonEnvelope(FormatSettings settings) {
         this.json = new ReadContext(settings).json;
@@ -111,7 +122,7 @@ public final class JsonEnvelope {
             }
             String wanted = schema.field(index).declaredType().text();
             if (!wanted.equals(column.type())
-                    && !withoutZones(wanted).equals(withoutZones(DataTypes.parse(column.type()).text()))) {
+                    && !withoutZones(wanted).equals(withoutZones(column.parseType(p).text()))) {
                 throw new ParseFailure(ErrorCode.INCORRECT_DATA,
                         "Type of '" + column.name() + "' must be " + wanted + ", not " + column.type()
                                 + ". input_format_json_validate_types_from_metadata = 0 turns this check off",
@@ -122,5 +133,10 @@ public final class JsonEnvelope {
 
     private static String withoutZones(String type) {
         return type.replaceAll("\\('[^']*'\\)|, '[^']*'(?=\\))", "");
+    }
+
+    /** Adds the place to a failure in the document that begins at {@code start}. */
+    public static ParseFailure placed(ParseFailure e, int start) {
+        return e.with("(at byte " + (e.position() - start) + " of the document)");
     }
 }
