@@ -1,5 +1,6 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.layout.ByteOrderMark;
 import io.millrace.formats.layout.EscapingRule;
 import io.millrace.formats.layout.JsonColumnsKind;
 import io.millrace.formats.layout.JsonEnvelope;

@@ -1,5 +1,6 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.layout.ByteOrderMark;
 import io.millrace.formats.layout.JsonEnvelope;
 import io.millrace.formats.layout.ObjectNameColumn;
 import io.millrace.values.text.FormatSettings;

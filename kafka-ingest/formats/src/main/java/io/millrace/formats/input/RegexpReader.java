@@ -2,7 +2,9 @@ package io.millrace.formats.input;
 
 import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
+import io.millrace.formats.layout.ByteOrderMark;
 import io.millrace.formats.layout.EscapingRule;
+import io.millrace.formats.layout.Lines;
 import io.millrace.formats.layout.RuleScanner;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

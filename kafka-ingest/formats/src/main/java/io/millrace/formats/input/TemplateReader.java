@@ -1,5 +1,6 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.layout.ByteOrderMark;
 import io.millrace.formats.layout.Delimiter;
 import io.millrace.formats.layout.EscapingRule;
 import io.millrace.formats.layout.RuleScanner;

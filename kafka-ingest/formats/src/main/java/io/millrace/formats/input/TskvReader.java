@@ -1,5 +1,6 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.layout.ByteOrderMark;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.FieldText;
 import io.millrace.values.text.FormatSetting;

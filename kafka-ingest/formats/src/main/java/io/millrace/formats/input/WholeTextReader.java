@@ -1,5 +1,7 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.layout.ByteOrderMark;
+import io.millrace.formats.layout.Lines;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;

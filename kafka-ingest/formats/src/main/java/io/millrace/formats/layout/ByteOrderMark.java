@@ -1,14 +1,14 @@
-package io.millrace.formats.input;
+package io.millrace.formats.layout;
 
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.ParseFailure;
 
 /** The mark that programs write before text to say how it is encoded. Stateless. */
-final class ByteOrderMark {
+public final class ByteOrderMark {
     private ByteOrderMark() {}
 
     /** The position after UTF-8's mark, or {@code p} when there is none; that of UTF-16 is refused, or else it would be read as text. */
-    static int skip(byte[] b, int p, int end) {
+    public static int skip(byte[] b, int p, int end) {
         if (end - p >= 3 && b[p] == (byte) 0xEF && b[p + 1] == (byte) 0xBB && b[p + 2] == (byte) 0xBF) {
             return p + 3;
         }

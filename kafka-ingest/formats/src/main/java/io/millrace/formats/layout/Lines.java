@@ -1,10 +1,10 @@
-package io.millrace.formats.input;
+package io.millrace.formats.layout;
 
 /** Lines of text. Stateless. */
-final class Lines {
+public final class Lines {
     private Lines() {}
 
-    static int skip(byte[] b, int p, int end, int count) {
+    public static int skip(byte[] b, int p, int end, int count) {
         int q = p;
         for (int i = 0; i < count && q < end; i++) {
             q = Math.min(end, indexOfEnd(b, q, end) + 1);
@@ -12,7 +12,7 @@ final class Lines {
         return q;
     }
 
-    static int indexOfEnd(byte[] b, int p, int end) {
+    public static int indexOfEnd(byte[] b, int p, int end) {
         int q = p;
         while (q < end && b[q] != '\n') {
             q++;
