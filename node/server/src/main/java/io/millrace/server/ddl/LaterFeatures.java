@@ -60,7 +60,7 @@ final class LaterFeatures {
         };
         return Stream
                 .of(clauses(statement), LaterNames.in(statement), keys,
-                        syntax.stream().flatMap(s -> third(true, s.text())))
+                        syntax.stream().map(s -> new LaterFeature(s.text(), s.formatLevel())))
                 .flatMap(features -> features)
                 .reduce((first, next) -> next.formatLevel() > first.formatLevel() ? next : first);
     }
