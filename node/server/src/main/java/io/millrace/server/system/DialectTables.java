@@ -11,12 +11,12 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The names that statements may use: types, table functions, formats, keywords and time zones. */
+/** The names that statements may use: types, functions, table functions, formats, keywords and time zones. */
 final class DialectTables {
     private DialectTables() {}
 
     static List<RowTable> all() {
-        return List.of(typeFamilies(), formats(),
+        return List.of(typeFamilies(), FunctionTable.of(), formats(),
                 new RowTable("table_functions", "name String\ndescription String\nallow_readonly UInt8",
                         (sink, _) -> TableFunctionNames.ALL.forEach(name -> sink.row(name, "", true))),
                 new RowTable("keywords", "keyword String", (sink, _) -> SqlWords.keywords().forEach(sink::row)),

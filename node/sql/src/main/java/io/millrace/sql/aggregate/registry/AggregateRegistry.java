@@ -71,14 +71,10 @@ public final class AggregateRegistry {
         definition.aliases().forEach(alias -> index.put(alias, definition));
     }
 
-    /** Without aliases and combinators. */
-    public List<String> names() {
-        return Stream.concat(byName.values().stream(), byAnyCase.values().stream())
-                .map(AggregateDefinition::name)
-                .distinct()
-                .sorted()
-                .toList();
-    }
+    public List<AggregateDefinition> definitions() { return Stream.concat(byName.values().stream(), byAnyCase.values().stream()).distinct().toList(); }
+
+/** Without aliases and combinators. */
+public List<String> names() { return definitions().stream().map(AggregateDefinition::name).sorted().toList(); }
 
     private @Nullable AggregateDefinition find(String name) {
         return byName.getOrDefault(name, byAnyCase.get(name));

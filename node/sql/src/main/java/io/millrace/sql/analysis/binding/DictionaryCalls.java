@@ -20,12 +20,14 @@ import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One call of {@code dictHas} or of the {@code dictGet} family. Planning does not load the dictionary, unless the key is constant. */
-final class DictionaryCalls {
+public final class DictionaryCalls {
+private static final List<String> TYPES = List.of("UInt8", "UInt16", "UInt32", "UInt64", "Int8", "Int16", "Int32", "Int64", "Float32", "Float64", "Date", "DateTime", "UUID", "IPv4", "IPv6", "String");
     private static final Pattern NAME = Pattern.compile(
-            "dictHas|dictGetOrNull|dictGet(U?Int(?:8|16|32|64)|Float(?:32|64)|Date|DateTime|UUID|IPv4|IPv6|String)?(OrDefault)?");
+            "dictHas|dictGetOrNull|dictGet(" + String.join("|", TYPES) + ")?(OrDefault)?");
 
     private final Expression.FunctionCall call;
     private final ExpressionBinder binder;
@@ -47,7 +49,11 @@ final class DictionaryCalls {
         this.definition = table.definition();
     }
 
-    static boolean isOne(String function) {
+    public static List<String> names() {
+return Stream.concat(Stream.of("dictHas", "dictGet", "dictGetOrNull", "dictGetOrDefault"), TYPES.stream().flatMap(type -> Stream.of("dictGet" + type, "dictGet" + type + "OrDefault"))).toList();
+}
+
+static boolean isOne(String function) {
         return NAME.matcher(function).matches();
     }
 

@@ -1,7 +1,11 @@
 package io.millrace.sql.analysis.scope;
 
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.builtin.LongerForms;
+import io.millrace.sql.function.json.JsonPath;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.EnumSet;
 import java.util.List;
