@@ -17,8 +17,10 @@ import io.millrace.values.text.ParseFailure;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
+import io.millrace.values.type.DoubleInput;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.state.AggregateName;
 import io.millrace.values.type.state.StateType;
 import io.millrace.values.type.string.StringType;
@@ -38,6 +40,7 @@ import java.util.function.IntUnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -171,7 +174,21 @@ class MergedStatesTest {
         return accumulator;
     }
 
-    /** With long fractions rounded: their last digits depend on the order of additions. */
+    @Test
+void aPlainDigestStaysSmallAndClose() {
+Block rows = new Block(new Schema(List.of(new Field("x", NumberType.UINT64))), List.of(Kernels.longs(NumberType.UINT64, 200_000, row -> row)), 200_000);
+AggregateFunction function = AggregateRegistry.builtIn().bind("quantileTDigest", List.of(), List.of(NumberType.UINT64));
+Accumulator whole = function.newAccumulator();
+int[] groups = ColumnShapes.sequence(GROUPS);
+whole.addStates(fed(function, rows, 0, 30_000, row -> 0).states(GROUPS), groups, GROUPS, GROUPS);
+whole.mergeAll(fed(function, rows, 30_000, 60_000, row -> 0), groups, GROUPS);
+whole.mergeAll(fed(function, rows, 60_000, 130_000, row -> 0), groups, GROUPS);
+whole.addStates(fed(function, rows, 130_000, 200_000, row -> 0).states(GROUPS), groups, GROUPS, GROUPS);
+assertThat(whole.sizeBytes(GROUPS)).isLessThan(100_000);
+assertThat(DoubleInput.of(whole.result(GROUPS), function.type()).at(0)).isBetween(99_000.0, 101_000.0);
+}
+
+/** With long fractions rounded: their last digits depend on the order of additions. */
     private static String text(AggregateFunction function, Accumulator accumulator) {
         Block result = new Block(new Schema(List.of(new Field("x", function.type()))),
                 List.of(accumulator.result(GROUPS)), GROUPS);

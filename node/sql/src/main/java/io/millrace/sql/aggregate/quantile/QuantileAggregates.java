@@ -14,6 +14,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.time.TimeType;
 import java.util.List;
@@ -69,7 +70,8 @@ public final class QuantileAggregates {
         return Stream.of(
                 family("", 0, exact),
                 family("BFloat16", 0, exact),
-                family("TDigest", 0, kept(QuantileRule.INTERPOLATED, NumberType.FLOAT32, KeptValues::new)),
+                // Times and decimals would lose too many digits in a digest.
+family("TDigest", 0, (use, levels) -> NumberRules.isAnyNumber(valueType(use, 1)) ? sketched(use, levels, NumberType.FLOAT32, LateDigest::new) : exact.bind(use, levels)),
                 family("Deterministic", 0,
                         (use, levels) -> exact.bind(use.withTypes(use.types().stream().limit(1).toList()), levels)))
                 .flatMap(List::stream)
@@ -105,13 +107,9 @@ public final class QuantileAggregates {
     }
 
     private static Kind kept(QuantileRule rule, Function<QuantileNumbers, KeptValues> newValues) {
-        return kept(rule, NumberType.FLOAT64, newValues);
-    }
-
-    private static Kind kept(QuantileRule rule, NumberType ofNumbers, Function<QuantileNumbers, KeptValues> newValues) {
         return (use, levels) -> {
             DataType type = valueType(use, 1);
-            DataType each = rule.interpolates() ? between(type, ofNumbers) : type;
+            DataType each = rule.interpolates() ? between(type, NumberType.FLOAT64) : type;
             QuantileNumbers numbers = new QuantileNumbers(type);
             return use.function(levels.resultType(each),
                     () -> new Quantile(numbers, each, levels, rule, () -> newValues.apply(numbers)));
