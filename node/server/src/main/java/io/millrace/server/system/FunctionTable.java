@@ -4,10 +4,10 @@ import io.millrace.sql.execution.FunctionCatalog;
 
 /** {@code system.functions}. The columns with ClickHouse's documentation are empty. */
 final class FunctionTable {
-private FunctionTable() {}
+    private FunctionTable() {}
 
-static RowTable of() {
-return new RowTable("functions", """
+    static RowTable of() {
+        return new RowTable("functions", """
                 name String
                 is_aggregate UInt8
                 case_insensitive UInt8
@@ -25,9 +25,11 @@ return new RowTable("functions", """
                 deterministic Nullable(UInt8)
                 higher_order Nullable(UInt8)
                 """, (sink, scan) -> {
-for (FunctionCatalog.Listed f : FunctionCatalog.all()) {
-sink.row(f.name(), f.isAggregate(), f.isAnyCase(), f.isAlias() ? f.mainName() : "", "", "System", "", "", "", "", "", "", "", f.isAlias() ? "" : f.category(), f.isAggregate() ? null : f.isDeterministic(), f.isAggregate() ? null : f.takesLambda());
-}
-});
-}
+            for (FunctionCatalog.Listed f : FunctionCatalog.all()) {
+                sink.row(f.name(), f.isAggregate(), f.isAnyCase(), f.isAlias() ? f.mainName() : "", "", "System", "",
+                        "", "", "", "", "", "", f.isAlias() ? "" : f.category(),
+                        f.isAggregate() ? null : f.isDeterministic(), f.isAggregate() ? null : f.takesLambda());
+            }
+        });
+    }
 }

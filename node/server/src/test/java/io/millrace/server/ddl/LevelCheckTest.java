@@ -157,19 +157,19 @@ final class LevelCheckTest {
     }
 
     @ParameterizedTest
-@CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             JSON_VALUE('', '$.a[0]')                        | JSON_VALUE('', '$.a[*]')
             arrayUniq([1])                                  | arrayUniq([1], [2])
             toStartOfInterval(now(), INTERVAL 1 DAY, 'UTC') | toStartOfInterval(now(), INTERVAL 1 DAY, now())
             toDate(1)                                       | date(1)
             """)
-void newFormsOfOldFunctionsWaitForLevelFive(String old, String added) {
-register("n1", FormatLevel.FOURTH);
-assertThat(requireView("SELECT " + old)).isEqualTo(FormatLevel.FIRST);
-assertThatThrownBy(() -> requireView("SELECT " + added)).hasMessageContaining("format level 4");
-}
+    void newFormsOfOldFunctionsWaitForLevelFive(String old, String added) {
+        register("n1", FormatLevel.FOURTH);
+        assertThat(requireView("SELECT " + old)).isEqualTo(FormatLevel.FIRST);
+        assertThatThrownBy(() -> requireView("SELECT " + added)).hasMessageContaining("format level 4");
+    }
 
-private int requireView(String query) {
+    private int requireView(String query) {
         DdlStatement.CreateView view = (DdlStatement.CreateView) Catalogs.parse("CREATE VIEW v AS " + query);
         return check.require(view, TYPES, CompositeSyntax.usedDuring(() -> TYPES.ofQuery(view.query())));
     }

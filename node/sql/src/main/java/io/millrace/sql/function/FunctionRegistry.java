@@ -20,14 +20,15 @@ public final class FunctionRegistry {
     private final Map<String, HigherOrderFunction> higherOrder = new TreeMap<>();
 
     private final Map<String, List<Overload>> overloads = new HashMap<>();
-private final Map<String, String> topics = new HashMap<>();
+    private final Map<String, String> topics = new HashMap<>();
 
     private record Overload(Predicate<List<Argument>> takes, FunctionDefinition definition) {}
 
     public FunctionRegistry(List<FunctionFamily> families) {
         for (FunctionFamily family : families) {
-String home = family.getClass().getPackageName();
-family.register(new Registration(this, home.substring(home.lastIndexOf('.') + 1))); }
+            String home = family.getClass().getPackageName();
+            family.register(new Registration(this, home.substring(home.lastIndexOf('.') + 1)));
+        }
     }
 
     void add(FunctionDefinition definition, String name) {
@@ -65,11 +66,15 @@ family.register(new Registration(this, home.substring(home.lastIndexOf('.') + 1)
     }
 
     /** The last part of the package name of the family that has the function, such as {@code array}. Not for aliases. */
-public String topicOf(String name) { return Objects.requireNonNull(topics.get(name), name); }
+    public String topicOf(String name) {
+        return Objects.requireNonNull(topics.get(name), name);
+    }
 
-public boolean isAnyCase(String name) { return byLowerName.containsKey(name.toLowerCase(Locale.ROOT)); }
+    public boolean isAnyCase(String name) {
+        return byLowerName.containsKey(name.toLowerCase(Locale.ROOT));
+    }
 
-/** Names in order, for {@code system.functions} and for hints. */
+    /** Names in order, for {@code system.functions} and for hints. */
     public List<String> names() {
         List<String> names = new ArrayList<>(byName.keySet());
         higherOrder.keySet().stream().filter(n -> !byName.containsKey(n)).forEach(names::add);
@@ -80,9 +85,11 @@ public boolean isAnyCase(String name) { return byLowerName.containsKey(name.toLo
     /** How a family of functions adds itself. */
     public static final class Registration {
         private final FunctionRegistry registry;
-private final String topic;
+        private final String topic;
 
-Registration(FunctionRegistry registry, String topic) { this.registry = registry; this.topic = topic;
+        Registration(FunctionRegistry registry, String topic) {
+            this.registry = registry;
+            this.topic = topic;
         }
 
         public void add(String name, ScalarFunction function, Trait... traits) {
@@ -107,7 +114,7 @@ Registration(FunctionRegistry registry, String topic) { this.registry = registry
             Collections.addAll(set, traits);
             FunctionDefinition definition = new FunctionDefinition(name, set, function);
             registry.add(definition, name);
-registry.topics.put(name, topic);
+            registry.topics.put(name, topic);
             for (String alias : aliases) {
                 registry.add(definition, alias);
             }
@@ -126,7 +133,7 @@ registry.topics.put(name, topic);
 
         public void addHigherOrder(String name, HigherOrderFunction function) {
             registry.addHigherOrder(name, function);
-registry.topics.put(name, topic);
+            registry.topics.put(name, topic);
         }
     }
 }

@@ -154,26 +154,29 @@ final class PrimaryReader {
             arguments.add(expressions.read(context.expression()));
         }
         return parameters.isEmpty() && lists.size() == 1
-                ? abbreviation(name, withWholeLambda(arguments)) : new FunctionCall(name, parameters, arguments);
+                ? abbreviation(name, withWholeLambda(arguments))
+                : new FunctionCall(name, parameters, arguments);
     }
 
     /** {@code f(x, y -> …)} means {@code f((x, y) -> …)}. */
-private static List<Expression> withWholeLambda(List<Expression> arguments) {
-List<String> names = new ArrayList<>();
-for (Expression argument : arguments) {
-if (argument instanceof Expression.Lambda lambda && lambda.parameters().size() == 1) {
-names.addAll(lambda.parameters());
-List<Expression> joined = new ArrayList<>(arguments.subList(names.size(), arguments.size()));
-joined.addFirst(new Expression.Lambda(names, lambda.body()));
-return joined;
-}
-if (!(argument instanceof Expression.Identifier name) || name.parts().size() != 1) { break; }
-names.add(name.joined());
-}
-return arguments;
-}
+    private static List<Expression> withWholeLambda(List<Expression> arguments) {
+        List<String> names = new ArrayList<>();
+        for (Expression argument : arguments) {
+            if (argument instanceof Expression.Lambda lambda && lambda.parameters().size() == 1) {
+                names.addAll(lambda.parameters());
+                List<Expression> joined = new ArrayList<>(arguments.subList(names.size(), arguments.size()));
+                joined.addFirst(new Expression.Lambda(names, lambda.body()));
+                return joined;
+            }
+            if (!(argument instanceof Expression.Identifier name) || name.parts().size() != 1) {
+                break;
+            }
+            names.add(name.joined());
+        }
+        return arguments;
+    }
 
-/** Calls that ClickHouse's grammar reads as others. */
+    /** Calls that ClickHouse's grammar reads as others. */
     private FunctionCall abbreviation(String name, List<Expression> arguments) {
         String lower = name.toLowerCase(Locale.ROOT);
         int count = arguments.size();

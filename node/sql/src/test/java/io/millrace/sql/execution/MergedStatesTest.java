@@ -7,6 +7,7 @@ import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.registry.AggregateRegistry;
 import io.millrace.sql.aggregate.registry.BuiltInStateFunctions;
 import io.millrace.sql.aggregate.registry.StateMerger;
+import io.millrace.sql.function.Kernels;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringColumn;
@@ -175,20 +176,22 @@ class MergedStatesTest {
     }
 
     @Test
-void aPlainDigestStaysSmallAndClose() {
-Block rows = new Block(new Schema(List.of(new Field("x", NumberType.UINT64))), List.of(Kernels.longs(NumberType.UINT64, 200_000, row -> row)), 200_000);
-AggregateFunction function = AggregateRegistry.builtIn().bind("quantileTDigest", List.of(), List.of(NumberType.UINT64));
-Accumulator whole = function.newAccumulator();
-int[] groups = ColumnShapes.sequence(GROUPS);
-whole.addStates(fed(function, rows, 0, 30_000, row -> 0).states(GROUPS), groups, GROUPS, GROUPS);
-whole.mergeAll(fed(function, rows, 30_000, 60_000, row -> 0), groups, GROUPS);
-whole.mergeAll(fed(function, rows, 60_000, 130_000, row -> 0), groups, GROUPS);
-whole.addStates(fed(function, rows, 130_000, 200_000, row -> 0).states(GROUPS), groups, GROUPS, GROUPS);
-assertThat(whole.sizeBytes(GROUPS)).isLessThan(100_000);
-assertThat(DoubleInput.of(whole.result(GROUPS), function.type()).at(0)).isBetween(99_000.0, 101_000.0);
-}
+    void aPlainDigestStaysSmallAndClose() {
+        Block rows = new Block(new Schema(List.of(new Field("x", NumberType.UINT64))),
+                List.of(Kernels.longs(NumberType.UINT64, 200_000, row -> row)), 200_000);
+        AggregateFunction function = AggregateRegistry.builtIn()
+                .bind("quantileTDigest", List.of(), List.of(NumberType.UINT64));
+        Accumulator whole = function.newAccumulator();
+        int[] groups = ColumnShapes.sequence(GROUPS);
+        whole.addStates(fed(function, rows, 0, 30_000, row -> 0).states(GROUPS), groups, GROUPS, GROUPS);
+        whole.mergeAll(fed(function, rows, 30_000, 60_000, row -> 0), groups, GROUPS);
+        whole.mergeAll(fed(function, rows, 60_000, 130_000, row -> 0), groups, GROUPS);
+        whole.addStates(fed(function, rows, 130_000, 200_000, row -> 0).states(GROUPS), groups, GROUPS, GROUPS);
+        assertThat(whole.sizeBytes(GROUPS)).isLessThan(100_000);
+        assertThat(DoubleInput.of(whole.result(GROUPS), function.type()).at(0)).isBetween(99_000.0, 101_000.0);
+    }
 
-/** With long fractions rounded: their last digits depend on the order of additions. */
+    /** With long fractions rounded: their last digits depend on the order of additions. */
     private static String text(AggregateFunction function, Accumulator accumulator) {
         Block result = new Block(new Schema(List.of(new Field("x", function.type()))),
                 List.of(accumulator.result(GROUPS)), GROUPS);

@@ -71,7 +71,10 @@ public final class QuantileAggregates {
                 family("", 0, exact),
                 family("BFloat16", 0, exact),
                 // Times and decimals would lose too many digits in a digest.
-family("TDigest", 0, (use, levels) -> NumberRules.isAnyNumber(valueType(use, 1)) ? sketched(use, levels, NumberType.FLOAT32, LateDigest::new) : exact.bind(use, levels)),
+                family("TDigest", 0,
+                        (use, levels) -> NumberRules.isAnyNumber(valueType(use, 1))
+                                ? sketched(use, levels, NumberType.FLOAT32, LateDigest::new)
+                                : exact.bind(use, levels)),
                 family("Deterministic", 0,
                         (use, levels) -> exact.bind(use.withTypes(use.types().stream().limit(1).toList()), levels)))
                 .flatMap(List::stream)

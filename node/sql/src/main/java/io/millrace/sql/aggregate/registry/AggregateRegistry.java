@@ -71,10 +71,14 @@ public final class AggregateRegistry {
         definition.aliases().forEach(alias -> index.put(alias, definition));
     }
 
-    public List<AggregateDefinition> definitions() { return Stream.concat(byName.values().stream(), byAnyCase.values().stream()).distinct().toList(); }
+    public List<AggregateDefinition> definitions() {
+        return Stream.concat(byName.values().stream(), byAnyCase.values().stream()).distinct().toList();
+    }
 
-/** Without aliases and combinators. */
-public List<String> names() { return definitions().stream().map(AggregateDefinition::name).sorted().toList(); }
+    /** Without aliases and combinators. */
+    public List<String> names() {
+        return definitions().stream().map(AggregateDefinition::name).sorted().toList();
+    }
 
     private @Nullable AggregateDefinition find(String name) {
         return byName.getOrDefault(name, byAnyCase.get(name));

@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /** One call of {@code dictHas} or of the {@code dictGet} family. Planning does not load the dictionary, unless the key is constant. */
 public final class DictionaryCalls {
-private static final List<String> TYPES = List.of("UInt8", "UInt16", "UInt32", "UInt64", "Int8", "Int16", "Int32", "Int64", "Float32", "Float64", "Date", "DateTime", "UUID", "IPv4", "IPv6", "String");
+    private static final List<String> TYPES = List.of("UInt8", "UInt16", "UInt32", "UInt64", "Int8", "Int16", "Int32",
+            "Int64", "Float32", "Float64", "Date", "DateTime", "UUID", "IPv4", "IPv6", "String");
     private static final Pattern NAME = Pattern.compile(
             "dictHas|dictGetOrNull|dictGet(" + String.join("|", TYPES) + ")?(OrDefault)?");
 
@@ -50,10 +51,13 @@ private static final List<String> TYPES = List.of("UInt8", "UInt16", "UInt32", "
     }
 
     public static List<String> names() {
-return Stream.concat(Stream.of("dictHas", "dictGet", "dictGetOrNull", "dictGetOrDefault"), TYPES.stream().flatMap(type -> Stream.of("dictGet" + type, "dictGet" + type + "OrDefault"))).toList();
-}
+        return Stream
+                .concat(Stream.of("dictHas", "dictGet", "dictGetOrNull", "dictGetOrDefault"),
+                        TYPES.stream().flatMap(type -> Stream.of("dictGet" + type, "dictGet" + type + "OrDefault")))
+                .toList();
+    }
 
-static boolean isOne(String function) {
+    static boolean isOne(String function) {
         return NAME.matcher(function).matches();
     }
 

@@ -17,22 +17,27 @@ public enum CompositeSyntax {
     SUBCOLUMN("a subcolumn", 3),
     TUPLE_OPERATION("arithmetic or reverse of a tuple", 3),
     ROW_SUBQUERY("a scalar subquery with several columns", 3),
-LONGER_FORM("an optional argument of arrayUniq, arrayEnumerateUniq, countSubstrings, port or toStartOfInterval", 5),
-JSON_RANGE("a JSON path with a wildcard, a range or a name in brackets", 5);
+    LONGER_FORM("an optional argument of arrayUniq, arrayEnumerateUniq, countSubstrings, port or toStartOfInterval", 5),
+    JSON_RANGE("a JSON path with a wildcard, a range or a name in brackets", 5);
 
     private static final ScopedValue<Set<CompositeSyntax>> USED = ScopedValue.newInstance();
     private static final Set<String> TUPLE_OPERATIONS = Set.of("plus", "minus", "multiply", "divide", "modulo",
             "intDiv",
             "intDivOrZero", "negate", "reverse");
-private static final Set<String> PATH_FUNCTIONS = Set.of("JSON_VALUE", "JSON_QUERY", "JSON_EXISTS");
+    private static final Set<String> PATH_FUNCTIONS = Set.of("JSON_VALUE", "JSON_QUERY", "JSON_EXISTS");
 
     private final String text;
-private final int formatLevel;
+    private final int formatLevel;
 
-CompositeSyntax(String text, int formatLevel) { this.text = text; this.formatLevel = formatLevel; }
+    CompositeSyntax(String text, int formatLevel) {
+        this.text = text;
+        this.formatLevel = formatLevel;
+    }
 
-/** The least level of a stored definition that uses it. */
-public int formatLevel() { return formatLevel; }
+    /** The least level of a stored definition that uses it. */
+    public int formatLevel() {
+        return formatLevel;
+    }
 
     /** As a message names it. */
     public String text() {
@@ -59,10 +64,17 @@ public int formatLevel() { return formatLevel; }
             NESTED.note();
         } else if (TUPLE_OPERATIONS.contains(function)
                 && arguments.stream().anyMatch(a -> TypeTraits.plain(a.type()) instanceof TupleType)) {
-            TUPLE_OPERATION.note(); } else if (USED.isBound() && LongerForms.has(function, arguments.stream().map(Bound::type).toList())) { LONGER_FORM.note(); }
-else if (USED.isBound() && PATH_FUNCTIONS.contains(function) && arguments.size() == 2 && hasRanges(function, arguments.getLast())) { JSON_RANGE.note(); } }
+            TUPLE_OPERATION.note();
+        } else if (USED.isBound() && LongerForms.has(function, arguments.stream().map(Bound::type).toList())) {
+            LONGER_FORM.note();
+        } else if (USED.isBound() && PATH_FUNCTIONS.contains(function) && arguments.size() == 2
+                && hasRanges(function, arguments.getLast())) {
+            JSON_RANGE.note();
+        }
+    }
 
-private static boolean hasRanges(String function, Bound path) {
-return path instanceof Bound.Constant text && StringType.isStringLike(TypeTraits.plain(text.type())) && !new JsonPath(function, new Argument(text.type(), text.value()).string()).isPlain();
-}
+    private static boolean hasRanges(String function, Bound path) {
+        return path instanceof Bound.Constant text && StringType.isStringLike(TypeTraits.plain(text.type()))
+                && !new JsonPath(function, new Argument(text.type(), text.value()).string()).isPlain();
+    }
 }
