@@ -1,5 +1,6 @@
 package io.millrace.formats.input;
 
+import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
@@ -7,17 +8,21 @@ import io.millrace.values.registry.DataTypes;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ParseFailure;
+import io.millrace.values.type.CastContext;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.DynamicCasts;
 import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.state.StateType;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * Native as clients send it over HTTP: blocks without block info. Columns are matched by name; their types must be the table's,
- * apart from LowCardinality and time zones. One call of {@link #row} takes a whole block.
+ * apart from LowCardinality and time zones. Clients send strings for Dynamic and JSON, so those columns take what can be cast.
+ * One call of {@link #row} takes a whole block.
  */
 final class NativeReader extends RowReader {
     private static final Pattern ZONE = Pattern.compile("(?<=DateTime)\\('[^']*'\\)|(?<=DateTime64\\(\\d), '[^']*'");
@@ -90,19 +95,29 @@ final class NativeReader extends RowReader {
         }
         present[position] = true;
         DataType wanted = schema.field(position).type();
+        if (SchemalessType.isIn(wanted)) {
+            FormatSettings settings = fields.context.settings;
+            CastContext casts = Casts.context(settings.zone(), DynamicCasts.TEXT_SETTINGS.stream()
+                    .collect(Collectors.toMap(FormatSetting::settingName, settings::text)));
+            append(casts.between(type, wanted).apply(in.readColumn(type, rows)), position);
+            return;
+        }
         if (!withoutZones(type).equals(withoutZones(wanted))) {
             throw new ParseFailure(ErrorCode.TYPE_MISMATCH, "Column " + name + " has type " + wanted.text()
                     + " in the table, and " + type.text() + " in the Native data", in.position());
         }
-        if (type.innerTypes().isEmpty() && !(type instanceof StateType || type instanceof SchemalessType)) {
+        if (type.innerTypes().isEmpty() && !(type instanceof StateType)) {
             in.readLeaves(fields.get(position), rows);
             return;
         }
         Column read = in.readColumn(type, rows);
         // A dictionary's builder takes plain values, but not the other way round.
-        Column values = type.equals(wanted) ? read : ColumnShapes.withoutDictionary(read);
+        append(type.equals(wanted) ? read : ColumnShapes.withoutDictionary(read), position);
+    }
+
+    private void append(Column values, int position) {
         ColumnBuilder to = fields.target().column(position);
-        for (int row = 0; row < rows; row++) {
+        for (int row = 0; row < values.rowCount(); row++) {
             to.appendFrom(values, row);
         }
     }

@@ -3,17 +3,12 @@ package io.millrace.sql.function;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.type.CastContext;
+import io.millrace.values.type.dynamic.DynamicCasts;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** The settings of a query that change how a cast reads text. */
 public final class CastSettings {
-    private static final List<FormatSetting> OF_JSON = List.of(FormatSetting.CAST_STRING_TO_DYNAMIC_USE_INFERENCE,
-            FormatSetting.INPUT_FORMAT_TRY_INFER_DATES, FormatSetting.INPUT_FORMAT_TRY_INFER_DATETIMES,
-            FormatSetting.INPUT_FORMAT_TRY_INFER_DATETIMES_ONLY_DATETIME64,
-            FormatSetting.TYPE_JSON_SKIP_DUPLICATED_PATHS, FormatSetting.TYPE_JSON_SKIP_INVALID_TYPED_PATHS);
-
     private CastSettings() {}
 
     /** Whether a text that is not an IP address becomes the zero address. */
@@ -28,7 +23,7 @@ public final class CastSettings {
             changed.put(FormatSetting.INPUT_FORMAT_IPV4_DEFAULT_ON_CONVERSION_ERROR.settingName(), "1");
             changed.put(FormatSetting.INPUT_FORMAT_IPV6_DEFAULT_ON_CONVERSION_ERROR.settingName(), "1");
         }
-        for (FormatSetting setting : OF_JSON) {
+        for (FormatSetting setting : DynamicCasts.TEXT_SETTINGS) {
             context.setting(setting.settingName())
                     .filter(value -> !value.equals(setting.defaultText()))
                     .ifPresent(value -> changed.put(setting.settingName(), value));

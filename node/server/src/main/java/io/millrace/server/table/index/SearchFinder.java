@@ -10,6 +10,7 @@ import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.map.MapType;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,7 +120,7 @@ final class SearchFinder {
 
     /** A search for NULL is left out: has() finds it, but summaries do not list it. */
     private void add(int position, Match match, DataType type, Column values, boolean needsAll) {
-        if (position >= 0 && values.rowCount() <= MAX_VALUES
+        if (position >= 0 && !SchemalessType.isIn(type) && values.rowCount() <= MAX_VALUES
                 && IntStream.range(0, values.rowCount()).noneMatch(values::isNull)) {
             found.add(new ValueSearch(position, match, TypeTraits.plain(type),
                     ColumnShapes.withoutNulls(ColumnShapes.flat(Columns.full(values))), needsAll));

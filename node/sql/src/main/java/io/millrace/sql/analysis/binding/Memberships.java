@@ -65,7 +65,7 @@ final class Memberships {
         List<Bound> values = left instanceof Expression.TupleExpression t
                 ? binder.bindAll(binder.matchers().expand(t.elements()))
                 : members(binder.bind(call.arguments().get(0)));
-        values.forEach(value -> SchemalessType.refuseIn(value.type(), "IN", ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT));
+        values.forEach(value -> requireOneType(value.type()));
         Query query = subquery(right);
         if (query != null) {
             Bound indexed = right instanceof Expression.Identifier table
@@ -209,6 +209,7 @@ final class Memberships {
         List<DataType> types = new ArrayList<>();
         for (int i = 0; i < columns.length; i++) {
             DataType from = given.get(i);
+            requireOneType(from);
             DataType to = Supertype.of(TypeTraits.withoutLowCardinality(values.get(i).type()),
                     TypeTraits.withoutLowCardinality(
                             from));
@@ -266,6 +267,7 @@ final class Memberships {
 
     /** The member as a value of the type, or null when the type has no such value, so that nothing can equal it. */
     private @Nullable Column converted(Bound.Constant c, DataType type) {
+        requireOneType(c.type());
         if (c.value().isNull(0) || NothingType.isNothing(type)) {
             return null;
         }
@@ -308,7 +310,13 @@ final class Memberships {
         return new TupleColumn(elements, 1);
     }
 
+    /** In a set, a Dynamic 1 of one type would not find a 1 of another. */
+    private static void requireOneType(DataType type) {
+        SchemalessType.refuseIn(type, "IN", ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT);
+    }
+
     private Bound array(Bound value, Bound array, boolean negated) {
+        requireOneType(array.type());
         if (array instanceof Bound.Constant c) {
             ArrayColumn members = ColumnShapes.compact(c.value());
             DataType element = ((ArrayType) c.type()).element();

@@ -16,6 +16,7 @@ import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.time.TimeType;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -138,7 +139,8 @@ final class RangePredicate implements ScanPredicate {
     /** The one column under functions that never decrease, or null. */
     private static Bound.@Nullable Slot monotone(Bound value, Map<Integer, String> names) {
         if (value instanceof Bound.Slot s) {
-            return names.containsKey(s.id()) ? s : null;
+            // The least and greatest packed bytes say nothing about Dynamic and JSON values.
+            return names.containsKey(s.id()) && !SchemalessType.isIn(s.type()) ? s : null;
         }
         if (!(value instanceof Bound.Call call) || !NEVER_DECREASING.contains(call.function().name())) {
             return null;
@@ -178,7 +180,7 @@ final class RangePredicate implements ScanPredicate {
             Map<String, Column> out,
             ZoneId zone) {
         String name = names.get(slot.id());
-        if (name == null || ColumnShapes.nullMask(Columns.full(values)) != null) {
+        if (name == null || SchemalessType.isIn(slot.type()) || ColumnShapes.nullMask(Columns.full(values)) != null) {
             return;
         }
         try {

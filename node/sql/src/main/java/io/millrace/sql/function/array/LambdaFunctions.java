@@ -18,6 +18,7 @@ import io.millrace.values.type.RowComparator;
 import io.millrace.values.type.RowSort;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
@@ -198,6 +199,7 @@ public final class LambdaFunctions implements FunctionFamily {
                 throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
                         name + " cannot be performed on an array without a type of elements");
             }
+            SchemalessType.refuseIn(lambdaType, name, ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT);
             return lambdaType;
         }
 
@@ -236,6 +238,7 @@ public final class LambdaFunctions implements FunctionFamily {
 
         @Override
         public DataType resultType(String name, DataType lambdaType, DataType elementType) {
+            SchemalessType.refuseIn(lambdaType, name, ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT);
             return new ArrayType(elementType);
         }
 

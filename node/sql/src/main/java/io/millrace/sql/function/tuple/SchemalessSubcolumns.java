@@ -92,14 +92,15 @@ public final class SchemalessSubcolumns {
         if (end < 0) {
             return at(json, path);
         }
-        Subcolumn value = at(json, path.substring(0, mark));
-        Subcolumn hinted = hinted(json, value, path.substring(mark + TYPE_MARK.length(), end));
+        Subcolumn hinted = hinted(json, path.substring(0, mark), path.substring(mark + TYPE_MARK.length(), end));
         return hinted == null ? null : further(hinted, path.substring(end + 1));
     }
 
-    private static @Nullable Subcolumn hinted(JsonType json, Subcolumn value, String hint) {
+    private static @Nullable Subcolumn hinted(JsonType json, String path, String hint) {
+        Subcolumn value = at(json, path);
+        boolean isTyped = json.typedPaths().stream().anyMatch(typed -> typed.name().equals(path));
         boolean isObjects = ARRAYS_OF_OBJECTS.matcher(hint).matches();
-        DataType type = DataTypes.parse(isObjects ? hint.replace("JSON", json.inArrays().text()) : hint);
+        DataType type = DataTypes.parse(isObjects && !isTyped ? hint.replace("JSON", json.inArrays().text()) : hint);
         if (value.type() instanceof DynamicType) {
             return chain(value, ofType(type));
         }

@@ -4,6 +4,7 @@ import io.millrace.values.column.Append;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ValueWriter;
 import io.millrace.values.type.CastContext;
@@ -12,10 +13,17 @@ import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.nothing.NothingType;
+import java.util.List;
 import java.util.function.Predicate;
 
 /** To Dynamic and from it. Unlike the rules of other types, these see Nullable and LowCardinality. */
 public final class DynamicCasts {
+    /** The settings that change a cast from a string to Dynamic or JSON. */
+    public static final List<FormatSetting> TEXT_SETTINGS = List.of(FormatSetting.CAST_STRING_TO_DYNAMIC_USE_INFERENCE,
+            FormatSetting.INPUT_FORMAT_TRY_INFER_DATES, FormatSetting.INPUT_FORMAT_TRY_INFER_DATETIMES,
+            FormatSetting.INPUT_FORMAT_TRY_INFER_DATETIMES_ONLY_DATETIME64,
+            FormatSetting.TYPE_JSON_SKIP_DUPLICATED_PATHS, FormatSetting.TYPE_JSON_SKIP_INVALID_TYPED_PATHS);
+
     private DynamicCasts() {}
 
     /** Each value keeps its type. The column is no constant. */

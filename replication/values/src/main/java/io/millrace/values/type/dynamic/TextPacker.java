@@ -83,7 +83,7 @@ final class TextPacker {
     private void schemaless(SchemalessType type, int node) {
         switch (type) {
             case JsonType json -> object(json, node);
-            case DynamicType _ -> dynamic(node, JsonType.JSON.inArrays(), TypeGuess.NULL);
+            case DynamicType _ -> dynamic(node, JsonType.JSON, TypeGuess.NULL);
         }
     }
 
