@@ -139,6 +139,22 @@ final class KafkaPipelinesIT {
     }
 
     @Test
+    void payloadsWithoutASchemaBecomeJsonColumns() throws Exception {
+        broker.createTopic("payloads", 1);
+        send("payloads", "\t{\"id\":1,\"body\":{\"a\":[{\"b\":2}]}}", "\t{\"id\":2,\"body\":{\"a\":",
+                "\t{\"id\":3,\"body\":{\"a\":\"x\",\"a\":1}}");
+        String engine = " ENGINE = Kafka('" + broker.bootstrap() + "', 'payloads', '%1$s', '%1$s') SETTINGS ";
+        run("CREATE TABLE whole (j JSON(id UInt8))" + engine.formatted("JSONAsObject")
+                + "kafka_skip_broken_messages = 1, type_json_skip_duplicated_paths = 1",
+                "CREATE TABLE field (body JSON)" + engine.formatted("JSONEachRow")
+                        + "kafka_handle_error_mode = 'stream'",
+                "CREATE MATERIALIZED VIEW w ENGINE = ReplicatedMergeTree ORDER BY j.id AS SELECT j FROM whole",
+                "CREATE MATERIALIZED VIEW f ENGINE = MergeTree ORDER BY o AS SELECT _offset AS o, body, _error != '' AS bad FROM field");
+        await("SELECT j.id, j.body.a[].b, j.body.a.:String FROM w ORDER BY j.id", "1\t[2]\t\\N\n3\t[]\tx");
+        await("SELECT body, bad FROM f ORDER BY o", "{\"a\":[{\"b\":2}]}\t0\n{}\t1\n{}\t1");
+    }
+
+    @Test
     void aMissingProtoFileDelaysMessagesAndBreaksNone() throws Exception {
         broker.createTopic("proto", 1);
         // In this mode, a message that was taken for broken would become a row.

@@ -12,16 +12,21 @@ import io.millrace.storage.part.PartSpec;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.rocks.StoreOptions;
+import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.ColumnFixtures;
 import io.millrace.values.column.ColumnFixtures.Draw;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.ValueText;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -58,6 +63,29 @@ class StoreFormatIT {
         Schema schema = new Schema(List.of(new Field("n", NumberType.UINT64), new Field("s", StringType.STRING)));
         Block block = new Block(schema, List.of(ColumnFixtures.column(NumberType.UINT64, 500, Draw.GROWING, random),
                 ColumnFixtures.column(StringType.STRING, 500, Draw.FEW, random)), 500);
+        checkGoldenPart("part-1", block);
+    }
+
+    @Test
+    void aPartWithJsonAndDynamicStaysReadable() throws Exception {
+        Schema schema = new Schema(List.of(new Field("n", NumberType.UINT64),
+                new Field("v", DataTypes.parse("Tuple(JSON(t.u UInt8, l LowCardinality(String), SKIP x), Dynamic)"))));
+        List<String> rows = List.of("('{}', NULL)", "('{\"t\":{\"u\":7,\"v\":-1.5},\"l\":\"a\",\"x\":1}', [1, NULL])",
+                "('{\"r\":[{\"b\":[true,{}]}],\"d\":\"2020-01-02\",\"l\":\"\",\"s\":\"" + "s".repeat(200)
+                        + "\"}', '2020-01-02 03:04:05.6')");
+        ValueText text = new ValueText(schema.field(1).type(), FormatSettings.defaults(ZoneOffset.UTC));
+        ColumnBuilder values = text.type().newBuilder(500);
+        for (int row = 0; row < 500; row++) {
+            byte[] bytes = rows.get(row % rows.size()).getBytes(StandardCharsets.UTF_8);
+            text.parse(bytes, 0, bytes.length, values);
+        }
+        checkGoldenPart("json-part-1", new Block(schema,
+                List.of(ColumnFixtures.column(NumberType.UINT64, 500, Draw.GROWING, new Random(1)), values.build()),
+                500));
+    }
+
+    private void checkGoldenPart(String name, Block block) throws Exception {
+        Schema schema = block.schema();
         PartId id = new PartId(31, 32);
         try (PartStore store = PartStore.open(directory, StoreOptions.DEFAULT)) {
             if (Boolean.getBoolean("golden.write")) {
@@ -67,8 +95,8 @@ class StoreFormatIT {
                             SortKey.of(block, List.of("n")), null, 500);
                     Files.createDirectories(Path.of("src/test/resources/golden"));
                     byte[] file = Files.readAllBytes(receivePath(directory, id));
-                    Files.write(Path.of("src/test/resources/golden/part-1.sst"), file);
-                    Files.writeString(Path.of("src/test/resources/golden/part-1.content"),
+                    Files.write(Path.of("src/test/resources/golden", name + ".sst"), file);
+                    Files.writeString(Path.of("src/test/resources/golden", name + ".content"),
                             preparation.ingest()
                                     .getFirst()
                                     .fact()
@@ -77,10 +105,10 @@ class StoreFormatIT {
                     return;
                 }
             }
-            byte[] golden = GoldenFile.read("part-1.sst");
+            byte[] golden = GoldenFile.read(name + ".sst");
             Path received = receivePath(directory, id);
             Files.write(received, golden);
-            ContentChecksum content = ContentChecksum.parse(new String(GoldenFile.read("part-1.content"),
+            ContentChecksum content = ContentChecksum.parse(new String(GoldenFile.read(name + ".content"),
                     StandardCharsets.US_ASCII));
             PartFact fact = PartFact.inserted(id, "all", 500, golden.length, content, FileHash.of(received), 0,
                     List.of());
