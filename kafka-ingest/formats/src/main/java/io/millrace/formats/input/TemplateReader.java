@@ -30,7 +30,10 @@ final class TemplateReader extends RowReader {
         if (slots.getLast().after().isEmpty()) {
             stops[stops.length - 1] = new RuleScanner.Stop(layout.betweenRows(), afterData);
         }
-        if (layout.slots().anyMatch(slot -> slot.rule() == EscapingRule.XML)) {
+        if (layout.hasExtraRows()) {
+throw TextTemplate.invalid("${totals}, ${min} and ${max} cannot be read");
+}
+if (layout.slots().anyMatch(slot -> slot.rule() == EscapingRule.XML)) {
             throw TextTemplate.invalid("the escaping rule XML cannot be read");
         }
         for (TextTemplate.Slot slot : slots) {

@@ -16,7 +16,12 @@ import java.util.stream.Stream;
 public record TemplateLayout(TextTemplate result, int dataSlot, TextTemplate row, Delimiter betweenRows) {
     /** What the result's template can name. */
     public enum ResultPart {
-        DATA, ROWS, ROWS_BEFORE_LIMIT, TIME, ROWS_READ, BYTES_READ
+        DATA, TOTALS, MIN, MAX, ROWS, ROWS_BEFORE_LIMIT, TIME, ROWS_READ, BYTES_READ;
+
+        /** Whether the row's template writes it. */
+        boolean isRows() {
+            return this == DATA || this == TOTALS || this == MIN || this == MAX;
+        }
     }
 
     public static final List<ResultPart> PARTS = List.of(ResultPart.values());
@@ -42,8 +47,8 @@ public record TemplateLayout(TextTemplate result, int dataSlot, TextTemplate row
         if (named.isEmpty() || !isData(named.getFirst()) || named.stream().filter(TemplateLayout::isData).count() > 1) {
             throw TextTemplate.invalid("the result needs ${data} once, before its other names");
         }
-        if (named.stream().anyMatch(slot -> isData(slot) != (slot.rule() == EscapingRule.NONE))) {
-            throw TextTemplate.invalid("${data} takes no escaping rule, and the other names of the result need one");
+        if (named.stream().anyMatch(slot -> PARTS.get(slot.index()).isRows() != (slot.rule() == EscapingRule.NONE))) {
+            throw TextTemplate.invalid("${data}, ${totals}, ${min} and ${max} take no escaping rule, and the other names of the result need one");
         }
         return new TemplateLayout(result, result.slots().indexOf(named.getFirst()), row,
                 new Delimiter(settings.text(FormatSetting.FORMAT_TEMPLATE_ROWS_BETWEEN_DELIMITER), ignoresSpaces));
@@ -62,6 +67,11 @@ public record TemplateLayout(TextTemplate result, int dataSlot, TextTemplate row
                     .invalid("set either " + file.settingName() + " or " + inline.settingName() + ", not both");
         }
         return settings.schemas().readFile(settings.text(file));
+    }
+
+    /** Whether the result names totals or extremes, which only the answer to a query has. */
+    public boolean hasExtraRows() {
+        return result.slots().stream().anyMatch(slot -> slot.index() >= 0 && !isData(slot) && PARTS.get(slot.index()).isRows());
     }
 
     /** The slots of both templates. */

@@ -108,7 +108,15 @@ final class DelimitedEncoder implements BlockEncoder {
 
     @Override
     public void end(OutputStatistics statistics, ByteSink out) {
-        // Lines need no footer.
+        if (notation != Notation.TSKV && notation != Notation.RAW_BYTES) {
+            statistics.totals().ifPresent(block -> section(block, out));
+            statistics.extremes().ifPresent(block -> section(block, out));
+        }
+    }
+
+    private void section(Block block, ByteSink out) {
+        out.put('\n');
+        write(block, out);
     }
 
     @Override

@@ -52,28 +52,37 @@ final class JsonEncoder implements BlockEncoder {
             if (rows++ > 0) {
                 out.put(",\n");
             }
-            if (compact) {
-                compactRow(r, out);
-            } else {
-                row(r, out);
-            }
+            out.put("\t\t");
+            row(r, "\t\t", out);
         }
     }
 
-    private void row(int r, ByteSink out) {
-        out.put("\t\t{\n");
+    private void row(int r, String indent, ByteSink out) {
+        if (compact) {
+            compactRow(r, out);
+            return;
+        }
+        out.put("{\n");
         for (int i = 0; i < schema.size(); i++) {
-            out.put("\t\t\t");
+            out.put(indent);
+            out.put('\t');
             cells.string(schema.field(i).name(), out);
             out.put(": ");
-            cells.pretty(writers, i, r, 3, out);
+            cells.pretty(writers, i, r, indent.length() + 1, out);
             out.put(i + 1 < schema.size() ? ",\n" : "\n");
         }
-        out.put("\t\t}");
+        out.put(indent);
+        out.put('}');
+    }
+
+    private void namedRow(String name, Block block, int r, String indent, ByteSink out) {
+        out.put(indent + '"' + name + "\":" + (compact ? " " : "\n" + indent));
+        writers.start(block);
+        row(r, indent, out);
     }
 
     private void compactRow(int r, ByteSink out) {
-        out.put("\t\t[");
+        out.put('[');
         for (int i = 0; i < schema.size(); i++) {
             if (i > 0) {
                 out.put(", ");
@@ -91,6 +100,17 @@ final class JsonEncoder implements BlockEncoder {
 
     /** What stands behind the data. */
     void tail(long rowCount, OutputStatistics statistics, ByteSink out) {
+        statistics.totals().ifPresent(block -> {
+            out.put(",\n\n");
+            namedRow("totals", block, 0, "\t", out);
+        });
+        statistics.extremes().ifPresent(block -> {
+            out.put(",\n\n\t\"extremes\":\n\t{\n");
+            namedRow("min", block, 0, "\t\t", out);
+            out.put(",\n");
+            namedRow("max", block, 1, "\t\t", out);
+            out.put("\n\t}");
+        });
         out.put(",\n\n\t\"rows\": ");
         out.putLong(rowCount);
         if (statistics.rowsBeforeLimit() >= 0) {

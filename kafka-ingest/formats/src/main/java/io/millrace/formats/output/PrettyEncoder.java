@@ -99,6 +99,19 @@ final class PrettyEncoder implements BlockEncoder {
 
     @Override
     public void end(OutputStatistics statistics, ByteSink out) {
+        draw(out);
+        statistics.totals().ifPresent(block -> section("\nTotals:\n", block, out));
+        statistics.extremes().ifPresent(block -> section("\nExtremes:\n", block, out));
+    }
+
+    private void section(String heading, Block block, ByteSink out) {
+        out.put(heading);
+        begin(out);
+        write(block, out);
+        draw(out);
+    }
+
+    private void draw(ByteSink out) {
         if (rows == 0) {
             return;
         }

@@ -7,6 +7,7 @@ import io.millrace.values.text.FloatText;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
+import java.util.Optional;
 
 /** Template. */
 final class TemplateEncoder implements BlockEncoder {
@@ -36,13 +37,22 @@ final class TemplateEncoder implements BlockEncoder {
             if (rows++ > 0) {
                 layout.betweenRows().write(out);
             }
-            layout.row().start().write(out);
+            row(r, out);
+}
+}
+
+private void row(int r, ByteSink out) {
+layout.row().start().write(out);
             for (TextTemplate.Slot slot : layout.row().slots()) {
                 int i = slot.index();
                 slot.rule().write(writers.field(i), writers.column(i), writers.row(i, r), out);
                 slot.after().write(out);
-            }
         }
+    }
+
+    private void extraRow(Optional<Block> block, int r, String problem, ByteSink out) {
+        writers.start(block.orElseThrow(() -> TextTemplate.invalid(problem)));
+        row(r, out);
     }
 
     @Override
@@ -52,7 +62,10 @@ final class TemplateEncoder implements BlockEncoder {
                 case DATA -> {
                     // written already
                 }
-                case ROWS -> out.putLong(rows);
+                case TOTALS -> extraRow(statistics.totals(), 0, "${totals} needs WITH TOTALS", out);
+case MIN -> extraRow(statistics.extremes(), 0, "${min} needs extremes = 1 and at least one row", out);
+case MAX -> extraRow(statistics.extremes(), 1, "${max} needs extremes = 1 and at least one row", out);
+case ROWS -> out.putLong(rows);
                 case ROWS_BEFORE_LIMIT -> out.putLong(Math.max(rows, statistics.rowsBeforeLimit()));
                 case TIME -> FloatText.write(statistics.elapsedNs() / 1e9, out);
                 case ROWS_READ -> out.putLong(statistics.rowsRead());

@@ -12,10 +12,12 @@ final class VerticalEncoder implements BlockEncoder {
     private final Writers writers;
     private final PrettyCells cells;
     private final long maxRows;
-    private long rows;
+    private final int widest;
+private long rows;
 
     VerticalEncoder(Schema schema, FormatSettings settings) {
         this.schema = schema;
+this.widest = schema.fields().stream().mapToInt(field -> PrettyCells.width(field.name())).max().orElse(0);
         this.writers = new Writers(schema, settings, false);
         this.cells = new PrettyCells(schema, settings);
         this.maxRows = (long) settings.number(FormatSetting.OUTPUT_FORMAT_PRETTY_MAX_ROWS);
@@ -29,10 +31,6 @@ final class VerticalEncoder implements BlockEncoder {
     @Override
     public void write(Block block, ByteSink out) {
         writers.start(block);
-        int widest = 0;
-        for (int i = 0; i < schema.size(); i++) {
-            widest = Math.max(widest, PrettyCells.width(schema.field(i).name()));
-        }
         for (int r = 0; r < block.rowCount(); r++) {
             if (rows >= maxRows) {
                 rows++;
@@ -41,7 +39,11 @@ final class VerticalEncoder implements BlockEncoder {
             if (rows++ > 0) {
                 out.put('\n');
             }
-            String heading = "Row " + rows + ":";
+            row("Row " + rows + ":", r, out);
+}
+}
+
+private void row(String heading, int r, ByteSink out) {
             out.put(heading);
             out.put('\n');
             out.repeat("─", heading.length());
@@ -54,15 +56,28 @@ final class VerticalEncoder implements BlockEncoder {
                 writers.field(i).text(writers.column(i), writers.row(i, r), out);
                 cells.tip(i, writers.column(i), writers.row(i, r), out);
                 out.put('\n');
-            }
-        }
-    }
+}
+}
 
     @Override
     public void end(OutputStatistics statistics, ByteSink out) {
         if (rows > maxRows) {
             out.put("\nShowed first " + maxRows + ".\n");
         }
+        if (statistics.totals().isPresent() || statistics.extremes().isPresent()) {
+            out.put('\n');
+        }
+        statistics.totals().ifPresent(block -> namedRow("Totals:", block, 0, out));
+        statistics.extremes().ifPresent(block -> {
+            namedRow("Min:", block, 0, out);
+            namedRow("Max:", block, 1, out);
+        });
+    }
+
+    private void namedRow(String heading, Block block, int r, ByteSink out) {
+        out.put('\n');
+        writers.start(block);
+        row(heading, r, out);
     }
 
     @Override

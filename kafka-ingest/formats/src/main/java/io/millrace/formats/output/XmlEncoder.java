@@ -63,23 +63,42 @@ final class XmlEncoder implements BlockEncoder {
         writers.start(block);
         for (int r = 0; r < block.rowCount(); r++) {
             out.put("\t\t<row>\n");
-            for (int i = 0; i < tags.length; i++) {
-                out.put("\t\t\t<");
-                out.put(tags[i]);
-                out.put('>');
-                writers.field(i).xml(writers.column(i), writers.row(i, r), out);
-                out.put("</");
-                out.put(tags[i]);
-                out.put(">\n");
-            }
+            fields(r, "\t\t\t<", out);
             out.put("\t\t</row>\n");
             rows++;
         }
     }
 
+    private void fields(int r, String opening, ByteSink out) {
+        for (int i = 0; i < tags.length; i++) {
+            out.put(opening);
+            out.put(tags[i]);
+            out.put('>');
+            writers.field(i).xml(writers.column(i), writers.row(i, r), out);
+            out.put("</");
+            out.put(tags[i]);
+            out.put(">\n");
+        }
+    }
+
+    private void namedRow(String tag, Block block, int r, String indent, ByteSink out) {
+        writers.start(block);
+        out.put(indent + "<" + tag + ">\n");
+        fields(r, indent + "\t<", out);
+        out.put(indent + "</" + tag + ">\n");
+    }
+
     @Override
     public void end(OutputStatistics statistics, ByteSink out) {
-        out.put("\t</data>\n\t<rows>");
+        out.put("\t</data>\n");
+        statistics.totals().ifPresent(block -> namedRow("totals", block, 0, "\t", out));
+        statistics.extremes().ifPresent(block -> {
+            out.put("\t<extremes>\n");
+            namedRow("min", block, 0, "\t\t", out);
+            namedRow("max", block, 1, "\t\t", out);
+            out.put("\t</extremes>\n");
+        });
+        out.put("\t<rows>");
         out.putLong(rows);
         out.put("</rows>\n");
         if (statistics.rowsBeforeLimit() >= 0) {
