@@ -31,9 +31,9 @@ final class TemplateReader extends RowReader {
             stops[stops.length - 1] = new RuleScanner.Stop(layout.betweenRows(), afterData);
         }
         if (layout.hasExtraRows()) {
-throw TextTemplate.invalid("${totals}, ${min} and ${max} cannot be read");
-}
-if (layout.slots().anyMatch(slot -> slot.rule() == EscapingRule.XML)) {
+            throw TextTemplate.invalid("${totals}, ${min} and ${max} cannot be read");
+        }
+        if (layout.slots().anyMatch(slot -> slot.rule() == EscapingRule.XML)) {
             throw TextTemplate.invalid("the escaping rule XML cannot be read");
         }
         for (TextTemplate.Slot slot : slots) {

@@ -48,7 +48,8 @@ public record TemplateLayout(TextTemplate result, int dataSlot, TextTemplate row
             throw TextTemplate.invalid("the result needs ${data} once, before its other names");
         }
         if (named.stream().anyMatch(slot -> PARTS.get(slot.index()).isRows() != (slot.rule() == EscapingRule.NONE))) {
-            throw TextTemplate.invalid("${data}, ${totals}, ${min} and ${max} take no escaping rule, and the other names of the result need one");
+            throw TextTemplate.invalid(
+                    "${data}, ${totals}, ${min} and ${max} take no escaping rule, and the other names of the result need one");
         }
         return new TemplateLayout(result, result.slots().indexOf(named.getFirst()), row,
                 new Delimiter(settings.text(FormatSetting.FORMAT_TEMPLATE_ROWS_BETWEEN_DELIMITER), ignoresSpaces));
@@ -71,7 +72,9 @@ public record TemplateLayout(TextTemplate result, int dataSlot, TextTemplate row
 
     /** Whether the result names totals or extremes, which only the answer to a query has. */
     public boolean hasExtraRows() {
-        return result.slots().stream().anyMatch(slot -> slot.index() >= 0 && !isData(slot) && PARTS.get(slot.index()).isRows());
+        return result.slots()
+                .stream()
+                .anyMatch(slot -> slot.index() >= 0 && !isData(slot) && PARTS.get(slot.index()).isRows());
     }
 
     /** The slots of both templates. */

@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param totals           the row of WITH TOTALS
  * @param extremes         two rows: the minima and the maxima
  */
-public record OutputStatistics(long elapsedNs, long rowsRead, long bytesRead, long rowsBeforeLimit, Optional<Block> totals, Optional<Block> extremes) {
+public record OutputStatistics(long elapsedNs, long rowsRead, long bytesRead, long rowsBeforeLimit,
+        Optional<Block> totals, Optional<Block> extremes) {
     /** For formats and places where nobody asks. */
     public static final OutputStatistics NONE = new OutputStatistics(0, 0, 0, -1);
 

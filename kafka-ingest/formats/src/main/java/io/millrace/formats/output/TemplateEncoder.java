@@ -38,15 +38,15 @@ final class TemplateEncoder implements BlockEncoder {
                 layout.betweenRows().write(out);
             }
             row(r, out);
-}
-}
+        }
+    }
 
-private void row(int r, ByteSink out) {
-layout.row().start().write(out);
-            for (TextTemplate.Slot slot : layout.row().slots()) {
-                int i = slot.index();
-                slot.rule().write(writers.field(i), writers.column(i), writers.row(i, r), out);
-                slot.after().write(out);
+    private void row(int r, ByteSink out) {
+        layout.row().start().write(out);
+        for (TextTemplate.Slot slot : layout.row().slots()) {
+            int i = slot.index();
+            slot.rule().write(writers.field(i), writers.column(i), writers.row(i, r), out);
+            slot.after().write(out);
         }
     }
 
@@ -63,9 +63,9 @@ layout.row().start().write(out);
                     // written already
                 }
                 case TOTALS -> extraRow(statistics.totals(), 0, "${totals} needs WITH TOTALS", out);
-case MIN -> extraRow(statistics.extremes(), 0, "${min} needs extremes = 1 and at least one row", out);
-case MAX -> extraRow(statistics.extremes(), 1, "${max} needs extremes = 1 and at least one row", out);
-case ROWS -> out.putLong(rows);
+                case MIN -> extraRow(statistics.extremes(), 0, "${min} needs extremes = 1 and at least one row", out);
+                case MAX -> extraRow(statistics.extremes(), 1, "${max} needs extremes = 1 and at least one row", out);
+                case ROWS -> out.putLong(rows);
                 case ROWS_BEFORE_LIMIT -> out.putLong(Math.max(rows, statistics.rowsBeforeLimit()));
                 case TIME -> FloatText.write(statistics.elapsedNs() / 1e9, out);
                 case ROWS_READ -> out.putLong(statistics.rowsRead());

@@ -13,11 +13,11 @@ final class VerticalEncoder implements BlockEncoder {
     private final PrettyCells cells;
     private final long maxRows;
     private final int widest;
-private long rows;
+    private long rows;
 
     VerticalEncoder(Schema schema, FormatSettings settings) {
         this.schema = schema;
-this.widest = schema.fields().stream().mapToInt(field -> PrettyCells.width(field.name())).max().orElse(0);
+        this.widest = schema.fields().stream().mapToInt(field -> PrettyCells.width(field.name())).max().orElse(0);
         this.writers = new Writers(schema, settings, false);
         this.cells = new PrettyCells(schema, settings);
         this.maxRows = (long) settings.number(FormatSetting.OUTPUT_FORMAT_PRETTY_MAX_ROWS);
@@ -40,24 +40,24 @@ this.widest = schema.fields().stream().mapToInt(field -> PrettyCells.width(field
                 out.put('\n');
             }
             row("Row " + rows + ":", r, out);
-}
-}
+        }
+    }
 
-private void row(String heading, int r, ByteSink out) {
-            out.put(heading);
+    private void row(String heading, int r, ByteSink out) {
+        out.put(heading);
+        out.put('\n');
+        out.repeat("─", heading.length());
+        out.put('\n');
+        for (int i = 0; i < schema.size(); i++) {
+            String name = schema.field(i).name();
+            out.put(name);
+            out.put(": ");
+            out.repeat(" ", widest - PrettyCells.width(name));
+            writers.field(i).text(writers.column(i), writers.row(i, r), out);
+            cells.tip(i, writers.column(i), writers.row(i, r), out);
             out.put('\n');
-            out.repeat("─", heading.length());
-            out.put('\n');
-            for (int i = 0; i < schema.size(); i++) {
-                String name = schema.field(i).name();
-                out.put(name);
-                out.put(": ");
-                out.repeat(" ", widest - PrettyCells.width(name));
-                writers.field(i).text(writers.column(i), writers.row(i, r), out);
-                cells.tip(i, writers.column(i), writers.row(i, r), out);
-                out.put('\n');
-}
-}
+        }
+    }
 
     @Override
     public void end(OutputStatistics statistics, ByteSink out) {

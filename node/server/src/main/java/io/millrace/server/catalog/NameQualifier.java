@@ -3,6 +3,7 @@ package io.millrace.server.catalog;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.Window;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -70,9 +71,19 @@ public final class NameQualifier {
                 inner.maybe(s.where()), inner.groupBy(s.groupBy()), inner.maybe(s.having()),
                 s.orderBy()
                         .stream()
-                        .map(o -> new Query.OrderBy(inner.expression(o.expression()), o.descending(), o.nullsFirst()))
+                        .map(o -> o.map(inner::expression))
                         .toList(),
-                s.limitBy(), s.limit(), s.offset(), s.settings());
+                s.limitBy(), s.limit(), s.offset(), s.settings(),
+                s.windows()
+                        .stream()
+                        .map(w -> new Window.Definition(w.name(), w.window().map(inner::expression)))
+                        .toList(),
+                inner.maybe(s.qualify()), inner.interpolate(s.interpolate()), s.withTies());
+    }
+
+    private @Nullable List<Query.Interpolation> interpolate(@Nullable List<Query.Interpolation> columns) {
+        return columns == null ? null
+                : columns.stream().map(c -> new Query.Interpolation(c.column(), expression(c.value()))).toList();
     }
 
     private Query.@Nullable GroupBy groupBy(Query.@Nullable GroupBy g) {
@@ -117,6 +128,7 @@ public final class NameQualifier {
             case Expression.Aliased a -> aliased(a);
             case Expression.FunctionCall f -> call(TableArguments.qualify(f, database, otherNames));
             case Expression.Lambda l -> new Expression.Lambda(l.parameters(), expression(l.body()));
+            case Expression.WindowCall w -> w.map(this::expression);
             case Expression.Cast c -> new Expression.Cast(expression(c.value()), c.type());
             case Expression.ArrayExpression a -> new Expression.ArrayExpression(all(a.elements()));
             case Expression.TupleExpression t -> new Expression.TupleExpression(all(t.elements()));

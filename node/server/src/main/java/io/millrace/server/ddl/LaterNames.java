@@ -8,7 +8,6 @@ import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
 import io.millrace.sql.syntax.Expression;
-import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.TypeName;
@@ -59,7 +58,7 @@ final class LaterNames {
         }
         return nodes.stream()
                 .flatMap(node -> node instanceof Expression.FunctionCall call ? call(call, aliases)
-                        : node instanceof FromItem.Table table ? LaterSystemTables.of(table.name()) : type(node));
+                        : Stream.concat(type(node), LaterClauses.of(node)));
     }
 
     static Stream<LaterFeature> in(TypeName type) {

@@ -4,7 +4,6 @@ import io.millrace.formats.output.BlockEncoder;
 import io.millrace.formats.output.OutputFormats;
 import io.millrace.formats.output.OutputStatistics;
 import io.millrace.server.query.EffectiveSettings;
-import io.millrace.server.query.QueryProgress;
 import io.millrace.server.schema.ReadOnlySchemas;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.ExternalSchemas;
@@ -14,7 +13,6 @@ import io.millrace.values.type.Schema;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.ZoneId;
-import java.util.Optional;
 
 /** ClickHouse's output formats. Immutable. */
 public final class FormatEncodings implements OutputEncodings {
@@ -70,9 +68,8 @@ public final class FormatEncodings implements OutputEncodings {
         }
 
         @Override
-        public void end(QueryProgress progress, Optional<Long> rowsBeforeLimit, OutputStream out) throws IOException {
-            encoder.end(new OutputStatistics(progress.elapsedNs(), progress.readRows(), progress.readBytes(),
-                    rowsBeforeLimit.orElse(-1L)), sink);
+        public void end(OutputStatistics statistics, OutputStream out) throws IOException {
+            encoder.end(statistics, sink);
             pass(out);
         }
 

@@ -1,10 +1,9 @@
 package io.millrace.server.http;
 
-import io.millrace.server.query.QueryProgress;
+import io.millrace.formats.output.OutputStatistics;
 import io.millrace.values.type.Block;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.Optional;
 
 /** Writes one result in one format. Owned by one thread. Calls come in the order begin, block any number of times, end. */
 public interface OutputEncoding {
@@ -19,5 +18,5 @@ public interface OutputEncoding {
 
     void block(Block block, OutputStream out) throws IOException;
 
-    void end(QueryProgress progress, Optional<Long> rowsBeforeLimit, OutputStream out) throws IOException;
+    void end(OutputStatistics statistics, OutputStream out) throws IOException;
 }

@@ -1,5 +1,6 @@
 package io.millrace.server.http;
 
+import io.millrace.formats.output.OutputStatistics;
 import io.millrace.server.access.Authentication;
 import io.millrace.server.access.Verdict;
 import io.millrace.server.query.ClientFacts;
@@ -246,7 +247,8 @@ final class StatementExchange {
             progress = rows.progress();
         }
         progress = rows.progress();
-        opened.end(progress, rows.rowsBeforeLimit(), stream);
+        opened.end(new OutputStatistics(progress.elapsedNs(), progress.readRows(), progress.readBytes(),
+                rows.rowsBeforeLimit().orElse(-1L), rows.totals(), rows.extremes()), stream);
         stream.close();
     }
 

@@ -43,5 +43,15 @@ public sealed interface QueryResult extends AutoCloseable {
 
         /** Rows there would have been without LIMIT; empty when there was none. Valid after the end. */
         Optional<Long> rowsBeforeLimit();
+
+        /** The row of WITH TOTALS. Valid after the end. */
+        default Optional<Block> totals() {
+            return Optional.empty();
+        }
+
+        /** With the setting {@code extremes}, two rows: the minima and the maxima. Valid after the end. */
+        default Optional<Block> extremes() {
+            return Optional.empty();
+        }
     }
 }

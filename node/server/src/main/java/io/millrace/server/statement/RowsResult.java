@@ -118,6 +118,16 @@ final class RowsResult implements QueryResult.Rows {
     }
 
     @Override
+    public Optional<Block> totals() {
+        return stream instanceof SelectResult select ? select.totals() : Optional.empty();
+    }
+
+    @Override
+    public Optional<Block> extremes() {
+        return stream instanceof SelectResult select ? select.extremes() : Optional.empty();
+    }
+
+    @Override
     public QueryProgress progress() {
         return new QueryProgress(context.readRows(), context.readBytes(), 0, 0, rows, bytes, context.elapsedNs());
     }

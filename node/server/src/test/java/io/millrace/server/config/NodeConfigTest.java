@@ -514,7 +514,8 @@ final class NodeConfigTest {
     void checksProfileSettingsAsStatementsDo() {
         refused("<profiles><default><max_blok_size>1</max_blok_size></default></profiles>",
                 "profiles.default.max_blok_size: Unknown setting 'max_blok_size': Maybe you meant");
-        refused("<profiles><default><extremes>1</extremes></default></profiles>", "profiles.default.extremes: Setting",
+        refused("<profiles><default><data_type_default_nullable>1</data_type_default_nullable></default></profiles>",
+                "profiles.default.data_type_default_nullable: Setting",
                 "is not supported");
         refused("<profiles><default><max_block_size>many</max_block_size></default></profiles>",
                 "profiles.default.max_block_size: ");

@@ -3,8 +3,8 @@ package io.millrace.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.formats.output.OutputStatistics;
 import io.millrace.server.query.EffectiveSettings;
-import io.millrace.server.query.QueryProgress;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ExternalSchemas;
@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class FormatEncodingsTest {
@@ -25,7 +24,7 @@ final class FormatEncodingsTest {
         encoding.begin(out);
         encoding.block(FakeQueryService.block("a", "b,\"c"), out);
         encoding.block(FakeQueryService.block("d"), out);
-        encoding.end(new QueryProgress(3, 30, 0, 0, 3, 30, 1_500_000_000), Optional.of(9L), out);
+        encoding.end(new OutputStatistics(1_500_000_000, 3, 30, 9), out);
         return out.toString(StandardCharsets.UTF_8);
     }
 

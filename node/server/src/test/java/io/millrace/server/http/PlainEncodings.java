@@ -1,7 +1,7 @@
 package io.millrace.server.http;
 
+import io.millrace.formats.output.OutputStatistics;
 import io.millrace.server.query.EffectiveSettings;
-import io.millrace.server.query.QueryProgress;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -10,7 +10,6 @@ import io.millrace.values.type.Schema;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 
 /** Lines of text under the names TabSeparated and CSV, enough to see which was chosen. */
 final class PlainEncodings implements OutputEncodings {
@@ -40,7 +39,7 @@ final class PlainEncodings implements OutputEncodings {
         }
 
         @Override
-        public void end(QueryProgress progress, Optional<Long> rowsBeforeLimit, OutputStream out) {
+        public void end(OutputStatistics statistics, OutputStream out) {
             // no footer
         }
     }

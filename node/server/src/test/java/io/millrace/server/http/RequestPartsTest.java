@@ -60,7 +60,8 @@ final class RequestPartsTest {
         fails(ErrorCode.CANNOT_PARSE_NUMBER, () -> StatementParameters.of(UrlEncoding.parse("buffer_size=-1"))
                 .number("buffer_size"));
         fails(ErrorCode.UNKNOWN_SETTING, () -> StatementParameters.of(UrlEncoding.parse("nope=1")));
-        fails(ErrorCode.NOT_IMPLEMENTED, () -> StatementParameters.of(UrlEncoding.parse("extremes=1")));
+        fails(ErrorCode.NOT_IMPLEMENTED,
+                () -> StatementParameters.of(UrlEncoding.parse("data_type_default_nullable=1")));
     }
 
     private static Credentials offered(HttpHeaders headers, Map<String, String> reserved) {

@@ -273,7 +273,8 @@ selectMember: select | LPAREN selectUnion RPAREN;
 select
     : withClause? SELECT (DISTINCT | ALL)? selectList (FROM tables)? (PREWHERE prewhere=aliasedExpression)?
         (WHERE where=aliasedExpression)? groupBy? (HAVING having=aliasedExpression)?
-        (ORDER BY orderElement (COMMA orderElement)*)? limitClause* settingsClause?
+        (WINDOW namedWindow (COMMA namedWindow)*)? (QUALIFY qualify=aliasedExpression)?
+        (ORDER BY orderElement (COMMA orderElement)* interpolate?)? limitClause* settingsClause?
     ;
 
 withClause: WITH withElement (COMMA withElement)* COMMA?;
@@ -287,16 +288,40 @@ selectList: selectItem (COMMA selectItem)* COMMA?;
 
 selectItem: expression (AS anyIdentifier | implicitAlias)?;
 
-groupBy: GROUP BY (groupFunction=(ROLLUP | CUBE) LPAREN expressionList RPAREN | ALL | expressionList) (WITH groupModifier)*;
+groupBy
+    : GROUP BY GROUPING SETS LPAREN groupingSet (COMMA groupingSet)* RPAREN (WITH TOTALS)?
+    | GROUP BY (groupFunction=(ROLLUP | CUBE) LPAREN expressionList RPAREN | ALL | expressionList) (WITH groupModifier)*
+    | WITH TOTALS
+    ;
+
+groupingSet: LPAREN expressionList? RPAREN | aliasedExpression;
 
 groupModifier: TOTALS | ROLLUP | CUBE;
 
-orderElement: aliasedExpression (ASC | ASCENDING | DESC | DESCENDING)? (NULLS (FIRST | LAST))? (COLLATE STRING)?;
+orderElement: aliasedExpression (ASC | ASCENDING | DESC | DESCENDING)? (NULLS (FIRST | LAST))? (COLLATE STRING)? fill?;
+
+fill
+    : WITH FILL (FROM from=aliasedExpression)? (TO to=aliasedExpression)? (STEP step=aliasedExpression)?
+        (STALENESS staleness=aliasedExpression)?
+    ;
+
+interpolate: INTERPOLATE (LPAREN (interpolation (COMMA interpolation)*)? RPAREN)?;
+
+interpolation: identifier (AS expression)?;
+
+namedWindow: identifier AS window;
+
+window: LPAREN identifier? (PARTITION BY expressionList)? (ORDER BY orderElement (COMMA orderElement)*)? frame? RPAREN;
+
+frame: (ROWS | RANGE | GROUPS) (BETWEEN frameEdge AND frameEdge | frameEdge);
+
+frameEdge: CURRENT ROW | (UNBOUNDED | aliasedExpression) (PRECEDING | FOLLOWING);
 
 limitClause
     : LIMIT expression ((COMMA | OFFSET) expression)? BY expressionList # limitBy
-    | LIMIT expression ((COMMA | OFFSET) expression)? # limit
-    | OFFSET expression # offset
+    | LIMIT expression ((COMMA | OFFSET) expression)? (WITH TIES)? # limit
+    | OFFSET expression (ROW | ROWS)? # offset
+    | FETCH (FIRST | NEXT) expression (ROW | ROWS) (ONLY | WITH TIES) # fetch
     ;
 
 tables: tableItem tableStep*;
@@ -382,7 +407,7 @@ primary
     | TRIM LPAREN (BOTH | LEADING | TRAILING) expression FROM expression RPAREN # trim
     | EXISTS LPAREN selectUnion RPAREN # existsSubquery
     | (identifier DOT)* COLUMNS LPAREN (STRING | expressionList) RPAREN columnTransformer* # columnsMatcher
-    | functionCall # call
+    | functionCall over? # call
     | (identifier DOT)* STAR columnTransformer* # asterisk
     | LPAREN selectUnion RPAREN # subquery
     | LPAREN aliasedExpression RPAREN # parenthesized
@@ -393,10 +418,11 @@ primary
     ;
 
 functionCall
-    : functionName LPAREN arguments RPAREN (LPAREN arguments RPAREN)? (FILTER LPAREN WHERE expression RPAREN)? over?
+    : functionName LPAREN arguments RPAREN (LPAREN arguments RPAREN)? (FILTER LPAREN WHERE expression RPAREN)?
+        ((RESPECT | IGNORE) NULLS)?
     ;
 
-over: OVER (identifier | parenthesizedWords);
+over: OVER (identifier | window);
 
 parenthesizedWords: LPAREN (~(LPAREN | RPAREN) | parenthesizedWords)* RPAREN;
 
@@ -452,6 +478,8 @@ typeWord
     | PIPELINE | PLAN | POPULATE | PRECISION | PROJECTION | QUERY | RECOMPRESS | REFRESH | RENAME | ROLLUP | SECURITY | SETTING | SHOW
     | SIGNED | SQL | SUBSTRING | SYNC | SYNTAX | SYSTEM | TABLE | TABLES | TEMPORARY | TEST | TIMESTAMP | TO
     | TOTALS | TRAILING | TRIM | TRUNCATE | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
+    | CURRENT | FETCH | FILL | FOLLOWING | GROUPING | GROUPS | IGNORE | INTERPOLATE | NEXT | ONLY | PRECEDING
+    | QUALIFY | RANGE | RESPECT | ROW | ROWS | SETS | STALENESS | STEP | TIES | UNBOUNDED | WINDOW
     | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE | CHANGED | DICTIONARIES | EXTENDED
     ;
 
@@ -473,6 +501,8 @@ freeWord
     | POPULATE | PRECISION | PRIMARY | PROJECTION | QUERY | RECOMPRESS | REFRESH | REMOVE | RENAME | RESET | ROLLUP | SECURITY | SETTING
     | SHOW | SIGNED | SQL | SUBSTRING | SYNC | SYNTAX | SYSTEM | TABLE | TABLES | TEMPORARY | TEST | TIMESTAMP
     | TO | TOTALS | TRAILING | TRIM | TRUNCATE | TTL | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
+    | CURRENT | FETCH | FILL | FOLLOWING | GROUPING | GROUPS | IGNORE | INTERPOLATE | NEXT | ONLY | PRECEDING
+    | QUALIFY | RANGE | RESPECT | ROW | ROWS | SETS | STALENESS | STEP | TIES | UNBOUNDED | WINDOW
     | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE | CHANGED | DICTIONARIES | EXTENDED
     ;
 

@@ -24,6 +24,8 @@ final class AliasCollector {
             all(select.groupBy().keys());
         }
         one(select.having());
+        select.windows().forEach(named -> all(named.window().keys()));
+        one(select.qualify());
         select.orderBy().forEach(o -> one(o.expression()));
         if (select.limitBy() != null) {
             all(select.limitBy().keys());
@@ -54,6 +56,10 @@ final class AliasCollector {
                 one(a.expression());
             }
             case Expression.FunctionCall c -> all(c.arguments());
+            case Expression.WindowCall w -> {
+                one(w.function());
+                all(w.window().keys());
+            }
             case Expression.Cast c -> one(c.value());
             case Expression.ArrayExpression a -> all(a.elements());
             case Expression.TupleExpression t -> all(t.elements());

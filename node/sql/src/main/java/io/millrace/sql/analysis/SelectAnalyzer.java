@@ -13,6 +13,7 @@ import io.millrace.sql.expression.Substitution;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
+import io.millrace.sql.plan.FillNode;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.sql.plan.LimitByNode;
 import io.millrace.sql.plan.LimitNode;
@@ -20,15 +21,18 @@ import io.millrace.sql.plan.OrderColumn;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.SortNode;
+import io.millrace.sql.plan.TiesNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Plans one SELECT. Used once. */
@@ -38,8 +42,10 @@ final class SelectAnalyzer {
     private final SelectScope scope;
     private final ExpressionBinder binder;
     private List<SelectItems.Item> items = List.of();
-    private final List<Bound> keys = new ArrayList<>();
-    private final List<Bound.Slot> keySlots = new ArrayList<>();
+    private final GroupingStep grouping;
+    private final WindowStep windows;
+    private List<SelectScope.Unfolding> afterWindows = List.of();
+    private @Nullable Bound qualify;
     private final Substitution overGroups = new Substitution(this::overGroup);
     /** Puts the slots of random values in their place once they are drawn before the filter, which may look at them, too. */
     private Substitution overRows = new Substitution(b -> b);
@@ -51,6 +57,8 @@ final class SelectAnalyzer {
         this.select = select;
         this.scope = new SelectScope(analyzer, select, outer);
         this.binder = new ExpressionBinder(scope);
+        this.grouping = new GroupingStep(binder, select.groupBy(), this::positional);
+        this.windows = new WindowStep(analyzer, binder.windows());
     }
 
     PlannedQuery plan() {
@@ -74,20 +82,28 @@ final class SelectAnalyzer {
                 : where == null ? prewhere : binder.calls().call("and", List.of(prewhere, where));
         int unfoldingsBeforeFilter = scope.unfoldings().size();
 
+        binder.windows().allow(select.windows());
         items = new SelectItems(scope, binder).bind(select.columns());
-        bindKeys();
+        grouping.bindKeys(items);
         Bound having = select.having() == null ? null : binder.bind(select.having());
+        qualify = select.qualify() == null ? null : binder.bind(select.qualify());
         orderBy = isOrderByAll() ? java.util.Collections.nCopies(items.size(), select.orderBy().getFirst())
                 : select.orderBy();
         List<Bound> order = isOrderByAll() ? items.stream().map(SelectItems.Item::value).toList()
                 : orderBy.stream().map(o -> positional(o.expression())).toList();
         List<Bound> limitKeys = select.limitBy() == null ? List.of()
                 : select.limitBy().keys().stream().map(k -> positional(k)).toList();
+        grouping.check(having);
+        afterWindows = windows
+                .unfoldingsAfter(scope.unfoldings(),
+                        Stream.of(Stream.ofNullable(filter), Stream.ofNullable(having), grouping.keys().stream(),
+                                scope.aggregates().stream().flatMap(call -> call.arguments().stream()))
+                                .flatMap(each -> each));
         aggregated = select.groupBy() != null || !scope.aggregates().isEmpty();
         if (having != null && !aggregated) {
             filter = filter == null ? having : binder.calls().call("and", List.of(filter, having));
             having = null;
-            unfoldingsBeforeFilter = scope.unfoldings().size();
+            unfoldingsBeforeFilter = scope.unfoldings().size() - afterWindows.size();
         }
         return build(filter, unfoldingsBeforeFilter, having, order, limitKeys);
     }
@@ -117,61 +133,6 @@ final class SelectAnalyzer {
         return bound;
     }
 
-    private void bindKeys() {
-        Query.GroupBy groupBy = select.groupBy();
-        if (groupBy == null) {
-            return;
-        }
-        if (groupBy.withTotals() || groupBy.kind() == Query.GroupBy.Kind.ROLLUP
-                || groupBy.kind() == Query.GroupBy.Kind.CUBE) {
-            throw ExpressionBinder.notSupported(groupBy.withTotals() ? "WITH TOTALS" : groupBy.kind().toString());
-        }
-        if (groupBy.kind() == Query.GroupBy.Kind.ALL) {
-            items.forEach(i -> addKeysOf(i.value()));
-            return;
-        }
-        for (Expression key : binder.matchers().expand(groupBy.keys())) {
-            if (key.withoutAlias() instanceof Expression.TupleExpression t) {
-                t.elements().forEach(e -> addKey(key(e)));
-                continue;
-            }
-            // The same by the tuple's alias, so that its members are known beside it; a number in it is no place there.
-            List<Expression> members = binder.calls().tupleOf(key);
-            if (members != null && !members.isEmpty()) {
-                members.forEach(e -> addKey(e instanceof Literal ? binder.bind(e) : key(e)));
-            } else {
-                addKey(key(key));
-            }
-        }
-    }
-
-    private Bound key(Expression key) {
-        return scope.withoutAggregates("in GROUP BY", () -> {
-            Bound bound = positional(key);
-            if (scope.containsAggregate(bound)) {
-                throw new UserException(ErrorCode.ILLEGAL_AGGREGATION,
-                        "Aggregate function is found in GROUP BY in query");
-            }
-            return bound;
-        });
-    }
-
-    /** GROUP BY ALL: of what stands beside an aggregate in one expression, the largest parts without one are keys. */
-    private void addKeysOf(Bound bound) {
-        if (!scope.containsAggregate(bound)) {
-            addKey(bound);
-        } else {
-            bound.children().stream().filter(c -> !(c instanceof Bound.Constant)).forEach(this::addKeysOf);
-        }
-    }
-
-    private void addKey(Bound key) {
-        if (!keys.contains(key)) {
-            keys.add(key);
-            keySlots.add(analyzer.newSlot(key.type(), "key"));
-        }
-    }
-
     /** A bare number is the place of a column in the SELECT list. */
     private Bound positional(Expression expression) {
         if (expression instanceof Literal.IntegerLiteral i && i.value().signum() != 0 && analyzer.context()
@@ -195,21 +156,25 @@ final class SelectAnalyzer {
         long offset = select.offset() == null ? 0 : binder.constantInteger(select.offset(), "OFFSET");
         long limit = select.limit() == null ? Long.MAX_VALUE : binder.constantInteger(select.limit(), "LIMIT");
         long reach = limit > Long.MAX_VALUE - offset ? Long.MAX_VALUE : limit + offset;
-        List<SelectScope.Unfolding> unfoldings = scope.unfoldings();
+        List<SelectScope.Unfolding> unfoldings = scope.unfoldings()
+                .stream()
+                .filter(u -> !afterWindows.contains(u))
+                .toList();
+        Bound groupFilter = having == null ? null : requireCondition(afterAggregation(having), "HAVING");
         boolean streams = filter == null && !aggregated && order.isEmpty() && !select.distinct() && limitKeys.isEmpty()
-                && unfoldings.isEmpty();
+                && unfoldings.isEmpty() && qualify == null && binder.windows().calls().isEmpty();
 
         // Only a scan checks that the replica is up to date.
         boolean mustScan = analyzer.context().settingLong("select_sequential_consistency", 0) != 0;
-        PlanNode known = aggregated && !mustScan && filter == null && having == null
-                ? new CountShortcut(scope, keys).plan()
+        PlanNode known = aggregated && grouping.isPlain() && !mustScan && filter == null && having == null
+                ? new CountShortcut(scope, grouping.keys()).plan()
                 : null;
         PlanNode node;
         if (known != null) {
             node = known;
         } else {
             node = scope.from().build().apply(filter, streams ? reach : Long.MAX_VALUE);
-            for (int i = 0; i < unfoldingsBeforeFilter; i++) {
+            for (int i = 0; i < Math.min(unfoldingsBeforeFilter, unfoldings.size()); i++) {
                 node = unfoldings.get(i).of(node);
             }
             if (filter != null) {
@@ -217,51 +182,74 @@ final class SelectAnalyzer {
                 node = new FilterNode(node, overRows.apply(filter));
             }
             for (int i = unfoldingsBeforeFilter; i < unfoldings.size(); i++) {
-                if (!scope.containsAggregate(unfoldings.get(i).array())) {
+                if (!grouping.needsGroups(unfoldings.get(i).array())) {
                     node = new SelectScope.Unfolding(overRows.apply(unfoldings.get(i).array()),
                             unfoldings.get(i).slot())
                             .of(node);
                 }
             }
-            node = aggregated ? aggregate(node) : node;
+            node = aggregated ? grouping.plan(aggregate(node), groupFilter) : node;
         }
         for (SelectScope.Unfolding u : unfoldings) {
-            if (scope.containsAggregate(u.array())) {
-                node = new SelectScope.Unfolding(afterAggregation(u.array()), u.slot()).of(node);
+            if (grouping.needsGroups(u.array())) {
+                node = unfoldLate(u, node);
             }
         }
-        if (having != null) {
-            node = new FilterNode(node, requireCondition(afterAggregation(having), "HAVING"));
+        if (groupFilter != null) {
+            node = new FilterNode(node, groupFilter);
         }
-        return finish(node, order, limitKeys, limit, offset, reach);
+        return finish(windowed(node), order, limitKeys, limit, offset, reach);
+    }
+
+    private PlanNode windowed(PlanNode input) {
+        PlanNode node = windows.plan(input, this::afterAggregation);
+        for (SelectScope.Unfolding unfolding : afterWindows) {
+            node = unfoldLate(unfolding, node);
+        }
+        return qualify == null ? node : new FilterNode(node, requireCondition(afterAggregation(qualify), "QUALIFY"));
+    }
+
+    private PlanNode unfoldLate(SelectScope.Unfolding unfolding, PlanNode input) {
+        Bound array = afterAggregation(unfolding.array());
+        if (!array.type().equals(unfolding.array().type())) {
+            throw ExpressionBinder.notSupported(
+                    "arrayJoin over a key that group_by_use_nulls makes Nullable. Move it to an outer query");
+        }
+        return new SelectScope.Unfolding(array, unfolding.slot()).of(input);
     }
 
     private PlannedQuery finish(PlanNode input, List<Bound> order, List<Bound> limitKeys, long limit, long offset,
             long reach) {
-        List<Bound> expressions = new ArrayList<>();
-        List<Bound.Slot> slots = new ArrayList<>();
+        Projection projection = new Projection(analyzer);
+        List<Bound.Slot> outputs = new ArrayList<>();
+        List<String> names = items.stream().map(SelectItems.Item::name).toList();
         for (SelectItems.Item item : items) {
-            expressions.add(afterAggregation(item.value()));
-            slots.add(analyzer.newSlot(item.value().declaredType(), item.name()));
+            Bound value = afterAggregation(item.value());
+            DataType type = value.type().equals(item.value().type()) ? item.value().declaredType() : value.type();
+            outputs.add(projection.add(value, analyzer.newSlot(type, item.name())));
         }
-        List<Bound.Slot> outputs = List.copyOf(slots);
         List<OrderColumn> sortKeys = new ArrayList<>();
         for (int i = 0; i < order.size(); i++) {
             Query.OrderBy by = orderBy.get(i);
+            // Of two columns with the same expression, the other may be set by INTERPOLATE.
+            int named = by.expression() instanceof Expression.Identifier name ? names.indexOf(name.joined()) : -1;
             Boolean nullsFirst = by.nullsFirst();
-            sortKeys.add(new OrderColumn(hidden(afterAggregation(order.get(i)), expressions, slots), by.descending(),
+            sortKeys.add(new OrderColumn(
+                    named >= 0 && items.get(named).value().equals(order.get(i)) ? outputs.get(named)
+                            : projection.slotOf(afterAggregation(order.get(i))),
+                    by.descending(),
                     nullsFirst != null && nullsFirst));
         }
         List<Bound.Slot> limitSlots = new ArrayList<>();
         for (Bound key : limitKeys) {
-            limitSlots.add(hidden(afterAggregation(key), expressions, slots));
+            limitSlots.add(projection.slotOf(afterAggregation(key)));
         }
-        PlanNode node = new ProjectNode(input, expressions, new Layout(slots));
+        PlanNode node = projection.over(input);
         if (select.distinct()) {
             node = new LimitByNode(node, outputs, 1, 0);
         }
         if (!sortKeys.isEmpty()) {
-            node = new SortNode(node, sortKeys, limitSlots.isEmpty() ? reach : Long.MAX_VALUE);
+            node = new SortNode(node, sortKeys, limitSlots.isEmpty() && !select.withTies() ? reach : Long.MAX_VALUE);
         }
         Query.LimitBy limitBy = select.limitBy();
         if (limitBy != null) {
@@ -269,22 +257,20 @@ final class SelectAnalyzer {
             node = new LimitByNode(node, limitSlots, binder.constantInteger(limitBy.limit(), "LIMIT BY"), by == null ? 0
                     : binder.constantInteger(by, "OFFSET"));
         }
-        if (select.limit() != null || select.offset() != null) {
+        if (orderBy.stream().anyMatch(by -> by.fill() != null)) {
+            FillNode filled = new FillStep(binder).plan(new PlannedQuery(node, outputs, names), orderBy, sortKeys,
+                    select.interpolate());
+            // A column that repeats a key is filled with it.
+            outputs.replaceAll(
+                    slot -> filled.interpolations().containsKey(slot) ? slot : projection.twinOf(slot, filled.keys()));
+            node = filled;
+        }
+        if (select.withTies()) {
+            node = new TiesNode(node, sortKeys, limit, offset);
+        } else if (select.limit() != null || select.offset() != null) {
             node = new LimitNode(node, limit, offset);
         }
-        return new PlannedQuery(node, outputs, items.stream().map(SelectItems.Item::name).toList());
-    }
-
-    /** The slot of an expression that is ordered by: one of the result's, or one more. */
-    private Bound.Slot hidden(Bound expression, List<Bound> expressions, List<Bound.Slot> slots) {
-        int at = expressions.indexOf(expression);
-        if (at >= 0) {
-            return slots.get(at);
-        }
-        expressions.add(expression);
-        Bound.Slot slot = analyzer.newSlot(expression.type(), "order");
-        slots.add(slot);
-        return slot;
+        return new PlannedQuery(node, outputs, names);
     }
 
     /** rand() and the like have one value in a row, whether WHERE or SELECT asks for it. */
@@ -307,8 +293,9 @@ final class SelectAnalyzer {
         return new ProjectNode(input, expressions, new Layout(slots));
     }
 
-    private PlanNode aggregate(PlanNode input) {
-        List<Bound.Slot> slots = new ArrayList<>(keySlots);
+    private AggregateNode aggregate(PlanNode input) {
+        List<Bound> keys = grouping.keys();
+        List<Bound.Slot> slots = new ArrayList<>(grouping.keySlots());
         List<AggregateCall> calls = scope.aggregates()
                 .stream()
                 .map(c -> new AggregateCall(c.function(), c.arguments().stream().map(overRows::apply).toList(),
@@ -325,23 +312,28 @@ final class SelectAnalyzer {
     }
 
     private @Nullable Bound overGroup(Bound b) {
-        int key = keys.indexOf(b);
-        if (key >= 0) {
-            return keySlots.get(key);
+        Bound key = grouping.resultOf(b);
+        if (key != null) {
+            return key;
         }
         if (b instanceof Bound.Slot s) {
-            if (scope.isAggregate(s.id()) || isLateUnfolding(s)) {
+            Bound window = windows.resultOf(s);
+            if (window != null) {
+                return window;
+            }
+            if (grouping.needsGroups(s) || isLateUnfolding(s)) {
                 return s;
             }
             throw new UserException(ErrorCode.NOT_AN_AGGREGATE, "Column '" + s.name()
                     + "' is not under aggregate function and not in GROUP BY keys. In query " + scope.line());
         }
-        return null;
+        return grouping.usesNulls() ? grouping.retyped(b, overGroups::apply) : null;
     }
 
     private boolean isLateUnfolding(Bound.Slot slot) {
         return scope.unfoldings()
                 .stream()
-                .anyMatch(u -> u.slot().id() == slot.id() && scope.containsAggregate(u.array()));
+                .anyMatch(u -> u.slot().id() == slot.id()
+                        && (grouping.needsGroups(u.array()) || afterWindows.contains(u)));
     }
 }

@@ -2,7 +2,6 @@ package io.millrace.sql.execution;
 
 import io.millrace.sql.analysis.QueryPlanner;
 import io.millrace.sql.analysis.scope.PlannedQuery;
-import io.millrace.sql.operator.Operator;
 import io.millrace.sql.operator.Run;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.QueryContext;
@@ -23,7 +22,7 @@ public final class SelectExecutor {
             PlannedQuery planned = QueryPlanner.analyzer(context, resolver).plan(query);
             Run run = new Run(context);
             return new SelectResult(planned.names(), ResultColumns.ofAnswer(planned), run,
-                    Operator.open(planned.node(), run));
+                    planned.node());
         });
     }
 

@@ -60,6 +60,11 @@ final class Aggregation {
         return new Batch(node.layout(), out, groupCount);
     }
 
+    /** The states of a call, with a group for each row of the result. */
+    Accumulator states(int call) {
+        return accumulators.get(call);
+    }
+
     private long stateBytes() {
         int groupCount = node.keys().isEmpty() ? 1 : index.size();
         long bytes = index.sizeBytes();

@@ -66,7 +66,7 @@ final class BatchOrder {
         }
         return (a, b) -> {
             if (last[a] || last[b]) {
-                return last[a] == last[b] ? 0 : last[a] ? whenNull : -whenNull;
+                return whenNull * values.compare(a, b); // NaN lies between the values and NULL
             }
             return sign * values.compare(a, b);
         };

@@ -3,7 +3,9 @@ package io.millrace.sql.operator;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.ArrayJoinNode;
+import io.millrace.sql.plan.FillNode;
 import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.GroupingNode;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.LimitByNode;
 import io.millrace.sql.plan.LimitNode;
@@ -12,8 +14,10 @@ import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.ScanNode;
 import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.plan.SortNode;
+import io.millrace.sql.plan.TiesNode;
 import io.millrace.sql.plan.UnionNode;
 import io.millrace.sql.plan.ValuesNode;
+import io.millrace.sql.plan.WindowNode;
 import org.jspecify.annotations.Nullable;
 
 /** Pulls batches. Owned by the thread that runs the query. */
@@ -23,6 +27,10 @@ public interface Operator extends AutoCloseable {
         return switch (plan) {
             case AggregateNode node -> new AggregateOperator(node, run);
             case ArrayJoinNode node -> new ArrayJoinOperator(node, run);
+            case GroupingNode node -> new GroupingOperator(node, run);
+            case WindowNode node -> new WindowOperator(node, run);
+            case FillNode node -> new FillOperator(node, run);
+            case TiesNode node -> new TiesOperator(node, run);
             case FilterNode node -> new FilterOperator(node, run);
             case LimitByNode node -> new LimitByOperator(node, run);
             case LimitNode node -> new LimitOperator(node, run);

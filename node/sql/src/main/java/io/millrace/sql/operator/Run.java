@@ -1,7 +1,11 @@
 package io.millrace.sql.operator;
 
+import io.millrace.sql.expression.Batch;
+import io.millrace.sql.plan.GroupingNode;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.Column;
+import java.util.IdentityHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -10,6 +14,7 @@ public final class Run {
     private final QueryContext context;
     /** The run that this one is a part of; null at the top. */
     private final @Nullable Run whole;
+    private final IdentityHashMap<GroupingNode, Batch> totals;
     private long rowsBeforeLimit = -1;
 
     public Run(QueryContext context) {
@@ -19,6 +24,7 @@ public final class Run {
     private Run(QueryContext context, @Nullable Run whole) {
         this.context = context;
         this.whole = whole;
+        this.totals = whole == null ? new IdentityHashMap<>() : whole.totals;
     }
 
     public QueryContext context() {
@@ -37,6 +43,17 @@ public final class Run {
     /** Rows that reached the outermost LIMIT, -1 when there was none. */
     public long rowsBeforeLimit() {
         return rowsBeforeLimit;
+    }
+
+    /** The row stays until the statement ends. */
+    void keepTotals(GroupingNode node, Batch row) {
+        allowance().hold(row.columns().stream().mapToLong(Column::sizeBytes).sum());
+        totals.put(node, row);
+    }
+
+    @Nullable
+    Batch totalsOf(GroupingNode node) {
+        return totals.get(node);
     }
 
     void countBeforeLimit(long rows) {

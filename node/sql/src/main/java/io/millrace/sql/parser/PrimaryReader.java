@@ -76,7 +76,9 @@ final class PrimaryReader {
         return switch (context) {
             case LiteralPrimaryContext literal -> LiteralReader.read(literal.plainLiteral());
             case IdentifierPrimaryContext identifier -> Identifier.of(TreeReader.identifier(identifier.identifier()));
-            case CallContext call -> simplified(call(call.functionCall()));
+            case CallContext call -> call.over() == null ? simplified(call(call.functionCall()))
+                    : new Expression.WindowCall(call(call.functionCall()),
+                            new OrderReader(expressions).over(call.over()));
             case ParenthesizedContext inner -> expressions.aliased(inner.aliasedExpression());
             case SubqueryContext subquery -> new Subquery(tree.queries().union(subquery.selectUnion()));
             case TupleContext tuple -> tuple(tuple);
@@ -134,10 +136,10 @@ final class PrimaryReader {
     }
 
     FunctionCall call(FunctionCallContext context) {
-        if (context.over() != null) {
-            throw SyntaxErrors.notSupported("The window function " + context.functionName().getText() + " with OVER");
-        }
         String name = LiteralReader.identifier(context.functionName().getText());
+        if (context.NULLS() != null) {
+            name = context.RESPECT() != null ? OrderReader.respectingNulls(name) : OrderReader.ignoringNulls(name);
+        }
         List<ArgumentsContext> lists = context.arguments();
         List<Expression> parameters = lists.size() == 2 ? expressions.list(lists.getFirst().expressionList())
                 : List.of();
@@ -200,7 +202,7 @@ final class PrimaryReader {
             }
             return FunctionCall.of(difference, rest);
         }
-        return FunctionCall.of(lower.equals("substring") ? "substring" : name, arguments);
+        return FunctionCall.of(lower.equals("substring") || lower.equals("grouping") ? lower : name, arguments);
     }
 
     /** {@code CAST(x, 'T')} is a cast like any other. */

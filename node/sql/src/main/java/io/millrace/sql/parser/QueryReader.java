@@ -3,6 +3,7 @@ package io.millrace.sql.parser;
 import io.millrace.sql.grammar.SqlParserGrammar.ArrayJoinStepContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CommaStepContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ExpressionContext;
+import io.millrace.sql.grammar.SqlParserGrammar.FetchContext;
 import io.millrace.sql.grammar.SqlParserGrammar.FunctionTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.GroupByContext;
 import io.millrace.sql.grammar.SqlParserGrammar.GroupModifierContext;
@@ -15,7 +16,6 @@ import io.millrace.sql.grammar.SqlParserGrammar.LimitContext;
 import io.millrace.sql.grammar.SqlParserGrammar.NamedTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.NestedTablesContext;
 import io.millrace.sql.grammar.SqlParserGrammar.OffsetContext;
-import io.millrace.sql.grammar.SqlParserGrammar.OrderElementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SampleContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SampleRatioContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SelectContext;
@@ -42,7 +42,6 @@ import io.millrace.sql.syntax.FromItem.Sample;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Query.GroupBy;
 import io.millrace.sql.syntax.Query.LimitBy;
-import io.millrace.sql.syntax.Query.OrderBy;
 import io.millrace.sql.syntax.Query.Select;
 import io.millrace.sql.syntax.Query.Union;
 import io.millrace.sql.syntax.Query.UnionMode;
@@ -89,6 +88,7 @@ final class QueryReader {
 
     private Select select(SelectContext context) {
         Limits limits = limits(context);
+        OrderReader order = new OrderReader(expressions());
         List<WithElement> with = context.withClause() == null
                 ? List.of()
                 : context.withClause().withElement().stream().map(this::withElement).toList();
@@ -97,9 +97,11 @@ final class QueryReader {
                 context.tables() == null ? null : tables(context.tables()),
                 expressions().orNull(context.prewhere), expressions().orNull(context.where),
                 context.groupBy() == null ? null : groupBy(context.groupBy()), expressions().orNull(context.having),
-                context.orderElement().stream().map(this::orderBy).toList(), limits.by, limits.limit, limits.offset,
+                context.orderElement().stream().map(order::orderBy).toList(), limits.by, limits.limit, limits.offset,
                 context.settingsClause() == null ? List.of()
-                        : TreeReader.settings(context.settingsClause().settingList()));
+                        : TreeReader.settings(context.settingsClause().settingList()),
+                order.windows(context), expressions().orNull(context.qualify), order.interpolate(context),
+                limits.withTies);
     }
 
     private WithElement withElement(WithElementContext context) {
@@ -124,13 +126,24 @@ final class QueryReader {
     }
 
     private GroupBy groupBy(GroupByContext context) {
+        boolean totals = context.TOTALS() != null;
+        if (context.SETS() != null) {
+            List<Expression> sets = context.groupingSet()
+                    .stream()
+                    .map(set -> set.aliasedExpression() == null ? expressions().list(set.expressionList())
+                            : List.of(expressions().aliased(set.aliasedExpression())))
+                    .<Expression> map(keys -> Expression.FunctionCall.of("tuple", keys))
+                    .toList();
+            return new GroupBy(GroupBy.Kind.GROUPING_SETS, sets, totals);
+        }
         GroupBy.Kind kind = context.ALL() != null ? GroupBy.Kind.ALL
                 : context.CUBE() != null ? GroupBy.Kind.CUBE
                         : context.ROLLUP() != null ? GroupBy.Kind.ROLLUP : GroupBy.Kind.PLAIN;
-        boolean totals = false;
         for (GroupModifierContext modifier : context.groupModifier()) {
             if (modifier.TOTALS() != null) {
                 totals = true;
+            } else if (kind == GroupBy.Kind.ROLLUP || kind == GroupBy.Kind.CUBE) {
+                throw SyntaxErrors.notSupported("More than one ROLLUP or CUBE");
             } else {
                 kind = modifier.ROLLUP() != null ? GroupBy.Kind.ROLLUP : GroupBy.Kind.CUBE;
             }
@@ -138,22 +151,15 @@ final class QueryReader {
         return new GroupBy(kind, expressions().list(context.expressionList()), totals);
     }
 
-    private OrderBy orderBy(OrderElementContext context) {
-        if (context.COLLATE() != null) {
-            throw SyntaxErrors.notSupported("COLLATE in ORDER BY");
-        }
-        return new OrderBy(expressions().aliased(context.aliasedExpression()),
-                context.DESC() != null || context.DESCENDING() != null,
-                context.NULLS() == null ? null : context.FIRST() != null);
-    }
-
-    private record Limits(@Nullable LimitBy by, @Nullable Expression limit, @Nullable Expression offset) {}
+    private record Limits(@Nullable LimitBy by, @Nullable Expression limit, @Nullable Expression offset,
+            boolean withTies) {}
 
     /** {@code LIMIT offset, limit} and {@code LIMIT limit OFFSET offset} are the same. */
     private Limits limits(SelectContext context) {
         LimitBy by = null;
         Expression limit = null;
         Expression offset = null;
+        boolean withTies = false;
         for (LimitClauseContext clause : context.limitClause()) {
             switch (clause) {
                 case LimitByContext limitBy -> {
@@ -166,10 +172,19 @@ final class QueryReader {
                     refuseSecond(limit, "LIMIT");
                     List<Expression> pair = pair(plain.expression(), plain.COMMA() != null);
                     limit = pair.getFirst();
+                    withTies = plain.TIES() != null;
                     if (pair.size() == 2) {
                         refuseSecond(offset, "OFFSET");
                         offset = pair.get(1);
                     }
+                }
+                case FetchContext fetch -> {
+                    refuseSecond(limit, "LIMIT or FETCH");
+                    if (context.ORDER() == null) {
+                        throw new UserException(ErrorCode.OFFSET_FETCH_WITHOUT_ORDER_BY, "FETCH needs ORDER BY");
+                    }
+                    limit = expressions().read(fetch.expression());
+                    withTies = fetch.TIES() != null;
                 }
                 case OffsetContext plain -> {
                     refuseSecond(offset, "OFFSET");
@@ -178,7 +193,10 @@ final class QueryReader {
                 default -> throw LiteralReader.unknown(clause);
             }
         }
-        return new Limits(by, limit, offset);
+        if (withTies && context.ORDER() == null) {
+            throw new UserException(ErrorCode.WITH_TIES_WITHOUT_ORDER_BY, "WITH TIES needs ORDER BY");
+        }
+        return new Limits(by, limit, offset, withTies);
     }
 
     private static void refuseSecond(@Nullable Object first, String clause) {

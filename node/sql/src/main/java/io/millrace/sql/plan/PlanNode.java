@@ -4,8 +4,9 @@ import io.millrace.sql.expression.Layout;
 import java.util.List;
 
 /** A step of a query. Immutable; may be run any number of times. */
-public sealed interface PlanNode permits AggregateNode, ArrayJoinNode, FilterNode, JoinNode, LimitByNode, LimitNode,
-        ProjectNode, ScanNode, SettingsNode, SortNode, UnionNode, ValuesNode {
+public sealed interface PlanNode
+        permits AggregateNode, ArrayJoinNode, FillNode, FilterNode, GroupingNode, JoinNode, LimitByNode, LimitNode,
+        ProjectNode, ScanNode, SettingsNode, SortNode, TiesNode, UnionNode, ValuesNode, WindowNode {
     /** What the operator's batches have. */
     Layout layout();
 

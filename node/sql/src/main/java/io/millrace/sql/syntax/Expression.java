@@ -1,6 +1,7 @@
 package io.millrace.sql.syntax;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Expression permits Literal, Expression.Identifier, Expression.FunctionCall,
         Expression.Lambda, Expression.Cast, Expression.ArrayExpression, Expression.TupleExpression,
         Expression.Aliased, Expression.Subquery, Expression.Asterisk, Expression.ColumnsMatching,
-        Expression.ColumnsListed, Expression.QueryParameter {
+        Expression.ColumnsListed, Expression.QueryParameter, Expression.WindowCall {
 
     /** A column, perhaps qualified: {@code a}, {@code t.a}, {@code db.t.a}, {@code a.b}. Never empty. */
     record Identifier(List<String> parts) implements Expression {
@@ -49,6 +50,15 @@ public sealed interface Expression permits Literal, Expression.Identifier, Expre
 
         public static FunctionCall of(String name, List<Expression> arguments) {
             return new FunctionCall(name, List.of(), arguments);
+        }
+    }
+
+    /** {@code function OVER window}. */
+    record WindowCall(FunctionCall function, Window window) implements Expression {
+        /** A copy with the function's parameters and arguments and the window's expressions changed. */
+        public WindowCall map(UnaryOperator<Expression> change) {
+            return new WindowCall(new FunctionCall(function.name(), function.parameters().stream().map(change).toList(),
+                    function.arguments().stream().map(change).toList()), window.map(change));
         }
     }
 

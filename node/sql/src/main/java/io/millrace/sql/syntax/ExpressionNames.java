@@ -26,6 +26,8 @@ final class ExpressionNames {
             case Identifier identifier -> identifier.joined();
             case Aliased aliased -> of(aliased.expression());
             case FunctionCall call -> call(call);
+            case Expression.WindowCall over ->
+                call(over.function()) + " OVER " + over.window().text(ExpressionNames::of);
             case Cast cast -> "CAST(" + of(cast.value()) + ", " + SqlText.string(SqlText.type(cast.type())) + ")";
             case ArrayExpression array -> "[" + list(array.elements()) + "]";
             case TupleExpression tuple -> "(" + list(tuple.elements()) + ")";

@@ -98,6 +98,10 @@ final class ExpressionText {
             case Identifier identifier -> out.text(name(identifier.parts()));
             case FunctionCall call -> call(call);
             case Lambda lambda -> lambda(lambda);
+            case Expression.WindowCall over -> {
+                named(over.function());
+                out.text(" OVER ").text(over.window().text(SqlText::format));
+            }
             case Cast cast -> {
                 out.text("CAST(");
                 element(cast.value());
@@ -151,8 +155,12 @@ final class ExpressionText {
             out.text(isEnclosed ? "(" : "");
             operator(operator, call.arguments());
             out.text(isEnclosed ? ")" : "");
-            return;
+        } else {
+            named(call);
         }
+    }
+
+    private void named(FunctionCall call) {
         out.text(functionName(out.style().function(call.name())));
         if (!call.parameters().isEmpty()) {
             out.text("(");

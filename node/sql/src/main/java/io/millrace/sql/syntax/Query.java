@@ -1,6 +1,7 @@
 package io.millrace.sql.syntax;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** What can stand in parentheses: one SELECT or several joined by UNION. Immutable. */
@@ -10,12 +11,26 @@ public sealed interface Query {
      * @param from null for a SELECT without FROM
      * @param limit rows; null without LIMIT
      * @param offset rows; null without OFFSET
+     * @param interpolate null without INTERPOLATE; empty if it names no columns
      */
     record Select(List<WithElement> with, boolean distinct, List<Expression> columns, @Nullable FromItem from,
             @Nullable Expression prewhere, @Nullable Expression where, @Nullable GroupBy groupBy,
             @Nullable Expression having, List<OrderBy> orderBy, @Nullable LimitBy limitBy, @Nullable Expression limit,
-            @Nullable Expression offset, List<Setting> settings) implements Query {
+            @Nullable Expression offset, List<Setting> settings, List<Window.Definition> windows,
+            @Nullable Expression qualify,
+            @Nullable List<Interpolation> interpolate, boolean withTies) implements Query {
+        /** Without WINDOW, QUALIFY, INTERPOLATE and WITH TIES. */
+        public Select(List<WithElement> with, boolean distinct, List<Expression> columns, @Nullable FromItem from,
+                @Nullable Expression prewhere, @Nullable Expression where, @Nullable GroupBy groupBy,
+                @Nullable Expression having, List<OrderBy> orderBy, @Nullable LimitBy limitBy,
+                @Nullable Expression limit, @Nullable Expression offset, List<Setting> settings) {
+            this(with, distinct, columns, from, prewhere, where, groupBy, having, orderBy, limitBy, limit, offset,
+                    settings, List.of(), null, null, false);
+        }
+
         public Select {
+            windows = List.copyOf(windows);
+            interpolate = interpolate == null ? null : List.copyOf(interpolate);
             with = List.copyOf(with);
             columns = List.copyOf(columns);
             orderBy = List.copyOf(orderBy);
@@ -56,19 +71,52 @@ public sealed interface Query {
         record CommonTable(String name, Query query) implements WithElement {}
     }
 
-    /** @param kind how {@code keys} are combined; {@code ALL} has no keys: every column without an aggregate is one */
+    /** @param keys empty for GROUP BY ALL and for WITH TOTALS alone; of GROUPING SETS, a call of {@code tuple} for each set */
     record GroupBy(Kind kind, List<Expression> keys, boolean withTotals) {
         public GroupBy {
             keys = List.copyOf(keys);
         }
 
         public enum Kind {
-            PLAIN, ROLLUP, CUBE, ALL
+            PLAIN, ROLLUP, CUBE, GROUPING_SETS, ALL
+        }
+
+        /** Whether every column without an aggregate is a key. */
+        public boolean isAll() {
+            return keys.isEmpty() && kind != Kind.PLAIN;
+        }
+
+        /** Whether rows are grouped in several ways. */
+        public boolean hasSets() {
+            return kind != Kind.PLAIN && kind != Kind.ALL;
         }
     }
 
     /** @param nullsFirst null if not written: NULLs and NaNs come last in either direction */
-    record OrderBy(Expression expression, boolean descending, @Nullable Boolean nullsFirst) {}
+    record OrderBy(Expression expression, boolean descending, @Nullable Boolean nullsFirst, @Nullable Fill fill) {
+        /** A copy with each expression changed. */
+        public OrderBy map(UnaryOperator<Expression> change) {
+            return new OrderBy(change.apply(expression), descending, nullsFirst,
+                    fill == null ? null : fill.map(change));
+        }
+
+        String directionText() {
+            return (descending ? " DESC" : " ASC")
+                    + (nullsFirst == null ? "" : nullsFirst ? " NULLS FIRST" : " NULLS LAST");
+        }
+    }
+
+    /** WITH FILL. What is not written is null. */
+    record Fill(@Nullable Expression from, @Nullable Expression to, @Nullable Expression step,
+            @Nullable Expression staleness) {
+        private Fill map(UnaryOperator<Expression> change) {
+            return new Fill(from == null ? null : change.apply(from), to == null ? null : change.apply(to),
+                    step == null ? null : change.apply(step), staleness == null ? null : change.apply(staleness));
+        }
+    }
+
+    /** An element of INTERPOLATE. */
+    record Interpolation(String column, Expression value) {}
 
     record LimitBy(Expression limit, @Nullable Expression offset, List<Expression> keys) {
         public LimitBy {

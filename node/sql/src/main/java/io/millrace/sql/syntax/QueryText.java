@@ -78,8 +78,19 @@ final class QueryText {
             groupBy(select.groupBy());
         }
         clause("HAVING", select.having());
+        if (!select.windows().isEmpty()) {
+            out.line()
+                    .lines("WINDOW", select.windows(),
+                            named -> out.text(SqlText.identifier(named.name()))
+                                    .text(" AS ")
+                                    .text(named.window().text(SqlText::format)));
+        }
+        clause("QUALIFY", select.qualify());
         if (!select.orderBy().isEmpty()) {
             out.line().lines("ORDER BY", select.orderBy(), this::orderBy);
+        }
+        if (select.interpolate() != null) {
+            interpolate(select.interpolate());
         }
         limits(select);
         settings(select.settings());
@@ -108,6 +119,9 @@ final class QueryText {
         if (select.limit() != null) {
             out.line().text("LIMIT ");
             limit(select.limit(), select.offset());
+            if (select.withTies()) {
+                out.line().text(" WITH TIES");
+            }
         } else {
             clause("OFFSET", select.offset());
         }
@@ -152,11 +166,12 @@ final class QueryText {
     }
 
     private void groupBy(GroupBy groupBy) {
-        out.line();
-        if (groupBy.kind() == GroupBy.Kind.ALL) {
-            out.text("GROUP BY ALL");
-        } else {
-            out.lines("GROUP BY", groupBy.keys(), expressions::element);
+        if (groupBy.isAll()) {
+            out.line().text("GROUP BY ALL");
+        } else if (groupBy.kind() == GroupBy.Kind.GROUPING_SETS) {
+            out.line().text("GROUP BY").indented(() -> groupingSets(groupBy.keys()));
+        } else if (!groupBy.keys().isEmpty()) {
+            out.line().lines("GROUP BY", groupBy.keys(), expressions::element);
         }
         out.indented(() -> {
             if (groupBy.kind() == GroupBy.Kind.ROLLUP || groupBy.kind() == GroupBy.Kind.CUBE) {
@@ -170,10 +185,40 @@ final class QueryText {
 
     private void orderBy(OrderBy element) {
         expressions.element(element.expression());
-        out.text(element.descending() ? " DESC" : " ASC");
-        if (element.nullsFirst() != null) {
-            out.text(element.nullsFirst() ? " NULLS FIRST" : " NULLS LAST");
+        out.text(element.directionText());
+        Query.Fill fill = element.fill();
+        if (fill != null) {
+            out.text(" WITH FILL");
+            option(" FROM ", fill.from());
+            option(" TO ", fill.to());
+            option(" STEP ", fill.step());
+            option(" STALENESS ", fill.staleness());
         }
+    }
+
+    private void option(String keyword, @Nullable Expression value) {
+        if (value != null) {
+            out.text(keyword);
+            expressions.element(value);
+        }
+    }
+
+    private void interpolate(List<Query.Interpolation> columns) {
+        out.line().text(columns.isEmpty() ? "INTERPOLATE" : "INTERPOLATE (");
+        out.joined(columns, each -> {
+            out.text(SqlText.quotedIdentifier(each.column())).text(" AS ");
+            expressions.write(each.value());
+        });
+        out.text(columns.isEmpty() ? "" : ")");
+    }
+
+    private void groupingSets(List<Expression> sets) {
+        out.line().text("GROUPING SETS (").below(sets, set -> {
+            out.text("(");
+            expressions.list(((Expression.FunctionCall) set).arguments());
+            out.text(")");
+        });
+        out.text(")");
     }
 
     // ------------------------------------------------------------------------------------------------------- sources

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -89,6 +90,10 @@ class RecordedQueriesTest {
                     for (int row = 0; row < block.rowCount(); row++) {
                         lines.add("  => " + row(block, row));
                     }
+                }
+                for (Block extra : Stream.concat(result.totals().stream(), result.extremes().stream()).toList()) {
+                    lines.add("  => ");
+                    IntStream.range(0, extra.rowCount()).forEach(row -> lines.add("  => " + row(extra, row)));
                 }
             }
         } catch (UserException e) {

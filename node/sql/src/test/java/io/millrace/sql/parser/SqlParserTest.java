@@ -265,10 +265,10 @@ class SqlParserTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"CREATE USER u|CREATE USER", "GRANT SELECT ON *.* TO u|GRANT",
         "ALTER TABLE t DROP PROJECTION p|ALTER TABLE DROP PROJECTION", "SELECT 1 EXCEPT SELECT 2|EXCEPT",
-        "SELECT sum(a) OVER (PARTITION BY b) FROM t|The window function sum with OVER",
+        "SELECT sum(a) OVER (GROUPS 1 PRECEDING) FROM t|The window frame GROUPS",
         "CREATE TABLE t (a Int8, PROJECTION p (SELECT a)) ENGINE = MergeTree|PROJECTION",
         "CREATE MATERIALIZED VIEW v REFRESH EVERY 1 HOUR TO t AS SELECT 1|REFRESH",
-        "SELECT a FROM t ORDER BY a WITH FILL|WITH FILL", "SYSTEM RELOAD MODELS|SYSTEM RELOAD MODELS",
+        "SELECT rank() OVER (ORDER BY a WITH FILL)|WITH FILL in a window", "SYSTEM RELOAD MODELS|SYSTEM RELOAD MODELS",
         "SHOW GRANTS|SHOW GRANTS", "SELECT 1 INTO OUTFILE 'x'|INTO OUTFILE"})
     void refusesByNameWhatIsKnownAndNotSupported(String statement, String what) {
         assertRefused(statement, ErrorCode.NOT_IMPLEMENTED, what);

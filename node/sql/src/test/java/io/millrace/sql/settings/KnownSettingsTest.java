@@ -114,7 +114,7 @@ final class KnownSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"extremes", "data_type_default_nullable", "transform_null_in"})
+    @ValueSource(strings = {"data_type_default_nullable", "transform_null_in"})
     void refusesByNameWhatItWouldNotDo(String name) {
         assertThatThrownBy(() -> settings.check(name, "1")).isInstanceOfSatisfying(UserException.class,
                 e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_IMPLEMENTED))

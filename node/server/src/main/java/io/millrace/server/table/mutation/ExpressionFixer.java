@@ -66,6 +66,8 @@ final class ExpressionFixer {
             case Expression.TupleExpression t -> new Expression.TupleExpression(all(t.elements(), hidden));
             case Expression.Lambda l -> new Expression.Lambda(l.parameters(),
                     fix(l.body(), Stream.concat(hidden.stream(), l.parameters().stream()).collect(Collectors.toSet())));
+            case Expression.WindowCall _ -> throw new UserException(ErrorCode.ILLEGAL_AGGREGATION,
+                    "Window function " + SqlText.format(expression) + " is not allowed in a mutation");
             case Literal _ -> expression;
             case Expression.Asterisk _,Expression.ColumnsMatching _,Expression.ColumnsListed _ ->
                 throw new UserException(ErrorCode.NOT_IMPLEMENTED,

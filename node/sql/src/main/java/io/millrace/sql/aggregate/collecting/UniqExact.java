@@ -1,6 +1,7 @@
 package io.millrace.sql.aggregate.collecting;
 
 import io.millrace.sql.aggregate.Accumulator;
+import io.millrace.sql.aggregate.SlidingState;
 import io.millrace.sql.aggregate.state.ElementCodec;
 import io.millrace.sql.aggregate.state.GroupedSet;
 import io.millrace.sql.aggregate.state.StateInput;
@@ -14,12 +15,14 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.number.NumberType;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Counts distinct rows. A state has numbers and UUIDs as they are, and the SipHash-128 of all other rows. Hashing is slow, so it waits
  * until a state is needed, and then takes each distinct row once.
  */
-final class UniqExact extends Accumulator {
+final class UniqExact extends Accumulator implements SlidingState.Source {
+    private final List<DataType> types;
     private static final int HASH_BYTES = 16;
 
     private final UniqKeys rows;
@@ -31,6 +34,7 @@ final class UniqExact extends Accumulator {
     private final ByteSink scratch = new ByteSink(HASH_BYTES);
 
     UniqExact(List<DataType> types) {
+        this.types = types;
         this.rows = new UniqKeys(types);
         this.keys = setOf(rows.isOwnKey() ? types.getFirst().shape() : new Shape.OfFixedBytes(HASH_BYTES));
     }
@@ -88,6 +92,11 @@ final class UniqExact extends Accumulator {
     @Override
     public void read(int group, StateInput in) {
         keys.readSet(group, in);
+    }
+
+    @Override
+    public Optional<SlidingState> slideOver(Column[] arguments, int rowCount) {
+        return Optional.of(new SlidingDistinct(types, arguments, rowCount));
     }
 
     @Override

@@ -1,17 +1,20 @@
 package io.millrace.sql.aggregate.quantile;
 
 import io.millrace.sql.aggregate.Accumulator;
+import io.millrace.sql.aggregate.SlidingState;
 import io.millrace.sql.aggregate.state.StateInput;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.DataType;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 
 /** Quantiles of values that are kept as they are: all of them, or a sample. */
-final class Quantile extends Accumulator {
+final class Quantile extends Accumulator implements SlidingState.Source {
     private final QuantileNumbers numbers;
     private final DataType each;
     private final QuantileLevels levels;
@@ -80,19 +83,29 @@ final class Quantile extends Accumulator {
     protected Column finish(int groupCount) {
         ColumnBuilder out = each.newBuilder(groupCount);
         for (int g = 0; g < groupCount; g++) {
-            long[] sorted = of(g).sort();
-            int count = of(g).count;
-            for (double level : levels.all()) {
-                if (count == 0) {
-                    QuantileNumbers.appendResult(Double.NaN, out);
-                } else if (rule.interpolates()) {
-                    QuantileNumbers.appendResult(rule.interpolate(i -> numbers.toDouble(sorted, i), count, level), out);
-                } else {
-                    numbers.append(sorted, rule.index(count, level), out);
-                }
-            }
+            append(of(g).sort(), IntUnaryOperator.identity(), of(g).count, out);
         }
         return levels.result(out, groupCount);
+    }
+
+    /** Appends each level of {@code count} values. {@code placeOf} finds a value in {@code sorted} by its rank. */
+    void append(long[] sorted, IntUnaryOperator placeOf, int count, ColumnBuilder out) {
+        for (double level : levels.all()) {
+            if (count == 0) {
+                QuantileNumbers.appendResult(Double.NaN, out);
+            } else if (rule.interpolates()) {
+                QuantileNumbers.appendResult(
+                        rule.interpolate(i -> numbers.toDouble(sorted, placeOf.applyAsInt(i)), count, level), out);
+            } else {
+                numbers.append(sorted, placeOf.applyAsInt(rule.index(count, level)), out);
+            }
+        }
+    }
+
+    @Override
+    public Optional<SlidingState> slideOver(Column[] arguments, int rowCount) {
+        return numbers.wordCount() > 1 ? Optional.empty()
+                : Optional.of(new SlidingQuantile(this, numbers, levels, arguments[0], each.newBuilder(rowCount)));
     }
 
     @Override

@@ -16,6 +16,7 @@ import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.function.tuple.Subcolumn;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.FunctionCall;
+import io.millrace.sql.window.WindowFunctions;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
@@ -64,6 +65,9 @@ public final class CallBinder {
                 if (call.arguments().size() == 1 && call.arguments().getFirst() instanceof Expression.Subquery s) {
                     return binder.exists(s);
                 }
+            }
+            case "grouping" -> {
+                return binder.windows().grouping(call);
             }
             case "arrayJoin" -> {
                 return arrayJoin(call);
@@ -128,7 +132,8 @@ public final class CallBinder {
     }
 
     /** The interval an expression is, looked up through aliases; null when it is none. */
-    private @Nullable FunctionCall intervalOf(Expression expression) {
+    @Nullable
+    FunctionCall intervalOf(Expression expression) {
         Expression plain = expression.withoutAlias();
         if (plain instanceof FunctionCall call && call.name().startsWith("toInterval")
                 && call.arguments().size() == 1) {
@@ -156,6 +161,9 @@ public final class CallBinder {
     }
 
     private UserException unknownFunction(String name) {
+        if (WindowFunctions.has(name)) {
+            return inScope(new UserException(ErrorCode.BAD_ARGUMENTS, "Window function " + name + " needs OVER"));
+        }
         List<String> names = new ArrayList<>(BuiltInFunctions.registry().names());
         names.addAll(AggregateRegistry.builtIn().names());
         return new UserException(ErrorCode.UNKNOWN_FUNCTION,
@@ -254,10 +262,16 @@ public final class CallBinder {
         List<Bound> arguments = scope.withoutAggregates("inside another aggregate function",
                 () -> binder.bindAll(written));
         List<Argument> constants = parameters(call.parameters());
-        String name = canonical.equals("countDistinct") ? "uniqExact"
-                : canonical.equals("countDistinctIf") || canonical.equals("countIfDistinct") ? "uniqExactIf"
-                        : canonical;
-        return aggregate(name, constants, binder.bindAll(call.parameters()), arguments);
+        return aggregate(implementation(canonical), constants, binder.bindAll(call.parameters()), arguments);
+    }
+
+    /** The aggregate function that computes one of this name. */
+    static String implementation(String canonical) {
+        return switch (canonical) {
+            case "countDistinct" -> "uniqExact";
+            case "countDistinctIf", "countIfDistinct" -> "uniqExactIf";
+            default -> canonical;
+        };
     }
 
     private Bound aggregate(String name, List<Argument> constants, List<Bound> parameters, List<Bound> arguments) {
@@ -274,7 +288,7 @@ public final class CallBinder {
         return scope.aggregate(name, parameters, arguments, function);
     }
 
-    private static AggregateFunction function(String name, List<Argument> constants, List<Bound> arguments) {
+    static AggregateFunction function(String name, List<Argument> constants, List<Bound> arguments) {
         AggregateFunction function = AggregateRegistry.builtIn()
                 .bind(name, constants, arguments.stream().map(Bound::type).toList());
         boolean keepsName = CHOOSING.contains(name) && function.type().equals(arguments.getFirst().type());

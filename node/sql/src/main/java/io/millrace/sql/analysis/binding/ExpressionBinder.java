@@ -44,6 +44,7 @@ public final class ExpressionBinder {
     private final CallBinder calls;
     private final Matchers matchers;
     private final NamedLambdas lambdas;
+    private final WindowCalls windows;
 
     public ExpressionBinder(SelectScope scope) {
         this.scope = scope;
@@ -52,6 +53,11 @@ public final class ExpressionBinder {
         this.calls = new CallBinder(scope, this);
         this.matchers = new Matchers(scope, this);
         this.lambdas = new NamedLambdas(scope, this);
+        this.windows = new WindowCalls(scope, this);
+    }
+
+    public WindowCalls windows() {
+        return windows;
     }
 
     public SelectScope scope() {
@@ -77,6 +83,7 @@ public final class ExpressionBinder {
             case Expression.Aliased a -> aliased(a);
             case Expression.FunctionCall c -> call(
                     new Expression.FunctionCall(c.name(), c.parameters(), matchers.arguments(c)));
+            case Expression.WindowCall w -> windows.bind(w);
             case Expression.Cast c -> cast(c);
             case Expression.ArrayExpression a -> array(matchers.expand(a.elements()));
             case Expression.TupleExpression t -> tuple(matchers.expand(t.elements()));

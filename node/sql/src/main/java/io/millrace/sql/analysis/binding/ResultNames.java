@@ -45,6 +45,7 @@ public final class ResultNames {
                         each(isExpandable(c.arguments()) ? matchers.arguments(c) : c.arguments()));
             case Expression.Aliased a -> new Expression.Identifier(List.of(a.alias()));
             case Expression.Identifier i -> shortest(i);
+            case Expression.WindowCall w -> w.map(this::named);
             case Expression.Cast c -> new Expression.Cast(named(c.value()), c.type());
             case Expression.ArrayExpression a -> new Expression.ArrayExpression(expanded(a.elements()));
             // Stored columns have names such as "cityHash64((*, 1))".

@@ -75,12 +75,16 @@ public final class Analyzer {
 
     /** Whether a setting, off by default, is on for the SELECT that is being planned. */
     public boolean isOn(String setting) {
+        return isOn(setting, false);
+    }
+
+    public boolean isOn(String setting, boolean byDefault) {
         return clauses.stream()
                 .filter(clause -> clause.containsKey(setting))
                 .findFirst()
                 .map(context::withSettings)
                 .orElse(context)
-                .settingLong(setting, 0) != 0;
+                .settingLong(setting, byDefault ? 1 : 0) != 0;
     }
 
     /** Whether constants of the plan hold for this query only: the clock, or rows of other tables, were looked at. */

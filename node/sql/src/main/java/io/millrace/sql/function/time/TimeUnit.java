@@ -5,7 +5,7 @@ import io.millrace.values.error.UserException;
 import java.util.Locale;
 
 /** Units of time. Fixed ones have a length in nanoseconds, calendar ones a number of months. */
-enum TimeUnit {
+public enum TimeUnit {
     NANOSECOND(1, 0), MICROSECOND(1_000, 0), MILLISECOND(1_000_000, 0), SECOND(1_000_000_000L, 0),
     MINUTE(60_000_000_000L,
             0),
@@ -21,7 +21,7 @@ enum TimeUnit {
         this.months = months;
     }
 
-    long nanos() {
+    public long nanos() {
         return nanos;
     }
 
@@ -29,12 +29,12 @@ enum TimeUnit {
         return months;
     }
 
-    boolean isCalendar() {
+    public boolean isCalendar() {
         return months > 0;
     }
 
     /** Whether it is a day or longer, so that dates can be measured in it. */
-    boolean isDayOrLonger() {
+    public boolean isDayOrLonger() {
         return isCalendar() || nanos >= 86_400_000_000_000L;
     }
 
@@ -43,12 +43,12 @@ enum TimeUnit {
     }
 
     /** {@code Day}, as in addDays. */
-    String title() {
+    public String title() {
         return name().charAt(0) + name().substring(1).toLowerCase(Locale.ROOT);
     }
 
     /** @throws UserException BAD_ARGUMENTS (36) */
-    static TimeUnit of(String function, String text) {
+    public static TimeUnit of(String function, String text) {
         String upper = text.toUpperCase(Locale.ROOT);
         String name = switch (upper) {
             case "NS" -> "NANOSECOND";
