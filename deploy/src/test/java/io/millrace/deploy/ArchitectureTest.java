@@ -69,7 +69,7 @@ final class ArchitectureTest {
                     "source block", "seek", "consume produce"),
             new MavenModule("node/sql", "values formats", "grammar syntax json time value", "parser settings",
                     "function",
-                    "aggregate expression table", "window fill", "plan", "operator", "analysis", "execution"),
+                    "aggregate expression table", "window fill", "plan", "operator", "analysis", "execution explain"),
             new MavenModule("node/server", "coordination values storage formats ingest sql",
                     "collection", "config meter query catalog terminal", "letter activity",
                     "access ddl schema system", "table", "statement initial watch failpoint", "wire", "http rpc",

@@ -1,5 +1,6 @@
 package io.millrace.server.catalog;
 
+import io.millrace.sql.settings.ViewSettings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
@@ -189,7 +190,7 @@ public final class Completion {
                 new FromItem.Function(function, null), null, null, null, null, List.of(), null, null, null,
                 List.of());
         return new DdlStatement.CreateView(s.mode() != DdlStatement.CreateMode.CREATE, s.ifNotExists(), full(s.name()),
-                uuid(s.uuid()), null, typed(s.definition()), rows, s.comment());
+                uuid(s.uuid()), null, typed(s.definition()), qualified(rows), s.comment());
     }
 
     private DdlStatement view(DdlStatement.CreateMaterializedView s) {
@@ -205,7 +206,7 @@ public final class Completion {
     }
 
     private Query qualified(Query query) {
-        return NameQualifier.qualify(query, database,
+        return NameQualifier.qualify(ViewSettings.marked(query), database,
                 catalog.database(database).map(d -> d.tables().keySet()).orElse(Set.of()));
     }
 

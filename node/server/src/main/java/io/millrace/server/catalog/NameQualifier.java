@@ -3,6 +3,7 @@ package io.millrace.server.catalog;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.syntax.Window;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -38,34 +39,55 @@ public final class NameQualifier {
     private Query query(Query query) {
         return switch (query) {
             case Query.Select select -> select(select);
-            case Query.Union union ->
-                new Query.Union(union.members().stream().map(this::query).toList(), union.modes());
+            case Query.Union union -> union(union, this);
         };
     }
 
-    private Query select(Query.Select s) {
+    private Query union(Query.Union union, NameQualifier afterFirst) {
+        NameQualifier later = afterFirst;
+        for (Query.WithElement element : union.sharedWith()) {
+            later = later.knowing(element);
+        }
+        List<Query> members = new ArrayList<>(List.of(query(union.members().getFirst())));
+        union.members().stream().skip(1).map(later::query).forEach(members::add);
+        return new Query.Union(members, union.modes());
+    }
+
+    private NameQualifier knowing(Query.WithElement element) {
         Set<String> known = new HashSet<>(commonTables);
         Set<String> named = new HashSet<>(otherNames);
+        switch (element) {
+            case Query.WithElement.CommonTable table -> known.add(table.name());
+            case Query.WithElement.Named expression -> named.add(expression.expression().alias());
+        }
+        return new NameQualifier(database, tables, known, named);
+    }
+
+    /** A recursive query knows its own name after its first member. */
+    private Query.WithElement commonTable(Query.WithElement.CommonTable table) {
+        Query query = table.isRecursive() && table.query() instanceof Query.Union union ? union(union, knowing(table))
+                : query(table.query());
+        return new Query.WithElement.CommonTable(table.name(), table.columns(), query, table.isRecursive());
+    }
+
+    private Query select(Query.Select s) {
+        NameQualifier soFar = this;
         List<Query.WithElement> with = new ArrayList<>();
         for (Query.WithElement element : s.with()) {
-            NameQualifier soFar = new NameQualifier(database, tables, Set.copyOf(known), Set.copyOf(named));
             with.add(switch (element) {
                 case Query.WithElement.Named alias -> new Query.WithElement.Named(soFar.aliased(alias.expression()));
                 case Query.WithElement.CommonTable table ->
-                    new Query.WithElement.CommonTable(table.name(), soFar.query(table.query()));
+                    soFar.commonTable(table);
             });
-            if (element instanceof Query.WithElement.CommonTable table) {
-                known.add(table.name());
-            } else if (element instanceof Query.WithElement.Named expression) {
-                named.add(expression.expression().alias());
-            }
+            soFar = soFar.knowing(element);
         }
+        Set<String> named = new HashSet<>(soFar.otherNames);
         s.columns().forEach(column -> {
             if (column instanceof Expression.Aliased aliased) {
                 named.add(aliased.alias());
             }
         });
-        NameQualifier inner = new NameQualifier(database, tables, Set.copyOf(known), Set.copyOf(named));
+        NameQualifier inner = new NameQualifier(database, tables, soFar.commonTables, Set.copyOf(named));
         return new Query.Select(with, s.distinct(), inner.all(s.columns()), inner.source(s.from()),
                 inner.maybe(s.prewhere()),
                 inner.maybe(s.where()), inner.groupBy(s.groupBy()), inner.maybe(s.having()),
@@ -100,7 +122,8 @@ public final class NameQualifier {
                     ? t
                     : new FromItem.Table(t.name().inDatabase(database), t.alias(), t.isFinal(), t.sample());
             case FromItem.Function f ->
-                new FromItem.Function(TableArguments.qualify(f.call(), database, otherNames), f.alias());
+                new FromItem.Function(f.database() == null && f.hasNamedArguments() ? database : f.database(),
+                        call(TableArguments.qualify(f.call(), database, otherNames)), f.alias());
             case FromItem.QuerySource q -> new FromItem.QuerySource(query(q.query()), q.alias());
             case FromItem.Join j ->
                 new FromItem.Join(present(j.left()), present(j.right()), j.kind(), j.strictness(),
@@ -132,12 +155,12 @@ public final class NameQualifier {
             case Expression.Cast c -> new Expression.Cast(expression(c.value()), c.type());
             case Expression.ArrayExpression a -> new Expression.ArrayExpression(all(a.elements()));
             case Expression.TupleExpression t -> new Expression.TupleExpression(all(t.elements()));
-            default -> e; // the rest holds no query
+            default -> SyntaxTrees.replaceBelow(e, Expression.class, this::expression);
         };
     }
 
     /** The right side of IN may be a bare name of a table. */
-    private Expression call(Expression.FunctionCall f) {
+    private Expression.FunctionCall call(Expression.FunctionCall f) {
         List<Expression> arguments = all(f.arguments());
         if (MEMBERSHIPS.contains(f.name()) && arguments.size() == 2
                 && arguments.get(1) instanceof Expression.Identifier name && isTable(name)) {

@@ -75,9 +75,12 @@ public final class TableArguments {
      */
     static Expression.FunctionCall qualify(Expression.FunctionCall call, String database, Set<String> aliases) {
         List<Expression> arguments = new ArrayList<>(call.arguments());
-        if (arguments.size() > 1 && call.name().equals("cluster")) {
+        if (arguments.size() > 1 && call.name().matches("cluster(AllReplicas)?")) {
             arguments.set(1, arguments.size() == 2 ? table(arguments.get(1), database, aliases)
                     : database(arguments.get(1), database));
+        } else if (!arguments.isEmpty() && call.name().equals("merge")) {
+            arguments.addFirst(arguments.size() == 1 ? new Literal.StringLiteral(database)
+                    : database(arguments.removeFirst(), database));
         } else if (!arguments.isEmpty() && call.name().matches("joinGet.*|dictGet.*|dictHas|dictionary")) {
             arguments.set(0, table(arguments.getFirst(), database, aliases));
         }

@@ -25,7 +25,7 @@ final class LaterClauses {
             case Query.GroupBy by when by.withTotals() -> fifth("WITH TOTALS");
             case Query.GroupBy by when by.hasSets() -> fifth(by.kind().name().replace('_', ' '));
             case Setting setting when isNew(setting) -> fifth("the setting " + setting.name());
-            default -> Stream.empty();
+            default -> LaterSources.of(node);
         };
     }
 

@@ -13,6 +13,7 @@ import io.millrace.server.query.QueryResult;
 import io.millrace.server.query.QueryService;
 import io.millrace.server.table.LiveTables;
 import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.explain.Explanation;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.SettingType;
 import io.millrace.sql.settings.Settings;
@@ -263,7 +264,8 @@ public final class StatementRunner implements QueryService {
                 retention.requireOneNode(s.cluster(), "KILL QUERY");
                 yield rows(new QueryKill(activity, tables).run(s, context), format, effective, context);
             }
-            case Statement.Explain s -> throw unsupported("EXPLAIN");
+            case Statement.Explain s ->
+                rows(new Shows.Answer(Explanation.of(s, context, tables)), format, effective, context);
             case Statement.SystemCommand s when s.command().startsWith("RELOAD DICTIONAR") -> {
                 small.reload(s, context);
                 yield done(context);

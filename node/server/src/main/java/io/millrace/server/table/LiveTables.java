@@ -9,7 +9,6 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.collection.NamedCollection;
 import io.millrace.server.ddl.TableHost;
-import io.millrace.server.system.MergeFunction;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.engine.KafkaEngine;
@@ -25,7 +24,6 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.TypeName;
-import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
@@ -310,6 +308,11 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         shards.requireOne(what);
     }
 
+    @Override
+    public void requireOneNode(String what) {
+        shards.requireOneNode(what);
+    }
+
     public Optional<TableSource> find(UUID table) {
         return Optional.ofNullable(tables.get(table)).map(TableEngine::rows);
     }
@@ -341,11 +344,6 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
                 .filter(_ -> SystemTables.DATABASE.equals(name.database()) || catalog.entry(name).isEmpty());
     }
 
-    @Override
-    public Optional<TableSource> tableFunction(String name, List<Object> arguments, QueryContext context) {
-        return name.equals("merge") ? Optional.of(MergeFunction.table(arguments, context, this)) : Optional.empty();
-    }
-
     /** All that {@link #builtIn} finds, by name. */
     public List<TableDefinition> systemTableDefinitions() {
         return Stream.ofNullable(systemTables)
@@ -370,6 +368,11 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     @Override
     public List<String> similarTables(String database, String name) {
+        return NearestNames.of(name, tableNames(database)).stream().map(near -> database + "." + near).toList();
+    }
+
+    @Override
+    public List<String> tableNames(String database) {
         Stream<String> known = database.equals(SystemTables.DATABASE)
                 ? systemTableDefinitions().stream()
                         .filter(t -> t.database().equals(database))
@@ -377,7 +380,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
                 : catalog.tables()
                         .filter(t -> t.database().equals(database) && !t.isDetached())
                         .map(t -> t.name().name());
-        return NearestNames.of(name, known.toList()).stream().map(near -> database + "." + near).toList();
+        return known.toList();
     }
 
     @Override

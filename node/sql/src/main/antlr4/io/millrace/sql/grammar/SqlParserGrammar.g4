@@ -266,7 +266,7 @@ partition: ALL | ID STRING | expression;
 
 selectUnion: selectMember (setOperator selectMember)*;
 
-setOperator: UNION (ALL | DISTINCT)? | EXCEPT | INTERSECT;
+setOperator: op=(UNION | EXCEPT | INTERSECT) (ALL | DISTINCT)?;
 
 selectMember: select | LPAREN selectUnion RPAREN;
 
@@ -277,10 +277,10 @@ select
         (ORDER BY orderElement (COMMA orderElement)* interpolate?)? limitClause* settingsClause?
     ;
 
-withClause: WITH withElement (COMMA withElement)* COMMA?;
+withClause: WITH RECURSIVE?? withElement (COMMA withElement)* COMMA?;
 
 withElement
-    : identifier AS LPAREN selectUnion RPAREN # withQuery
+    : identifier (LPAREN columnName (COMMA columnName)* RPAREN)? AS LPAREN selectUnion RPAREN # withQuery
     | aliasedExpression # withExpression
     ;
 
@@ -330,6 +330,7 @@ tableStep
     : COMMA tableItem # commaStep
     | LEFT? INNER? ARRAY JOIN selectItem (COMMA selectItem)* # arrayJoinStep
     | joinOperator tableItem joinConstraint? # joinStep
+    | (PASTE | NATURAL joinSide? OUTER?) JOIN tableItem # implicitJoinStep
     ;
 
 joinOperator
@@ -343,12 +344,14 @@ joinSide: INNER | LEFT | RIGHT | FULL;
 
 joinConstraint: ON aliasedExpression | USING (LPAREN expressionList RPAREN | expressionList);
 
-tableItem: tablePrimary (AS anyIdentifier | implicitAlias)? FINAL? sample?;
+// PASTE and NATURAL are aliases only where they cannot begin a join.
+tableItem: tablePrimary (AS anyIdentifier | implicitAlias)?? FINAL? sample?;
 
 tablePrimary
-    : functionCall # functionTable
+    : (namePart DOT)? functionCall # functionTable
+    | NULL LPAREN expressionList? RPAREN # nullTable
     | qualifiedName # namedTable
-    | LPAREN selectUnion RPAREN # subqueryTable
+    | VIEW? LPAREN selectUnion RPAREN # subqueryTable
     | LPAREN tables RPAREN # nestedTables
     ;
 
@@ -431,9 +434,11 @@ arguments: (DISTINCT | ALL)? expressionList?;
 functionName: identifier | AND | OR | NOT | IN | LIKE | ILIKE;
 
 columnTransformer
-    : EXCEPT (LPAREN columnName (COMMA columnName)* RPAREN | columnName | STRING) # exceptColumns
-    | REPLACE (LPAREN selectItem (COMMA selectItem)* RPAREN | selectItem) # replaceColumns
+    : EXCEPT (STRICT? (LPAREN columnName (COMMA columnName)* RPAREN | columnName) | STRING | LPAREN STRING RPAREN) # exceptColumns
+    | REPLACE (STRICT? LPAREN selectItem (COMMA selectItem)* RPAREN | selectItem) # replaceColumns
+    | APPLY (LPAREN applied RPAREN | applied) # applyToColumns
     ;
+applied: (identifier | LPAREN identifier RPAREN) ARROW expression | functionName (LPAREN expressionList RPAREN)?;
 
 parameter: LBRACE identifier COLON typeName RBRACE;
 
@@ -480,6 +485,7 @@ typeWord
     | TOTALS | TRAILING | TRIM | TRUNCATE | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
     | CURRENT | FETCH | FILL | FOLLOWING | GROUPING | GROUPS | IGNORE | INTERPOLATE | NEXT | ONLY | PRECEDING
     | QUALIFY | RANGE | RESPECT | ROW | ROWS | SETS | STALENESS | STEP | TIES | UNBOUNDED | WINDOW
+    | NATURAL | PASTE | RECURSIVE | STRICT
     | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE | CHANGED | DICTIONARIES | EXTENDED
     ;
 
@@ -503,6 +509,7 @@ freeWord
     | TO | TOTALS | TRAILING | TRIM | TRUNCATE | TTL | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
     | CURRENT | FETCH | FILL | FOLLOWING | GROUPING | GROUPS | IGNORE | INTERPOLATE | NEXT | ONLY | PRECEDING
     | QUALIFY | RANGE | RESPECT | ROW | ROWS | SETS | STALENESS | STEP | TIES | UNBOUNDED | WINDOW
+    | NATURAL | PASTE | RECURSIVE | STRICT
     | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE | CHANGED | DICTIONARIES | EXTENDED
     ;
 

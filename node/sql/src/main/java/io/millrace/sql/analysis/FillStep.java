@@ -30,7 +30,7 @@ final class FillStep {
     /** @param sortKeys one for each of {@code orderBy} */
     FillNode plan(PlannedQuery sorted, List<Query.OrderBy> orderBy, List<OrderColumn> sortKeys,
             @Nullable List<Query.Interpolation> interpolate) {
-        boolean usesPrefix = scope.analyzer().isOn("use_with_fill_by_sorting_prefix", true);
+        boolean usesPrefix = scope.analyzer().isOn("use_with_fill_by_sorting_prefix");
         List<Bound.Slot> prefix = new ArrayList<>();
         List<Bound.Slot> keys = new ArrayList<>();
         List<FillAxis> axes = new ArrayList<>();

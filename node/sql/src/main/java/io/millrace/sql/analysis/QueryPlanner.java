@@ -3,9 +3,13 @@ package io.millrace.sql.analysis;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.analysis.scope.SelectScope;
+import io.millrace.sql.plan.LimitNode;
+import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.SettingsNode;
 import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.SettingType;
 import io.millrace.sql.settings.Settings;
+import io.millrace.sql.settings.ViewSettings;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
@@ -24,15 +28,29 @@ public final class QueryPlanner {
     private static PlannedQuery plan(Analyzer analyzer, Query query, @Nullable SelectScope outer) {
         return switch (query) {
             case Query.Select select -> select(analyzer, select, outer);
-            case Query.Union union -> new SetOperations(analyzer).union(union, outer);
+            case Query.Union union -> new SetOperations(analyzer, union).plan(outer);
         };
     }
 
     private static PlannedQuery select(Analyzer analyzer, Query.Select select, @Nullable SelectScope outer) {
         Map<String, String> settings = Settings.texts(select.settings());
         settings.replaceAll(KnownSettings.get()::spelled);
+        if (analyzer.isMaterializedView()) {
+            ViewSettings.removeUnmarked(settings);
+        }
         PlannedQuery planned = analyzer.withSettings(settings, new SelectAnalyzer(analyzer, select, outer)::plan);
-        return settings.isEmpty() ? planned
-                : new PlannedQuery(new SettingsNode(planned.node(), settings), planned.outputs(), planned.names());
+        if (settings.isEmpty()) {
+            return planned;
+        }
+        PlanNode node = analyzer.isInSubquery() || analyzer.isMaterializedView() ? limited(planned.node(), settings)
+                : planned.node();
+        return new PlannedQuery(new SettingsNode(node, settings), planned.outputs(), planned.names());
+    }
+
+    /** The settings {@code limit} and {@code offset} of a subquery. Those of a statement are applied when its answer is sent. */
+    private static PlanNode limited(PlanNode node, Map<String, String> settings) {
+        long limit = SettingType.Whole.toLong(settings.getOrDefault("limit", "0"));
+        long offset = SettingType.Whole.toLong(settings.getOrDefault("offset", "0"));
+        return limit == 0 && offset == 0 ? node : new LimitNode(node, limit == 0 ? Long.MAX_VALUE : limit, offset);
     }
 }

@@ -62,13 +62,7 @@ final class SelectAnalyzer {
     }
 
     PlannedQuery plan() {
-        for (Query.WithElement element : select.with()) {
-            switch (element) {
-                case Query.WithElement.CommonTable table -> scope.define(table.name(), table.query());
-                case Query.WithElement.Named named -> scope.defineNamed(named.expression().alias(), named.expression()
-                        .expression());
-            }
-        }
+        WithTable.defineAll(select.with(), scope);
         new AliasCollector(scope).collect(select);
         FromAnalyzer tables = new FromAnalyzer(scope, binder);
         scope.use(tables.analyze(select.from()));

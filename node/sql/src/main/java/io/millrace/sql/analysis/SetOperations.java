@@ -9,6 +9,7 @@ import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.LimitByNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
+import io.millrace.sql.plan.SetFilterNode;
 import io.millrace.sql.plan.UnionNode;
 import io.millrace.sql.syntax.Query;
 import io.millrace.values.cast.Supertype;
@@ -17,69 +18,119 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Plans UNION. */
-record SetOperations(Analyzer analyzer) {
-    PlannedQuery union(Query.Union union, @Nullable SelectScope outer) {
-        // A DISTINCT makes everything to its left distinct.
-        PlannedQuery result = analyzer.plan(union.members().getFirst(), outer);
-        List<PlannedQuery> pending = new ArrayList<>(List.of(result));
+/** Plans UNION, INTERSECT and EXCEPT. INTERSECT binds tighter; the other two go from left to right. */
+record SetOperations(Analyzer analyzer, Query.Union union) {
+    /** Each one makes the plan deeper, and running it takes stack. */
+    private static final int MAX_FILTERS = 200;
+
+    PlannedQuery plan(@Nullable SelectScope outer) {
+        if (union.modes().stream().filter(mode -> mode.operation() != Query.SetOperation.UNION).count() > MAX_FILTERS) {
+            throw new UserException(ErrorCode.TOO_DEEP_RECURSION,
+                    "A query has more than " + MAX_FILTERS + " INTERSECT and EXCEPT");
+        }
+        List<PlannedQuery> terms = new ArrayList<>(List.of(analyzer.plan(union.members().getFirst(), outer)));
+        List<Query.UnionMode> between = new ArrayList<>();
+        SelectScope later = laterScope(outer);
         for (int i = 1; i < union.members().size(); i++) {
-            pending.add(analyzer.plan(union.members().get(i), outer));
-            boolean distinct = switch (union.modes().get(i - 1)) {
-                case ALL -> false;
-                case DISTINCT -> true;
-                case UNSPECIFIED -> unspecified(union);
-            };
-            if (distinct) {
+            Query.UnionMode mode = union.modes().get(i - 1);
+            PlannedQuery member = analyzer.plan(union.members().get(i), later);
+            if (mode.operation() == Query.SetOperation.INTERSECT) {
+                terms.add(filter(terms.removeLast(), mode, member));
+            } else {
+                terms.add(member);
+                between.add(mode);
+            }
+        }
+        return leftToRight(terms, between);
+    }
+
+    /** The WITH of the first member also holds for the others. */
+    SelectScope laterScope(@Nullable SelectScope outer) {
+        SelectScope scope = new SelectScope(analyzer, null, outer);
+        WithTable.defineAll(union.sharedWith(), scope);
+        return scope;
+    }
+
+    private PlannedQuery leftToRight(List<PlannedQuery> terms, List<Query.UnionMode> between) {
+        List<PlannedQuery> pending = new ArrayList<>(List.of(terms.getFirst()));
+        for (int i = 1; i < terms.size(); i++) {
+            Query.UnionMode mode = between.get(i - 1);
+            if (mode.operation() == Query.SetOperation.EXCEPT) {
+                pending = new ArrayList<>(List.of(filter(concatenate(pending), mode, terms.get(i))));
+                continue;
+            }
+            pending.add(terms.get(i));
+            if (isDistinct(mode)) {
                 PlannedQuery all = concatenate(pending);
-                PlanNode node = new LimitByNode(all.node(), all.outputs(), 1, 0);
-                pending = new ArrayList<>(List.of(new PlannedQuery(node, all.outputs(), all.names())));
+                pending = new ArrayList<>(List.of(new PlannedQuery(distinct(all.node()), all.outputs(), all.names())));
             }
         }
         return concatenate(pending);
     }
 
-    private boolean unspecified(Query.Union union) {
-        return switch (analyzer.context().setting("union_default_mode").orElse("")) {
+    boolean isDistinct(Query.UnionMode mode) {
+        Boolean written = mode.isDistinct();
+        if (written != null) {
+            return written;
+        }
+        String setting = mode.operation().name().toLowerCase(Locale.ROOT) + "_default_mode";
+        return switch (analyzer.setting(setting)) {
             case "ALL" -> false;
             case "DISTINCT" -> true;
             default -> throw new UserException(ErrorCode.EXPECTED_ALL_OR_DISTINCT,
-                    "Expected ALL or DISTINCT in SelectWithUnion query, because setting (union_default_mode) is empty: "
+                    "Expected ALL or DISTINCT in SelectWithUnion query, because setting (" + setting + ") is empty: "
                             + "While processing " + QueryLine.of(union));
         };
     }
 
-    private PlannedQuery concatenate(List<PlannedQuery> queries) {
+    private static PlanNode distinct(PlanNode node) {
+        return new LimitByNode(node, node.layout().slots(), 1, 0);
+    }
+
+    private PlannedQuery filter(PlannedQuery left, Query.UnionMode mode, PlannedQuery right) {
+        Layout layout = commonLayout(List.of(left, right), ErrorCode.INTERSECT_OR_EXCEPT_RESULT_STRUCTURES_MISMATCH,
+                mode.text());
+        PlanNode rows = converted(left, layout);
+        PlanNode node = new SetFilterNode(isDistinct(mode) ? distinct(rows) : rows, converted(right, layout),
+                mode.operation() == Query.SetOperation.INTERSECT);
+        return new PlannedQuery(node, layout.slots(), left.names());
+    }
+
+    PlannedQuery concatenate(List<PlannedQuery> queries) {
         if (queries.size() == 1) {
             return queries.getFirst();
         }
-        PlannedQuery first = queries.getFirst();
-        int width = first.outputs().size();
-        for (PlannedQuery q : queries) {
-            if (q.outputs().size() != width) {
-                throw new UserException(ErrorCode.UNION_ALL_RESULT_STRUCTURES_MISMATCH,
-                        "Different number of columns in UNION ALL elements: " + String.join(", ", first.names())
-                                + " and "
-                                + String.join(", ", q.names()));
+        Layout layout = commonLayout(queries, ErrorCode.UNION_ALL_RESULT_STRUCTURES_MISMATCH, "UNION ALL");
+        List<PlanNode> inputs = queries.stream().map(query -> converted(query, layout)).toList();
+        return new PlannedQuery(new UnionNode(inputs, layout), layout.slots(), queries.getFirst().names());
+    }
+
+    /** New slots, with the names of the first query and types that fit all. */
+    Layout commonLayout(List<PlannedQuery> queries, ErrorCode ifUneven, String operation) {
+        List<String> names = queries.getFirst().names();
+        for (PlannedQuery query : queries) {
+            if (query.outputs().size() != names.size()) {
+                throw new UserException(ifUneven, "Different number of columns in " + operation + " elements: "
+                        + String.join(", ", names) + " and " + String.join(", ", query.names()));
             }
         }
-        List<Bound.Slot> outputs = new ArrayList<>();
-        for (int c = 0; c < width; c++) {
+        List<Bound.Slot> slots = new ArrayList<>();
+        for (int c = 0; c < names.size(); c++) {
             int at = c;
             DataType type = Supertype.of(queries.stream().map(q -> q.outputs().get(at).type()).toList());
-            outputs.add(analyzer.newSlot(type, first.names().get(c)));
+            slots.add(analyzer.newSlot(type, names.get(c)));
         }
-        Layout layout = new Layout(outputs);
-        List<PlanNode> inputs = new ArrayList<>();
-        for (PlannedQuery q : queries) {
-            List<Bound> expressions = new ArrayList<>();
-            for (int c = 0; c < width; c++) {
-                expressions.add(analyzer.cast(q.outputs().get(c), outputs.get(c).type()));
-            }
-            inputs.add(new ProjectNode(q.node(), expressions, layout));
-        }
-        return new PlannedQuery(new UnionNode(inputs, layout), outputs, first.names());
+        return new Layout(slots);
+    }
+
+    PlanNode converted(PlannedQuery query, Layout layout) {
+        List<Bound> values = IntStream.range(0, layout.size())
+                .mapToObj(c -> analyzer.cast(query.outputs().get(c), layout.slots().get(c).type()))
+                .toList();
+        return new ProjectNode(query.node(), values, layout);
     }
 }

@@ -43,11 +43,13 @@ final class HashJoin implements Operator {
     private int[] nextOfRow = new int[0];
     private boolean[] matched = new boolean[0];
     private boolean[] keyTaken = new boolean[0];
+    private @Nullable ClosestRows closest;
     private long heldBytes;
 
     private @Nullable Batch current; // of the stream
     private List<Column> currentKeyColumns = List.of();
     private int[] currentKeys = new int[0];
+    private int[] currentClosest = new int[0];
     private int row; // of the current batch
     private int match = NEW_ROW; // of the held side, the next for the row
     private boolean ended;
@@ -89,6 +91,11 @@ final class HashJoin implements Operator {
         int[] numbers = kind == JoinNode.Kind.CROSS ? new int[n]
                 : keyNumbers(evaluate(heldKeys, all), heldKeys, n, true);
         hold(9L * n + index.sizeBytes() + 5L * index.size());
+        if (node.asof() != null) {
+            closest = new ClosestRows(node.asof(), all, numbers);
+            hold(heldBytes + closest.sizeBytes());
+            return all;
+        }
         firstOfKey = new int[Math.max(1, index.size())];
         keyTaken = new boolean[firstOfKey.length];
         Arrays.fill(firstOfKey, -1);
@@ -144,6 +151,9 @@ final class HashJoin implements Operator {
                 currentKeyColumns = evaluate(streamKeys, batch);
                 currentKeys = kind == JoinNode.Kind.CROSS ? new int[batch.rowCount()]
                         : keyNumbers(currentKeyColumns, streamKeys, batch.rowCount(), false);
+                if (closest != null) {
+                    currentClosest = closest.find(batch, currentKeys);
+                }
                 row = 0;
                 match = NEW_ROW;
                 current = batch;
@@ -213,7 +223,7 @@ final class HashJoin implements Operator {
 
     /** The first row of the held side for a key, -1 for a row that comes out without a match, NEW_ROW for one that does not. */
     private int firstMatch(int key) {
-        int first = key < 0 ? -1 : firstOfKey[key];
+        int first = key < 0 ? -1 : closest != null ? currentClosest[row] : firstOfKey[key];
         if (first >= 0 && kind == JoinNode.Kind.INNER_ANY) {
             first = keyTaken[key] ? -1 : first;
             keyTaken[key] = true;
@@ -277,6 +287,7 @@ final class HashJoin implements Operator {
     @Override
     public void close() {
         held = null;
+        closest = null;
         current = null;
         heldRows.clear();
         hold(0);

@@ -1,6 +1,8 @@
 package io.millrace.sql.parser;
 
 import io.millrace.sql.grammar.SqlLexer;
+import io.millrace.sql.grammar.SqlParserGrammar.AppliedContext;
+import io.millrace.sql.grammar.SqlParserGrammar.ApplyToColumnsContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ArgumentsContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ArrayContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AsteriskContext;
@@ -245,11 +247,24 @@ final class PrimaryReader {
         return switch (context) {
             case ExceptColumnsContext except -> except.STRING() != null
                     ? new ColumnTransformer.ExceptMatching(LiteralReader.text(except.STRING().getText()))
-                    : new ColumnTransformer.Except(except.columnName().stream().map(TreeReader::columnName).toList());
+                    : new ColumnTransformer.Except(except.columnName().stream().map(TreeReader::columnName).toList(),
+                            except.STRICT() != null);
             case ReplaceColumnsContext replace ->
-                new ColumnTransformer.Replace(replace.selectItem().stream().map(this::replacement).toList());
+                new ColumnTransformer.Replace(replace.selectItem().stream().map(this::replacement).toList(),
+                        replace.STRICT() != null);
+            case ApplyToColumnsContext apply -> applied(apply.applied());
             default -> throw LiteralReader.unknown(context);
         };
+    }
+
+    private ColumnTransformer applied(AppliedContext context) {
+        if (context.ARROW() != null) {
+            return new ColumnTransformer.ApplyLambda(new Expression.Lambda(
+                    List.of(TreeReader.identifier(context.identifier())), expressions.read(context.expression())));
+        }
+        String name = LiteralReader.identifier(context.functionName().getText());
+        return new ColumnTransformer.ApplyFunction(
+                new FunctionCall(name, expressions.list(context.expressionList()), List.of()));
     }
 
     private Aliased replacement(SelectItemContext context) {

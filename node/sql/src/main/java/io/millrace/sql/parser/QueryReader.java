@@ -7,14 +7,17 @@ import io.millrace.sql.grammar.SqlParserGrammar.FetchContext;
 import io.millrace.sql.grammar.SqlParserGrammar.FunctionTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.GroupByContext;
 import io.millrace.sql.grammar.SqlParserGrammar.GroupModifierContext;
+import io.millrace.sql.grammar.SqlParserGrammar.ImplicitJoinStepContext;
 import io.millrace.sql.grammar.SqlParserGrammar.JoinConstraintContext;
 import io.millrace.sql.grammar.SqlParserGrammar.JoinOperatorContext;
+import io.millrace.sql.grammar.SqlParserGrammar.JoinSideContext;
 import io.millrace.sql.grammar.SqlParserGrammar.JoinStepContext;
 import io.millrace.sql.grammar.SqlParserGrammar.LimitByContext;
 import io.millrace.sql.grammar.SqlParserGrammar.LimitClauseContext;
 import io.millrace.sql.grammar.SqlParserGrammar.LimitContext;
 import io.millrace.sql.grammar.SqlParserGrammar.NamedTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.NestedTablesContext;
+import io.millrace.sql.grammar.SqlParserGrammar.NullTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.OffsetContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SampleContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SampleRatioContext;
@@ -75,11 +78,9 @@ final class QueryReader {
     }
 
     private static UnionMode mode(SetOperatorContext context) {
-        if (context.UNION() == null) {
-            throw SyntaxErrors.notSupported(context.getText().toUpperCase(Locale.ROOT) + " between queries");
-        }
-        return context.ALL() != null ? UnionMode.ALL
-                : context.DISTINCT() != null ? UnionMode.DISTINCT : UnionMode.UNSPECIFIED;
+        boolean isWritten = context.ALL() != null || context.DISTINCT() != null;
+        return new UnionMode(Query.SetOperation.valueOf(context.op.getText().toUpperCase(Locale.ROOT)),
+                isWritten ? context.DISTINCT() != null : null);
     }
 
     private Query member(SelectMemberContext context) {
@@ -91,7 +92,11 @@ final class QueryReader {
         OrderReader order = new OrderReader(expressions());
         List<WithElement> with = context.withClause() == null
                 ? List.of()
-                : context.withClause().withElement().stream().map(this::withElement).toList();
+                : context.withClause()
+                        .withElement()
+                        .stream()
+                        .map(element -> withElement(element, context.withClause().RECURSIVE() != null))
+                        .toList();
         return new Select(with, context.DISTINCT() != null,
                 context.selectList().selectItem().stream().map(this::item).toList(),
                 context.tables() == null ? null : tables(context.tables()),
@@ -104,10 +109,11 @@ final class QueryReader {
                 limits.withTies);
     }
 
-    private WithElement withElement(WithElementContext context) {
+    private WithElement withElement(WithElementContext context, boolean isRecursive) {
         return switch (context) {
             case WithQueryContext query -> new WithElement.CommonTable(TreeReader.identifier(query.identifier()),
-                    union(query.selectUnion()));
+                    query.columnName().stream().map(TreeReader::columnName).toList(), union(query.selectUnion()),
+                    isRecursive);
             case WithExpressionContext named -> {
                 if (expressions().aliased(named.aliasedExpression()) instanceof Aliased aliased) {
                     yield new WithElement.Named(aliased);
@@ -220,11 +226,17 @@ final class QueryReader {
                     new Join(result, table(comma.tableItem()), JoinKind.COMMA, null, false, null, List.of());
                 case ArrayJoinStepContext arrays -> new ArrayJoin(result, arrays.LEFT() != null,
                         arrays.selectItem().stream().map(this::item).toList());
+                case ImplicitJoinStepContext join -> new Join(result, table(join.tableItem()),
+                        join.PASTE() != null ? JoinKind.PASTE : kind(join.joinSide()), null, false, null, List.of());
                 case JoinStepContext join -> join(result, join);
                 default -> throw LiteralReader.unknown(step);
             };
         }
         return result;
+    }
+
+    private static JoinKind kind(@Nullable JoinSideContext side) {
+        return side == null ? JoinKind.INNER : JoinKind.valueOf(side.getText().toUpperCase(Locale.ROOT));
     }
 
     private Join join(FromItem left, JoinStepContext context) {
@@ -234,8 +246,7 @@ final class QueryReader {
                     "Syntax error: a JOIN is one of ANY, ALL, ASOF, SEMI, ANTI");
         }
         JoinKind kind = operator.CROSS() != null ? JoinKind.CROSS
-                : operator.joinSide() == null ? JoinKind.INNER
-                        : JoinKind.valueOf(operator.joinSide().getText().toUpperCase(Locale.ROOT));
+                : kind(operator.joinSide());
         JoinStrictness strictness = operator.joinStrictness().isEmpty() ? null
                 : JoinStrictness.valueOf(operator.joinStrictness(0).getText().toUpperCase(Locale.ROOT));
         JoinConstraintContext constraint = context.joinConstraint();
@@ -261,7 +272,10 @@ final class QueryReader {
             case NamedTableContext table -> new FromItem.Table(tree.name(table.qualifiedName()), alias, isFinal,
                     context.sample() == null ? null : sample(context.sample()));
             case FunctionTableContext function ->
-                new FromItem.Function(expressions().primaries().call(function.functionCall()), alias);
+                new FromItem.Function(function.namePart() == null ? null : tree.namePart(function.namePart()),
+                        expressions().primaries().call(function.functionCall()), alias);
+            case NullTableContext function -> new FromItem.Function(
+                    Expression.FunctionCall.of("null", expressions().list(function.expressionList())), alias);
             case SubqueryTableContext subquery -> new QuerySource(union(subquery.selectUnion()), alias);
             case NestedTablesContext nested -> {
                 if (alias != null) {

@@ -55,14 +55,17 @@ final class TreeReader {
     }
 
     QualifiedName name(QualifiedNameContext context) {
-        NamePartContext first = context.namePart();
-        String head = first.parameter() != null ? identifier(first.parameter()) : identifier(first.identifier());
+        String head = namePart(context.namePart());
         AnyNameContext second = context.anyName();
         if (second == null) {
             return QualifiedName.of(head);
         }
         return QualifiedName.of(head, second.parameter() != null ? identifier(second.parameter())
                 : identifier(second.anyIdentifier()));
+    }
+
+    String namePart(NamePartContext context) {
+        return context.parameter() != null ? identifier(context.parameter()) : identifier(context.identifier());
     }
 
     /** The name of a database, which has no further qualifier. */

@@ -24,9 +24,8 @@ final class Unsupported {
             "MODIFY SQL SECURITY", "MODIFY REFRESH", "FETCH PARTITION", "MOVE PART", "TO DISK", "TO VOLUME",
             "FORGET PARTITION");
 
-    private static final List<String> CLAUSES = List.of("PASTE JOIN", "NATURAL JOIN",
-            "WITH RECURSIVE", "INTO OUTFILE", "FROM INFILE", "DISTINCT ON", "PROJECTION",
-            "APPLY", "TO INNER UUID", "CLONE AS",
+    private static final List<String> CLAUSES = List.of("INTO OUTFILE", "FROM INFILE", "DISTINCT ON", "PROJECTION",
+            "TO INNER UUID", "CLONE AS",
             "PARALLEL WITH", "EMPTY AS", "TOP", "IF EMPTY", "AT TIME ZONE", "UNIQUE KEY", "STATISTICS");
 
     /** In tokens: how far before the refused token its clause may begin. */

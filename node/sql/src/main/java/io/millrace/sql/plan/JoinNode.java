@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param leftKeys as many as {@code rightKeys}, of the same types; empty for CROSS
  * @param pairCondition what two rows must fulfil besides equal keys, over both sides' slots; null when that is all
+ * @param asof chooses the one match of LEFT_ANY (for ASOF LEFT JOIN) or LEFT_SEMI (for ASOF JOIN); null in other joins
  * @param layout slots of the left side, then of the right, then perhaps one per key (the joined value, as USING shows it)
  */
 public record JoinNode(PlanNode left, PlanNode right, List<Bound> leftKeys, List<Bound> rightKeys,
-        @Nullable Bound pairCondition, Kind kind, Layout layout) implements PlanNode {
+        @Nullable Bound pairCondition, @Nullable AsofCondition asof, Kind kind, Layout layout) implements PlanNode {
 
     /** Which rows come out. ANY: at most one match per row; SEMI: rows with a match; ANTI: rows without one. */
     public enum Kind {

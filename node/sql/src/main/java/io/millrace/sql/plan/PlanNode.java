@@ -6,7 +6,8 @@ import java.util.List;
 /** A step of a query. Immutable; may be run any number of times. */
 public sealed interface PlanNode
         permits AggregateNode, ArrayJoinNode, FillNode, FilterNode, GroupingNode, JoinNode, LimitByNode, LimitNode,
-        ProjectNode, ScanNode, SettingsNode, SortNode, TiesNode, UnionNode, ValuesNode, WindowNode {
+        PasteNode, ProjectNode, RecursionNode, ScanNode, SetFilterNode, SettingsNode, SortNode, TiesNode, UnionNode,
+        ValuesNode, WindowNode {
     /** What the operator's batches have. */
     Layout layout();
 

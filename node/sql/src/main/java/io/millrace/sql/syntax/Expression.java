@@ -128,8 +128,8 @@ public sealed interface Expression permits Literal, Expression.Identifier, Expre
     /** What follows an asterisk. */
     sealed interface ColumnTransformer {
 
-        /** {@code EXCEPT (a, b)}. */
-        record Except(List<String> columns) implements ColumnTransformer {
+        /** {@code EXCEPT [STRICT] (a, b)}. With STRICT, each column must exist. */
+        record Except(List<String> columns, boolean isStrict) implements ColumnTransformer {
             public Except {
                 columns = List.copyOf(columns);
             }
@@ -138,8 +138,14 @@ public sealed interface Expression permits Literal, Expression.Identifier, Expre
         /** {@code EXCEPT 'regular expression'}. */
         record ExceptMatching(String pattern) implements ColumnTransformer {}
 
-        /** {@code REPLACE (expression AS column, ...)}. */
-        record Replace(List<Aliased> replacements) implements ColumnTransformer {
+        /** {@code APPLY name} or {@code APPLY name(parameters)}. The call has no arguments yet. */
+        record ApplyFunction(FunctionCall call) implements ColumnTransformer {}
+
+        /** {@code APPLY x -> expression}. */
+        record ApplyLambda(Lambda lambda) implements ColumnTransformer {}
+
+        /** {@code REPLACE [STRICT] (expression AS column, ...)}. */
+        record Replace(List<Aliased> replacements, boolean isStrict) implements ColumnTransformer {
             public Replace {
                 replacements = List.copyOf(replacements);
             }

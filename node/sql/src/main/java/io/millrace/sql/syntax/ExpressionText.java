@@ -261,12 +261,26 @@ final class ExpressionText {
                 case ColumnTransformer.Except except -> {
                     List<String> names = except.columns().stream().map(SqlText::columnName).toList();
                     String list = String.join(", ", names);
-                    out.text(" EXCEPT ").text(names.size() == 1 ? list : "(" + list + ")");
+                    out.text(except.isStrict() ? " EXCEPT STRICT " : " EXCEPT ")
+                            .text(names.size() == 1 && !list.equalsIgnoreCase("strict") ? list : "(" + list + ")");
                 }
                 case ColumnTransformer.ExceptMatching except ->
                     out.text(" EXCEPT ").text(SqlText.string(except.pattern()));
+                case ColumnTransformer.ApplyFunction(FunctionCall call) -> {
+                    out.text(" APPLY ").text(functionName(call.name()));
+                    if (!call.parameters().isEmpty()) {
+                        out.text("(");
+                        list(call.parameters());
+                        out.text(")");
+                    }
+                }
+                case ColumnTransformer.ApplyLambda(Lambda lambda) -> {
+                    out.text(" APPLY (");
+                    lambda(lambda);
+                    out.text(")");
+                }
                 case ColumnTransformer.Replace replace -> {
-                    out.text(" REPLACE (");
+                    out.text(replace.isStrict() ? " REPLACE STRICT (" : " REPLACE (");
                     list(replace.replacements());
                     out.text(")");
                 }

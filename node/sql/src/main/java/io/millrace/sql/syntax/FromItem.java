@@ -14,19 +14,38 @@ public sealed interface FromItem {
         }
     }
 
-    /** A table function: {@code numbers(10)}. */
-    record Function(Expression.FunctionCall call, @Nullable String alias) implements FromItem {}
+    /** A table function, {@code numbers(10)}, or a view with parameters. Only a view can have a database. */
+    record Function(@Nullable String database, Expression.FunctionCall call,
+            @Nullable String alias) implements FromItem {
+        public Function(Expression.FunctionCall call, @Nullable String alias) {
+            this(null, call, alias);
+        }
+
+        /** Whether it is written like a view: {@code name(a = 1)}. In {@code numbers(a = 1)} that is a comparison. */
+        public boolean hasNamedArguments() {
+            return !call.name().matches("(numbers|zeros)(_mt)?|generate(_s|S)eries|(?i)values") && call.arguments()
+                    .stream()
+                    .anyMatch(argument -> argument instanceof Expression.FunctionCall pair
+                            && pair.name().equals("equals"));
+        }
+    }
 
     record QuerySource(Query query, @Nullable String alias) implements FromItem {}
 
     /**
-     * @param on null if joined by USING, by CROSS JOIN or by a comma
-     * @param using empty if joined by ON
+     * @param on null without ON
+     * @param using empty without USING
      */
     record Join(FromItem left, FromItem right, JoinKind kind, @Nullable JoinStrictness strictness,
             boolean global, @Nullable Expression on, List<Expression> using) implements FromItem {
         public Join {
             using = List.copyOf(using);
+        }
+
+        /** Whether it joins by all columns that the sides have in common. */
+        public boolean isNatural() {
+            return on == null && using.isEmpty() && kind != JoinKind.CROSS && kind != JoinKind.COMMA
+                    && kind != JoinKind.PASTE;
         }
     }
 
@@ -38,7 +57,7 @@ public sealed interface FromItem {
     }
 
     enum JoinKind {
-        INNER, LEFT, RIGHT, FULL, CROSS,
+        INNER, LEFT, RIGHT, FULL, CROSS, PASTE,
         /** {@code FROM a, b}: a cross join that WHERE may narrow. */
         COMMA
     }

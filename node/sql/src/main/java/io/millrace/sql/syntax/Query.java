@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** What can stand in parentheses: one SELECT or several joined by UNION. Immutable. */
+/** What can stand in parentheses: one SELECT or several joined by UNION, INTERSECT and EXCEPT. Immutable. */
 public sealed interface Query {
 
     /**
@@ -39,11 +39,16 @@ public sealed interface Query {
                 throw new IllegalArgumentException("SELECT without columns");
             }
         }
+
+        public Select withSettings(List<Setting> changed) {
+            return new Select(with, distinct, columns, from, prewhere, where, groupBy, having, orderBy, limitBy, limit,
+                    offset, changed, windows, qualify, interpolate, withTies);
+        }
     }
 
     /**
      * At least two queries; {@code modes} has one entry fewer than {@code members}. As in ClickHouse a DISTINCT makes
-     * everything to its left distinct.
+     * everything to its left distinct. INTERSECT binds tighter than the others.
      */
     record Union(List<Query> members, List<UnionMode> modes) implements Query {
         public Union {
@@ -53,12 +58,22 @@ public sealed interface Query {
                 throw new IllegalArgumentException("members=" + members.size() + " modes=" + modes.size());
             }
         }
+
+        /** The WITH of the first SELECT, which holds for all members. */
+        public List<WithElement> sharedWith() {
+            return members.getFirst() instanceof Select first ? first.with() : List.of();
+        }
     }
 
-    enum UnionMode {
-        ALL, DISTINCT,
-        /** A bare UNION: the setting {@code union_default_mode} decides. */
-        UNSPECIFIED
+    enum SetOperation {
+        UNION, INTERSECT, EXCEPT
+    }
+
+    /** @param isDistinct null if neither ALL nor DISTINCT is written: a setting such as {@code union_default_mode} decides */
+    record UnionMode(SetOperation operation, @Nullable Boolean isDistinct) {
+        public String text() {
+            return isDistinct == null ? operation.name() : operation + (isDistinct ? " DISTINCT" : " ALL");
+        }
     }
 
     /** An element of WITH. */
@@ -67,8 +82,12 @@ public sealed interface Query {
         /** {@code expression AS alias}, a constant or a scalar subquery. */
         record Named(Expression.Aliased expression) implements WithElement {}
 
-        /** {@code name AS (query)}, usable as a table. */
-        record CommonTable(String name, Query query) implements WithElement {}
+        /** {@code name[(columns)] AS (query)}, usable as a table. After WITH RECURSIVE, the query may read it too. */
+        record CommonTable(String name, List<String> columns, Query query, boolean isRecursive) implements WithElement {
+            public CommonTable {
+                columns = List.copyOf(columns);
+            }
+        }
     }
 
     /** @param keys empty for GROUP BY ALL and for WITH TOTALS alone; of GROUPING SETS, a call of {@code tuple} for each set */
@@ -122,5 +141,10 @@ public sealed interface Query {
         public LimitBy {
             keys = List.copyOf(keys);
         }
+    }
+
+    /** Whether {@code {name:Type}} stands anywhere in it. */
+    default boolean hasParameters() {
+        return SyntaxTrees.any(this, Expression.QueryParameter.class::isInstance);
     }
 }

@@ -12,6 +12,7 @@ import io.millrace.sql.syntax.Query.Select;
 import io.millrace.sql.syntax.Query.Union;
 import io.millrace.sql.syntax.Query.WithElement;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Writes SELECT and its sources. Owned by one call of {@link SqlText}. */
@@ -49,11 +50,7 @@ final class QueryText {
     private void union(Union union) {
         for (int i = 0; i < union.members().size(); i++) {
             if (i > 0) {
-                out.line().text(switch (union.modes().get(i - 1)) {
-                    case ALL -> "UNION ALL";
-                    case DISTINCT -> "UNION DISTINCT";
-                    case UNSPECIFIED -> "UNION";
-                }).line();
+                out.line().text(union.modes().get(i - 1).text()).line();
             }
             switch (union.members().get(i)) {
                 case Select select -> select(select);
@@ -64,7 +61,10 @@ final class QueryText {
 
     private void select(Select select) {
         if (!select.with().isEmpty()) {
-            out.text("WITH");
+            boolean isRecursive = select.with()
+                    .stream()
+                    .anyMatch(e -> e instanceof WithElement.CommonTable table && table.isRecursive());
+            out.text(isRecursive ? "WITH RECURSIVE" : "WITH");
             out.below(select.with(), this::with);
             out.line();
         }
@@ -159,7 +159,14 @@ final class QueryText {
         switch (element) {
             case WithElement.Named named -> expressions.element(named.expression());
             case WithElement.CommonTable table -> {
-                out.text(SqlText.identifier(table.name())).text(" AS").line();
+                out.text(SqlText.identifier(table.name()));
+                if (!table.columns().isEmpty()) {
+                    out.text(table.columns()
+                            .stream()
+                            .map(SqlText::columnName)
+                            .collect(Collectors.joining(", ", "(", ")")));
+                }
+                out.text(" AS").line();
                 parenthesized(table.query());
             }
         }
@@ -261,6 +268,9 @@ final class QueryText {
             return;
         }
         out.line();
+        if (join.isNatural()) {
+            out.text("NATURAL ");
+        }
         if (join.global()) {
             out.text("GLOBAL ");
         }
@@ -300,6 +310,9 @@ final class QueryText {
                 }
             }
             case FromItem.Function function -> {
+                if (function.database() != null) {
+                    out.text(SqlText.identifier(function.database())).text(".");
+                }
                 expressions.write(function.call());
                 alias(function.alias());
             }

@@ -4,8 +4,9 @@ import java.util.List;
 
 /** The functions that may stand in FROM, for {@code system.table_functions}. */
 public final class TableFunctionNames {
-    public static final List<String> ALL = List.of("cluster", "dictionary", "generateSeries", "generate_series",
-            "merge", "numbers", "numbers_mt", "one", "values", "zeros", "zeros_mt");
+    public static final List<String> ALL = List.of("cluster", "clusterAllReplicas", "dictionary", "format",
+            "generateRandom", "generateSeries", "generate_series",
+            "merge", "null", "numbers", "numbers_mt", "one", "values", "view", "zeros", "zeros_mt");
 
     private TableFunctionNames() {}
 }

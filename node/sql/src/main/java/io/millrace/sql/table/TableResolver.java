@@ -20,6 +20,16 @@ public interface TableResolver {
         throw new UserException(ErrorCode.NOT_IMPLEMENTED, what + " is not supported here");
     }
 
+    /** @throws UserException NOT_IMPLEMENTED (48) unless this node is known to be the only live one */
+    default void requireOneNode(String what) {
+        throw new UserException(ErrorCode.NOT_IMPLEMENTED, what + " is not supported here");
+    }
+
+    /** @throws UserException NOT_IMPLEMENTED (48) where the tables that a query reads must not change */
+    default List<String> tableNames(String database) {
+        throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Table function merge is not supported here");
+    }
+
     /** Full names of tables that a mistyped name could have meant, best first; empty when none is near. */
     default List<String> similarTables(String database, String name) {
         return List.of();

@@ -22,6 +22,11 @@ public interface TableSource {
         return Optional.empty();
     }
 
+    /** What a scan would read; empty for a table without parts. */
+    default Optional<ScanEstimate> estimate(ScanRequest request, QueryContext context) {
+        return Optional.empty();
+    }
+
     /** Whether a scan may be {@linkplain ScanRequest#isFinal final}. */
     default boolean supportsFinal() {
         return false;

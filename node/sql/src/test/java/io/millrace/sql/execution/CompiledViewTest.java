@@ -3,6 +3,8 @@ package io.millrace.sql.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.sql.settings.ViewSettings;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
@@ -63,6 +65,24 @@ class CompiledViewTest {
         Block out = view("SELECT id * 10 AS ten, JSONExtractInt(raw, 'a') AS a FROM queue WHERE event = 'fork'")
                 .apply(BLOCK);
         assertThat(Blocks.text(out)).containsExactly("10|1", "30|3");
+    }
+
+    @Test
+    void viewsOfEarlierReleasesKeepIgnoringTheirJoinAndLimitSettings() {
+        String sql = "SELECT isNull(number) FROM queue LEFT JOIN numbers(1) ON id = number SETTINGS join_use_nulls = 1, limit = 2";
+
+        assertThat(Blocks.text(view(sql).apply(BLOCK))).containsExactly("0", "0", "0", "0");
+        assertThat(Blocks.text(view(SqlText.format(ViewSettings.marked(Blocks.query(sql)))).apply(BLOCK)))
+                .containsExactly("0", "1");
+    }
+
+    @Test
+    void requiresTheColumnsThatARecursiveStepReads() {
+        CompiledView view = view("WITH RECURSIVE r AS (SELECT id AS n FROM queue UNION ALL"
+                + " SELECT n + 10 FROM r JOIN queue ON n = id WHERE event = 'fork') SELECT sum(n) FROM r");
+
+        assertThat(view.requiredSourceColumns()).containsExactlyInAnyOrder("id", "event");
+        assertThat(Blocks.text(view.apply(BLOCK))).containsExactly("30");
     }
 
     @Test

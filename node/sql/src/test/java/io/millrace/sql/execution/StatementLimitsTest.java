@@ -25,6 +25,10 @@ class StatementLimitsTest {
     @ParameterizedTest
     @ValueSource(strings = {
         "SELECT length(range(100000000))",
+        "SELECT 1 EXCEPT SELECT number FROM numbers(10000000)",
+        "SELECT 1 FROM numbers(1) a ASOF JOIN numbers(10000000) b ON a.number % 2 = b.number % 2 AND a.number > b.number",
+        "WITH RECURSIVE t AS (SELECT toUInt64(1) AS n UNION ALL SELECT number FROM t, numbers(100)) SELECT count() FROM t",
+        "SELECT * FROM generateRandom('a Array(Array(String))', 1, 100000, 100000)",
         "SELECT arraySum(range(number * 100000)) FROM numbers(50)",
         "SELECT arrayMap(x -> toString(x), range(1500000))",
         "SELECT length(arrayMap(x -> [x, x, x, x], materialize(range(800000))))",
@@ -59,6 +63,22 @@ class StatementLimitsTest {
                 .hasMessageContaining("Query memory limit exceeded")
                 .hasMessageContaining("maximum: 2.00 MiB");
         assertThat(rowCount(sql, new Allowance(budget, 20 * MEBIBYTE, 0, false))).isEqualTo(500_000);
+    }
+
+    @Test
+    void recursionGivesBackTheMemoryOfEarlierSteps() {
+        String sql = "WITH RECURSIVE t AS (SELECT 1 AS n FROM numbers(1000) UNION ALL SELECT n + 1 FROM t WHERE n < 400) SELECT n FROM t";
+
+        assertThat(rowCount(sql, new Allowance(budget, MEBIBYTE, 0, false))).isEqualTo(400_000);
+    }
+
+    @Test
+    void endlessRecursionEndsWhenTimeIsUp() {
+        String sql = "WITH RECURSIVE t AS (SELECT 1 AS n UNION ALL SELECT n FROM t) SELECT count() FROM t"
+                + " SETTINGS max_recursive_cte_evaluation_depth = 1000000000";
+
+        assertThatThrownBy(() -> rowCount(sql, new Allowance(budget, 0, 100_000_000, false)))
+                .hasMessageContaining("Timeout exceeded");
     }
 
     /** Each name stands for two of the one before: a short statement, and a plan of millions of subqueries. */

@@ -21,7 +21,7 @@ import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.Schema;
+import io.millrace.values.type.Field;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,13 +32,24 @@ record ViewEngine(TableEntry entry, TableServices services, TableResolver resolv
 
     @Override
     public TableDefinition describe() {
-        Schema schema = SelectExecutor.describe(query(entry), services.contexts().get(), resolver);
         TableDefinition shape = Definitions.of(entry, List.of());
         return new TableDefinition(shape.database(), shape.name(), shape.uuid(), shape.engine(),
-                schema.fields().stream().map(f -> ColumnDefinition.plain(f.name(), f.declaredType())).toList(),
+                fields().stream().map(f -> ColumnDefinition.plain(f.name(), f.declaredType())).toList(),
                 List.of(),
                 List.of(),
                 List.of(), null);
+    }
+
+    /** None while they depend on parameters. */
+    private List<Field> fields() {
+        try {
+            return SelectExecutor.describe(query(entry), services.contexts().get(), resolver).fields();
+        } catch (UserException e) {
+            if (e.code() == ErrorCode.UNKNOWN_QUERY_PARAMETER && query(entry).hasParameters()) {
+                return List.of();
+            }
+            throw e;
+        }
     }
 
     @Override

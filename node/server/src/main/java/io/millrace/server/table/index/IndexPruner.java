@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -70,6 +71,11 @@ public final class IndexPruner implements GranulePruner {
                     "Setting " + setting + " must list names of indexes, not '" + text + "'");
         }
         return names;
+    }
+
+    /** Of the indexes that the filter can use. */
+    public Set<String> usedNames() {
+        return Set.copyOf(usedNames);
     }
 
     /** @throws UserException INDEX_NOT_USED for an index in {@code force_data_skipping_indices} that the filter has no use for */

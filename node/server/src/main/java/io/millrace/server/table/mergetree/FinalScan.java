@@ -16,6 +16,7 @@ import io.millrace.storage.table.GranulePruner;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.ReadRequest;
 import io.millrace.storage.table.TableScan;
+import io.millrace.storage.table.VisiblePart;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
@@ -73,7 +74,13 @@ final class FinalScan implements BlockStream {
         names.addAll(keys.sortingColumns());
         names.addAll(rule.columnsFor(shown));
         this.merged = List.copyOf(names);
+        this.groups = groups(table, snapshot.parts(), request, context).iterator();
+    }
 
+    /** What a scan reads of these parts. */
+    static List<Group> groups(MergeTreeSource table, List<VisiblePart> parts, ScanRequest request,
+            QueryContext context) {
+        MergeTreeRows keys = table.keys().get();
         boolean isByPartition = keys.isPartitionGivenByKey()
                 || context.settingLong("do_not_merge_across_partitions_select_final", 0) != 0;
         if (!isByPartition && context.settingLong("defer_partition_pruning_after_final", 1) == 0) {
@@ -81,8 +88,7 @@ final class FinalScan implements BlockStream {
                     "FINAL with defer_partition_pruning_after_final = 0 is not supported for table "
                             + table.definition().fullName() + ". Use do_not_merge_across_partitions_select_final = 1");
         }
-        this.groups = new FinalPlan(table.meaning(), rule, request, context).groups(snapshot.parts(), isByPartition)
-                .iterator();
+        return new FinalPlan(table.meaning(), keys.rule().orElseThrow(), request, context).groups(parts, isByPartition);
     }
 
     @Override

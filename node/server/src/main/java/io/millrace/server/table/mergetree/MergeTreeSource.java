@@ -4,6 +4,7 @@ import io.millrace.server.table.index.IndexPruner;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanEstimate;
 import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
@@ -82,6 +83,15 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         } catch (RuntimeException | Error e) {
             snapshot.close();
             throw e;
+        }
+    }
+
+    @Override
+    public Optional<ScanEstimate> estimate(ScanRequest request, QueryContext context) {
+        FillGate.await(replica, definition, context);
+        try (PartSnapshot snapshot = snapshot(context)) {
+            ScanRequest adjusted = new PendingDeletes(this, snapshot, context).adjust(request);
+            return Optional.of(new ScanEstimator(this, snapshot.parts(), context).estimate(adjusted));
         }
     }
 

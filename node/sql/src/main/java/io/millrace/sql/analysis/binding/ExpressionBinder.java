@@ -158,6 +158,10 @@ public final class ExpressionBinder {
 
     private Bound parameter(Expression.QueryParameter p) {
         DataType type = DataTypes.parse(SqlText.type(p.type()));
+        Bound.Constant argument = scope.viewArgument(p.name());
+        if (argument != null) {
+            return viewArgument(p.name(), argument, type);
+        }
         String text = analyzer.context()
                 .parameter(p.name())
                 .orElseThrow(() -> new UserException(
@@ -176,6 +180,17 @@ public final class ExpressionBinder {
                     "Value " + text + " cannot be parsed as " + type.text()
                             + " for query parameter '" + p.name() + "'",
                     e);
+        }
+    }
+
+    /** A value of another type is read from its text, as any query parameter is. */
+    private Bound viewArgument(String name, Bound.Constant value, DataType type) {
+        try {
+            boolean isReady = value.type().equals(type) || value.value().isNull(0);
+            return analyzer.cast(isReady ? value : analyzer.cast(value, StringType.STRING), type);
+        } catch (UserException e) {
+            throw new UserException(ErrorCode.BAD_QUERY_PARAMETER,
+                    "Parameter " + name + " of the view must be " + type.text() + ": " + e.getMessage(), e);
         }
     }
 

@@ -201,11 +201,15 @@ public final class Lookups {
                 "Names must be constant strings in " + QueryLine.of(call));
     }
 
-    /** What {@code cluster(name, …)} reads on a cluster of one shard. */
+    /** What {@code cluster(name, …)} reads on a cluster of one shard, and {@code clusterAllReplicas} on one node. */
     public FromItem behindCluster(FromItem.Function function) {
         Expression.FunctionCall call = function.call();
         Signatures.count(call.name(), call.arguments(), 2, 4);
-        analyzer.resolver().requireOneShard("Table function cluster");
+        if (call.name().equals("cluster")) {
+            analyzer.resolver().requireOneShard("Table function cluster");
+        } else {
+            analyzer.resolver().requireOneNode("Table function " + call.name());
+        }
         if (call.arguments().size() == 2 && call.arguments().getLast() instanceof Expression.FunctionCall inner
                 && BuiltInFunctions.registry().find(inner.name()) == null) {
             return new FromItem.Function(inner, function.alias());

@@ -12,6 +12,7 @@ import io.millrace.sql.syntax.Expression.ColumnTransformer;
 import io.millrace.sql.syntax.Expression.ColumnsListed;
 import io.millrace.sql.syntax.Expression.ColumnsMatching;
 import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
@@ -20,7 +21,9 @@ import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 import java.util.stream.IntStream;
@@ -44,6 +47,8 @@ public final class Matchers {
             return new Match(null, "", column, expression, null);
         }
     }
+
+    private static final int MAX_APPLIED_NODES = 250;
 
     private final SelectScope scope;
     private final ExpressionBinder binder;
@@ -176,18 +181,49 @@ public final class Matchers {
         List<Match> left = new ArrayList<>(matches);
         for (ColumnTransformer transformer : transformers) {
             switch (transformer) {
-                case ColumnTransformer.Except e -> left.removeIf(m -> e.columns().contains(m.column()));
+                case ColumnTransformer.Except e -> {
+                    requireColumns(left, e.isStrict() ? e.columns() : List.of());
+                    left.removeIf(m -> e.columns().contains(m.column()));
+                }
                 case ColumnTransformer.ExceptMatching e -> {
                     Predicate<String> pattern = pattern(e.pattern());
                     left.removeIf(m -> pattern.test(m.column()));
                 }
-                case ColumnTransformer.Replace r -> left.replaceAll(replacing(r));
+                case ColumnTransformer.Replace r -> {
+                    requireColumns(left,
+                            r.isStrict() ? r.replacements().stream().map(Expression.Aliased::alias).toList()
+                                    : List.of());
+                    left.replaceAll(replacing(r));
+                }
+                case ColumnTransformer.ApplyFunction(Expression.FunctionCall call) -> left.replaceAll(m -> applied(
+                        new Expression.FunctionCall(call.name(), call.parameters(), List.of(m.expression()))));
+                case ColumnTransformer.ApplyLambda(Expression.Lambda lambda) ->
+                    left.replaceAll(m -> applied(ColumnApplication.of(lambda, m.expression())));
             }
         }
         return left;
     }
 
-    private static java.util.function.UnaryOperator<Match> replacing(ColumnTransformer.Replace replace) {
+    /** Each APPLY can double the size of an expression. */
+    private static Match applied(Expression expression) {
+        AtomicInteger nodes = new AtomicInteger();
+        if (SyntaxTrees.any(expression, _ -> nodes.incrementAndGet() > MAX_APPLIED_NODES)) {
+            throw new UserException(ErrorCode.TOO_BIG_AST,
+                    "APPLY makes an expression of more than " + MAX_APPLIED_NODES + " elements");
+        }
+        return Match.computed("", expression);
+    }
+
+    private static void requireColumns(List<Match> matches, List<String> names) {
+        for (String name : names) {
+            if (matches.stream().noneMatch(match -> match.column().equals(name))) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS, "Column " + name + " after STRICT is not among "
+                        + matches.stream().map(Match::column).toList());
+            }
+        }
+    }
+
+    private static UnaryOperator<Match> replacing(ColumnTransformer.Replace replace) {
         return match -> replace.replacements()
                 .stream()
                 .filter(r -> r.alias().equals(match.column()))

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +55,12 @@ public final class FromAnalyzer {
         return switch (from) {
             case null -> FromClause.nothing();
             case FromItem.Table t -> table(t);
-            case FromItem.Function f when f.call().name().equals("cluster") ->
+            case FromItem.Function f when f.database() != null -> view(f);
+            case FromItem.Function f when f.call().name().matches("cluster(AllReplicas)?") ->
                 analyze(new Lookups(binder).behindCluster(f));
             case FromItem.Function f when f.call().name().equals("dictionary") ->
                 analyze(new Lookups(binder).behindDictionary(f));
+            case FromItem.Function f when f.call().name().equals("merge") -> new MergedTables(binder).analyze(f, this);
             case FromItem.Function f -> function(f);
             case FromItem.QuerySource q -> subquery(analyzer.plan(q.query(), scope), q.alias(), List.of());
             case FromItem.ArrayJoin a -> arrayJoin(a);
@@ -68,7 +71,7 @@ public final class FromAnalyzer {
     private FromClause table(FromItem.Table t) {
         QualifiedName name = t.name();
 
-        Map.Entry<Query, SelectScope> common = name.database() == null ? scope.commonTable(name.name()) : null;
+        Supplier<PlannedQuery> common = name.database() == null ? scope.commonTable(name.name()) : null;
         if (common != null) {
             refuseSample(t);
             if (t.isFinal() && !analyzer.isMaterializedView()) {
@@ -77,7 +80,7 @@ public final class FromAnalyzer {
             }
             List<List<String>> names = t.alias() == null ? List.of(List.of(name.name()))
                     : List.of(List.of(t.alias()), List.of(name.name()));
-            return subquery(analyzer.plan(common.getKey(), common.getValue()), names.getFirst().getFirst(), names);
+            return subquery(common.get(), names.getFirst().getFirst(), names);
         }
         String database = name.inDatabase(analyzer.context().currentDatabase()).database();
         String found = database == null ? "" : database;
@@ -182,19 +185,27 @@ public final class FromAnalyzer {
             return scan(new InlineValues(analyzer, binder).table(f.call()), "table_function", f.alias(), alias, false,
                     null);
         }
-        List<Object> arguments = new ArrayList<>();
-        for (Expression argument : f.call().arguments()) {
-            arguments.add(ConstantValues.of(binder.bind(argument), f.call()));
-        }
-        Optional<TableSource> source = BuiltInTables.function(f.call().name(), arguments);
-        if (source.isEmpty()) {
-            source = analyzer.resolver().tableFunction(f.call().name(), arguments, analyzer.context());
-        }
-        if (source.isEmpty()) {
-            throw new UserException(ErrorCode.UNKNOWN_FUNCTION, "Unknown table function " + f.call().name());
-        }
+        Optional<TableSource> source = f.hasNamedArguments() ? Optional.empty()
+                : new StructuredTables(binder, f.call()).table().or(() -> ofConstants(f.call()));
         List<List<String>> qualifiers = f.alias() == null ? List.of() : List.of(List.of(f.alias()));
-        return scan(source.get(), "table_function", f.alias(), qualifiers, false, null);
+        return source.isEmpty() ? view(f) : scan(source.get(), "table_function", f.alias(), qualifiers, false, null);
+    }
+
+    private Optional<TableSource> ofConstants(Expression.FunctionCall call) {
+        List<Object> arguments = call.arguments()
+                .stream()
+                .map(argument -> ConstantValues.of(binder.bind(argument), call))
+                .toList();
+        return BuiltInTables.function(call.name(), arguments)
+                .or(() -> analyzer.resolver().tableFunction(call.name(), arguments, analyzer.context()));
+    }
+
+    private FromClause view(FromItem.Function f) {
+        String database = Objects.requireNonNullElse(f.database(), analyzer.context().currentDatabase());
+        PlannedQuery planned = new ViewCalls(binder).plan(database, f.call())
+                .orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_FUNCTION,
+                        "Unknown table function " + f.call().name()));
+        return subquery(planned, f.alias(), qualifiers(f.alias(), database, f.call().name()));
     }
 
     private FromClause scan(TableSource source, String kind, @Nullable String alias,

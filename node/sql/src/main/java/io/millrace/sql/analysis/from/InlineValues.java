@@ -24,9 +24,13 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The table function {@code values(['a UInt8, b String',] (1, 'x'), (2, 'y'))}: constants as a table. */
 final class InlineValues {
+    private static final Pattern COLUMN = Pattern.compile("(`[^`]+`|\\S+)\\s+(.+)", Pattern.DOTALL);
+
     private final Analyzer analyzer;
     private final ExpressionBinder binder;
 
@@ -49,17 +53,19 @@ final class InlineValues {
             throw new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
                     "Table function 'values' requires 1 or more arguments");
         }
-        List<Field> fields = structured ? structure(((Literal.StringLiteral) arguments.getFirst()).value())
+        List<Field> fields = structured
+                ? structure(((Literal.StringLiteral) arguments.getFirst()).value(), "values",
+                        ErrorCode.CANNOT_EXTRACT_TABLE_STRUCTURE)
                 : inferred(rows);
         if (fields.size() == 1 && TypeTraits.plain(fields.getFirst().type()) instanceof TupleType) {
             // The parentheses were those of the one value, not of a row.
             rows.replaceAll(row -> row.size() == 1 ? row : List.of(binder.calls().call("tuple", row)));
         }
-        return new Constants(new Block(new Schema(fields), columns(fields, rows), rows.size()));
+        return new Constants("values", new Block(new Schema(fields), columns(fields, rows), rows.size()));
     }
 
     /** {@code name type, name type}. */
-    private static List<Field> structure(String text) {
+    static List<Field> structure(String text, String function, ErrorCode ifMalformed) {
         List<Field> fields = new ArrayList<>();
         int depth = 0;
         boolean quoted = false;
@@ -70,14 +76,18 @@ final class InlineValues {
             depth += quoted ? 0 : ch == '(' ? 1 : ch == ')' ? -1 : 0;
             if (ch == ',' && depth == 0 && !quoted) {
                 String part = text.substring(start, i).trim();
-                int space = part.indexOf(' ');
-                if (space < 0) {
-                    throw new UserException(ErrorCode.CANNOT_EXTRACT_TABLE_STRUCTURE,
+                Matcher column = COLUMN.matcher(part);
+                if (!column.matches()) {
+                    throw new UserException(ifMalformed,
                             "Cannot parse the structure '" + text
-                                    + "' of table function values: a column needs a name and a type");
+                                    + "' of table function " + function + ": a column needs a name and a type");
                 }
-                fields.add(new Field(part.substring(0, space).replace("`", ""),
-                        DataTypes.parse(part.substring(space + 1).trim())));
+                String name = column.group(1).replace("`", "");
+                if (name.isEmpty() || fields.stream().anyMatch(field -> field.name().equals(name))) {
+                    throw new UserException(ErrorCode.ILLEGAL_COLUMN,
+                            "Column name '" + name + "' is empty or repeated in table function " + function);
+                }
+                fields.add(new Field(name, DataTypes.parse(column.group(2))));
                 start = i + 1;
             }
         }
@@ -113,10 +123,10 @@ final class InlineValues {
         return columns;
     }
 
-    private record Constants(Block block) implements TableSource {
+    record Constants(String function, Block block) implements TableSource {
         @Override
         public TableDefinition definition() {
-            return TableDefinition.plain("_table_function", "values", "Values", block.schema().fields());
+            return TableDefinition.plain("_table_function", function, "Values", block.schema().fields());
         }
 
         @Override

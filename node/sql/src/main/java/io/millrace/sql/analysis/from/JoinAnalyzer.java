@@ -10,7 +10,10 @@ import io.millrace.sql.analysis.scope.ScopeTable;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
+import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.JoinNode;
+import io.millrace.sql.plan.PasteNode;
+import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.values.error.ErrorCode;
@@ -22,7 +25,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /** Joins: what names mean behind one, and what its condition is. */
 final class JoinAnalyzer {
@@ -39,22 +44,69 @@ final class JoinAnalyzer {
     }
 
     FromClause analyze(FromItem.Join join) {
-        JoinNode.Kind kind = kind(join);
         FromClause left = sources.analyze(join.left());
         FromClause right = sources.analyze(join.right());
         Lookups.checkJoin(join, right.only());
-        JoinCondition keys = new JoinCondition(binder, left.owns(), right.owns());
-        Map<String, Bound.Slot> using = new LinkedHashMap<>();
-        for (Expression name : join.using()) {
-            Bound.Slot slot = using(name, left, right, keys);
-            using.put(slot.name(), slot);
+        if (join.kind() == FromItem.JoinKind.PASTE) {
+            return paste(left, right);
         }
-        List<Bound.Slot> keySlots = List.copyOf(using.values());
-        FromClause both = both(left, right, using);
         Expression on = join.on();
-        if (on == null) {
-            return both.builtBy(new JoinPlan(binder, kind, left, right, keys, keySlots)::build);
+        return on == null ? byNames(join, left, right)
+                : byCondition(join, on, shown(join, left, true), shown(join, right, false));
+    }
+
+    /** A side as the query sees it: Nullable, if the join can lack its row and {@code join_use_nulls} is on. */
+    private FromClause shown(FromItem.Join join, FromClause side, boolean isLeft) {
+        JoinNode.Kind kind = kind(join);
+        boolean isInner = kind == JoinNode.Kind.INNER || kind == JoinNode.Kind.INNER_ANY || kind == JoinNode.Kind.CROSS
+                || (isAsof(join) && join.kind() == FromItem.JoinKind.INNER);
+        boolean mayLack = !isInner && (kind == JoinNode.Kind.FULL || kind.isSwapped() == isLeft);
+        return mayLack && analyzer.isOn("join_use_nulls") ? NullableSide.of(analyzer, side) : side;
+    }
+
+    private static boolean isAsof(FromItem.Join join) {
+        return join.strictness() == FromItem.JoinStrictness.ASOF;
+    }
+
+    private static FromClause paste(FromClause left, FromClause right) {
+        return both(left, right, Map.of()).builtBy((_, limit) -> {
+            PlanNode leftNode = left.build().apply(null, limit);
+            PlanNode rightNode = right.build().apply(null, limit);
+            return new PasteNode(leftNode, rightNode, new Layout(
+                    Stream.of(leftNode, rightNode).flatMap(node -> node.layout().slots().stream()).toList()));
+        });
+    }
+
+    /** USING, NATURAL and CROSS. */
+    private FromClause byNames(FromItem.Join join, FromClause plainLeft, FromClause plainRight) {
+        FromClause left = shown(join, plainLeft, true);
+        FromClause right = shown(join, plainRight, false);
+        boolean isFull = join.kind() == FromItem.JoinKind.FULL;
+        List<String> names = join.isNatural() ? starNames(left).stream().filter(starNames(right)::contains).toList()
+                : join.using().stream().map(JoinAnalyzer::usingName).distinct().toList();
+        JoinCondition keys = new JoinCondition(binder, left.owns(), right.owns());
+        Map<String, Bound> using = new LinkedHashMap<>();
+        List<Bound.Slot> keySlots = new ArrayList<>();
+        for (String name : names) {
+            Bound leftValue = column(name, isFull ? left : plainLeft);
+            Bound rightValue = column(name, isFull ? right : plainRight);
+            if (isAsof(join) && name.equals(names.getLast())) {
+                using.put(name, keys.setAsof(leftValue, rightValue, true, false).left());
+            } else {
+                keySlots.add(analyzer.newSlot(keys.addKeys(leftValue, rightValue), name));
+                using.put(name, keySlots.getLast());
+            }
         }
+        return both(left, right, using).builtBy(new JoinPlan(binder, kind(join), left, right, keys, keySlots)::build);
+    }
+
+    private static List<String> starNames(FromClause side) {
+        return side.star().stream().map(each -> each.column().name()).distinct().toList();
+    }
+
+    private FromClause byCondition(FromItem.Join join, Expression on, FromClause left, FromClause right) {
+        JoinNode.Kind kind = kind(join);
+        FromClause both = both(left, right, Map.of());
         scope.use(both);
         int before = scope.unfoldings().size();
         Bound condition = scope.withoutAggregates("in JOIN ON", () -> binder.bind(on));
@@ -70,10 +122,13 @@ final class JoinAnalyzer {
                 unfoldings.stream().filter(u -> !JoinCondition.isOf(u.array(), left.owns())).toList());
         JoinCondition pairing = new JoinCondition(binder, wideLeft.owns(), wideRight.owns());
         pairing.add(condition);
+        if (isAsof(join)) {
+            pairing.takeAsof(on);
+        }
         if (kind == JoinNode.Kind.INNER_ANY && !pairing.onBoth().isEmpty()) {
             throw ExpressionBinder.notSupported("this condition in ON of an ANY JOIN: " + QueryLine.of(on));
         }
-        return both.builtBy(new JoinPlan(binder, kind, wideLeft, wideRight, pairing, keySlots)::build);
+        return both.builtBy(new JoinPlan(binder, kind, wideLeft, wideRight, pairing, List.of())::build);
     }
 
     private static boolean isCondition(DataType type) {
@@ -81,7 +136,7 @@ final class JoinAnalyzer {
     }
 
     /** Names of both sides. {@code *} has the columns joined by USING first, once, then those of the left side, then of the right. */
-    private static FromClause both(FromClause left, FromClause right, Map<String, Bound.Slot> keys) {
+    private static FromClause both(FromClause left, FromClause right, Map<String, Bound> keys) {
         List<ScopeTable> tables = new ArrayList<>(left.tables());
         tables.addAll(right.tables());
         List<FromClause.StarColumn> star = new ArrayList<>();
@@ -96,36 +151,30 @@ final class JoinAnalyzer {
         Map<String, Bound> overlay = new LinkedHashMap<>(right.overlay());
         overlay.putAll(left.overlay());
         IntPredicate owns = id -> left.owns().test(id) || right.owns().test(id)
-                || keys.values().stream().anyMatch(k -> k.id() == id);
+                || keys.values().stream().anyMatch(k -> k instanceof Bound.Slot slot && slot.id() == id);
         return new FromClause(tables, star, using, overlay, left.build(), owns, null);
     }
 
     private JoinNode.Kind kind(FromItem.Join join) {
-        FromItem.JoinStrictness strictness = join.strictness() == null ? FromItem.JoinStrictness.ALL
-                : join.strictness();
-        if (strictness == FromItem.JoinStrictness.ASOF) {
-            throw ExpressionBinder.notSupported("ASOF JOIN");
-        }
-        boolean outer = join.kind() == FromItem.JoinKind.LEFT || join.kind() == FromItem.JoinKind.RIGHT || join
-                .kind() == FromItem.JoinKind.FULL;
-        if (outer && analyzer.context().setting("join_use_nulls").filter(v -> v.equals("1")).isPresent()) {
-            throw ExpressionBinder.notSupported("join_use_nulls = 1");
-        }
+        FromItem.JoinStrictness strictness = Objects.requireNonNullElse(join.strictness(),
+                analyzer.setting("join_default_strictness").equals("ANY") ? FromItem.JoinStrictness.ANY
+                        : FromItem.JoinStrictness.ALL);
         return switch (join.kind()) {
             case INNER -> switch (strictness) {
-                case ALL, ASOF -> JoinNode.Kind.INNER;
+                case ALL -> JoinNode.Kind.INNER;
                 case ANY -> JoinNode.Kind.INNER_ANY;
-                case SEMI -> JoinNode.Kind.LEFT_SEMI;
+                case SEMI, ASOF -> JoinNode.Kind.LEFT_SEMI;
                 case ANTI -> JoinNode.Kind.LEFT_ANTI;
             };
             case LEFT -> switch (strictness) {
-                case ALL, ASOF -> JoinNode.Kind.LEFT;
-                case ANY -> JoinNode.Kind.LEFT_ANY;
+                case ALL -> JoinNode.Kind.LEFT;
+                case ANY, ASOF -> JoinNode.Kind.LEFT_ANY;
                 case SEMI -> JoinNode.Kind.LEFT_SEMI;
                 case ANTI -> JoinNode.Kind.LEFT_ANTI;
             };
             case RIGHT -> switch (strictness) {
-                case ALL, ASOF -> JoinNode.Kind.RIGHT;
+                case ASOF -> throw ExpressionBinder.notSupported("ASOF RIGHT JOIN");
+                case ALL -> JoinNode.Kind.RIGHT;
                 case ANY -> JoinNode.Kind.RIGHT_ANY;
                 case SEMI -> JoinNode.Kind.RIGHT_SEMI;
                 case ANTI -> JoinNode.Kind.RIGHT_ANTI;
@@ -136,16 +185,16 @@ final class JoinAnalyzer {
                 }
                 yield JoinNode.Kind.FULL;
             }
+            case PASTE -> throw new IllegalArgumentException("PASTE is no hash join");
             case CROSS, COMMA -> JoinNode.Kind.CROSS;
         };
     }
 
-    private Bound.Slot using(Expression expression, FromClause left, FromClause right, JoinCondition keys) {
+    private static String usingName(Expression expression) {
         if (!(expression.withoutAlias() instanceof Expression.Identifier identifier)) {
             throw ExpressionBinder.notSupported("JOIN USING an expression: " + QueryLine.of(expression));
         }
-        String name = identifier.joined();
-        return analyzer.newSlot(keys.addKeys(column(name, left), column(name, right)), name);
+        return identifier.joined();
     }
 
     private Bound column(String name, FromClause side) {

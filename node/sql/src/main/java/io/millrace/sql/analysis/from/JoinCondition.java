@@ -1,10 +1,15 @@
 package io.millrace.sql.analysis.from;
 
 import io.millrace.sql.analysis.binding.ExpressionBinder;
+import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Parts;
+import io.millrace.sql.plan.AsofCondition;
+import io.millrace.sql.syntax.Expression;
 import io.millrace.values.cast.Supertype;
 import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
@@ -14,7 +19,9 @@ import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What pairs the rows of two sides, taken apart: equalities between the sides are hash keys, conditions of one side filter it, and the
@@ -27,6 +34,8 @@ final class JoinCondition {
     private static final Bound FALSE = new Bound.Constant(NumberType.UINT8,
             ColumnShapes.ofLongs(NumberType.UINT8, new long[] {0}, 1));
 
+    private static final Set<String> INEQUALITIES = Set.of("less", "lessOrEquals", "greater", "greaterOrEquals");
+
     private final ExpressionBinder binder;
     private final IntPredicate ownsLeft;
     private final IntPredicate ownsRight;
@@ -35,6 +44,7 @@ final class JoinCondition {
     private final List<Bound> onLeft = new ArrayList<>();
     private final List<Bound> onRight = new ArrayList<>();
     private final List<Bound> onBoth = new ArrayList<>();
+    private @Nullable AsofCondition asof;
 
     JoinCondition(ExpressionBinder binder, IntPredicate ownsLeft, IntPredicate ownsRight) {
         this.binder = binder;
@@ -49,6 +59,7 @@ final class JoinCondition {
         copy.onLeft.addAll(onLeft);
         copy.onRight.addAll(onRight);
         copy.onBoth.addAll(onBoth);
+        copy.asof = asof;
         return copy;
     }
 
@@ -70,6 +81,45 @@ final class JoinCondition {
 
     List<Bound> onBoth() {
         return onBoth;
+    }
+
+    @Nullable
+    AsofCondition asof() {
+        return asof;
+    }
+
+    /** Makes the one condition on both sides the inequality of an ASOF JOIN. */
+    void takeAsof(Expression written) {
+        if (onBoth.size() == 1 && onBoth.removeFirst() instanceof Bound.Call call
+                && INEQUALITIES.contains(call.function().name())) {
+            boolean isLeftFirst = isOf(call.arguments().getFirst(), ownsLeft);
+            List<Bound> sides = isLeftFirst ? call.arguments() : call.arguments().reversed();
+            if (isOf(sides.getFirst(), ownsLeft) && isOf(sides.getLast(), ownsRight)) {
+                String name = call.function().name();
+                setAsof(sides.getFirst(), sides.getLast(), name.startsWith("greater") == isLeftFirst,
+                        !name.endsWith("Equals"));
+                return;
+            }
+        }
+        throw new UserException(ErrorCode.INVALID_JOIN_ON_EXPRESSION,
+                "ASOF JOIN needs equalities and exactly one inequality between its sides, not "
+                        + QueryLine.of(written));
+    }
+
+    /** Call it after the keys are added. */
+    AsofCondition setAsof(Bound left, Bound right, boolean looksBack, boolean isStrict) {
+        if (leftKeys.isEmpty()) {
+            throw ExpressionBinder.notSupported("ASOF JOIN without an equality between its sides");
+        }
+        DataType type = Supertype.of(TypeTraits.withoutLowCardinality(left.type()),
+                TypeTraits.withoutLowCardinality(right.type()));
+        if (TypeTraits.plain(type).shape().widthBytes() == 0) {
+            throw new UserException(ErrorCode.BAD_TYPE_OF_FIELD,
+                    "ASOF JOIN compares numbers and times, not " + type.text());
+        }
+        Analyzer analyzer = binder.scope().analyzer();
+        asof = new AsofCondition(analyzer.cast(left, type), analyzer.cast(right, type), looksBack, isStrict);
+        return asof;
     }
 
     /** Adds a pair of keys in their common type, which it returns. */

@@ -43,10 +43,13 @@ record JoinPlan(ExpressionBinder binder, JoinNode.Kind kind, FromClause left, Fr
         slots.addAll(keySlots);
         JoinNode.Kind used = !inner ? kind : condition.leftKeys().isEmpty() ? JoinNode.Kind.CROSS : JoinNode.Kind.INNER;
         if (inner) {
-            return filtered(new JoinNode(leftNode, rightNode, condition.leftKeys(), condition.rightKeys(), null, used,
-                    new Layout(slots)), condition.onBoth());
+            return filtered(
+                    new JoinNode(leftNode, rightNode, condition.leftKeys(), condition.rightKeys(), null, null, used,
+                            new Layout(slots)),
+                    condition.onBoth());
         }
         return new JoinNode(leftNode, rightNode, condition.leftKeys(), condition.rightKeys(), all(condition.onBoth()),
+                on.asof(),
                 used, new Layout(slots));
     }
 

@@ -7,6 +7,7 @@ import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.operator.Operator;
 import io.millrace.sql.operator.Run;
+import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.KeyedRows;
 import io.millrace.sql.table.LookupTable;
@@ -22,9 +23,12 @@ import io.millrace.values.type.DataType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +46,7 @@ public final class Analyzer {
     private int nextSlot;
     private int nextParameter;
     private int depth;
+    private long heldBytes;
     private boolean perQuery;
     private boolean isMaterializedView;
     /** The SETTINGS clauses around what is being planned, the innermost first. */
@@ -73,18 +78,47 @@ public final class Analyzer {
         return isMaterializedView;
     }
 
-    /** Whether a setting, off by default, is on for the SELECT that is being planned. */
+    /** Whether a setting is on for the SELECT that is being planned. */
     public boolean isOn(String setting) {
-        return isOn(setting, false);
+        return Set.of("1", "true").contains(setting(setting));
     }
 
-    public boolean isOn(String setting, boolean byDefault) {
+    /** The value of a setting for the SELECT that is being planned. */
+    public String setting(String name) {
         return clauses.stream()
-                .filter(clause -> clause.containsKey(setting))
+                .map(clause -> clause.get(name))
+                .filter(Objects::nonNull)
                 .findFirst()
-                .map(context::withSettings)
-                .orElse(context)
-                .settingLong(setting, byDefault ? 1 : 0) != 0;
+                .or(() -> context.setting(name))
+                .orElseGet(() -> KnownSettings.get().defaultText(name));
+    }
+
+    /** All SETTINGS clauses around what is being planned, as one. */
+    public Map<String, String> clauseSettings() {
+        Map<String, String> all = new HashMap<>();
+        clauses.reversed().forEach(all::putAll);
+        return all;
+    }
+
+    public boolean isInSubquery() {
+        return depth > 1;
+    }
+
+    /** Counts memory that stays as long as the plan. */
+    public void hold(long bytes) {
+        context.allowance().hold(bytes);
+        heldBytes += bytes;
+    }
+
+    public long heldBytes() {
+        return heldBytes;
+    }
+
+    /** Leaves it to the caller to give back what was held since {@link #heldBytes} had this value, and returns that amount. */
+    public long handOverSince(long heldBefore) {
+        long bytes = heldBytes - heldBefore;
+        heldBytes = heldBefore;
+        return bytes;
     }
 
     /** Whether constants of the plan hold for this query only: the clock, or rows of other tables, were looked at. */
@@ -159,7 +193,7 @@ public final class Analyzer {
         context.checkRunning();
         try {
             PlannedQuery planned = planner.plan(this, query, outer);
-            context.allowance().hold(SUBQUERY_BYTES + (long) OUTPUT_BYTES * planned.outputs().size());
+            hold(SUBQUERY_BYTES + (long) OUTPUT_BYTES * planned.outputs().size());
             return planned;
         } finally {
             depth--;
@@ -208,7 +242,7 @@ public final class Analyzer {
                 for (int i = 0; i < parts.size(); i++) {
                     Column column = Columns.full(batch.column(query.outputs().get(i).id()));
                     // Constants of the plan, which stays as long as the statement.
-                    context.allowance().hold(column.sizeBytes());
+                    hold(column.sizeBytes());
                     bytes += column.sizeBytes();
                     parts.get(i).add(column);
                 }

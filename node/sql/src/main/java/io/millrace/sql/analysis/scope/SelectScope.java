@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** What names mean inside one SELECT, and what binding its expressions brought to light. Used by one thread. */
@@ -39,12 +40,15 @@ public final class SelectScope {
     private final @Nullable SelectScope outer;
     private final Aliases aliases = new Aliases();
     private final Map<String, Expression> named = new HashMap<>();
-    private final Map<String, Query> commonTables = new HashMap<>();
+    private final Map<String, Supplier<PlannedQuery>> commonTables = new HashMap<>();
+    private final Map<String, Bound.Constant> viewArguments = new HashMap<>();
     private final Map<AggregateKey, AggregateCall> aggregates = new LinkedHashMap<>();
     private final Map<Bound, Unfolding> unfoldings = new LinkedHashMap<>();
     private @Nullable FromClause from;
     private @Nullable String aggregatesForbidden;
     private @Nullable String line;
+    /** A table in the WITH of the outer scope that this one does not see. */
+    private @Nullable String hiddenTable;
 
     public SelectScope(Analyzer analyzer, Query.@Nullable Select select, @Nullable SelectScope outer) {
         this.analyzer = analyzer;
@@ -82,19 +86,31 @@ public final class SelectScope {
                 : clause;
     }
 
-    public void define(String name, Query query) {
+    public void define(String name, Supplier<PlannedQuery> query) {
         commonTables.put(name, query);
     }
 
-    /** A WITH query by name, with the scope in which its own names are to be looked up; null when there is none. */
-    public Map.@Nullable Entry<Query, SelectScope> commonTable(String name) {
-        for (SelectScope scope = this; scope != null; scope = scope.outer) {
-            Query query = scope.commonTables.get(name);
-            if (query != null) {
-                return Map.entry(query, scope);
-            }
-        }
-        return null;
+    /** What plans a WITH query anew for each use; null when there is none of this name. */
+    public @Nullable Supplier<PlannedQuery> commonTable(String name) {
+        Supplier<PlannedQuery> own = commonTables.get(name);
+        SelectScope next = outer != null && name.equals(hiddenTable) ? outer.outer : outer;
+        return own != null || next == null ? own : next.commonTable(name);
+    }
+
+    /** The scope for the query of a table in this WITH. There, its name means what it means outside. */
+    public SelectScope withoutTable(String name) {
+        SelectScope inner = new SelectScope(analyzer, null, this);
+        inner.hiddenTable = name;
+        return inner;
+    }
+
+    public void defineViewArgument(String name, Bound.Constant value) {
+        viewArguments.put(name, value);
+    }
+
+    /** What the caller of the enclosing view gave for {@code {name:Type}}; null if nothing. */
+    public Bound.@Nullable Constant viewArgument(String name) {
+        return outer == null ? viewArguments.get(name) : outer.viewArgument(name);
     }
 
     public void defineNamed(String name, Expression expression) {
@@ -166,7 +182,7 @@ public final class SelectScope {
     }
 
     /** Runs with aggregates forbidden; {@code where} completes "Aggregate function x is found …". */
-    public <T> T withoutAggregates(String where, java.util.function.Supplier<T> action) {
+    public <T> T withoutAggregates(String where, Supplier<T> action) {
         String before = aggregatesForbidden;
         aggregatesForbidden = before == null ? where : before;
         try {

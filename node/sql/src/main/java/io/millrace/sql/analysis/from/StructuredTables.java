@@ -1,0 +1,135 @@
+package io.millrace.sql.analysis.from;
+
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.InputFormats;
+import io.millrace.sql.analysis.binding.ExpressionBinder;
+import io.millrace.sql.analysis.scope.Analyzer;
+import io.millrace.sql.analysis.scope.QueryLine;
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.Signatures;
+import io.millrace.sql.settings.KnownSetting;
+import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.table.RandomTable;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.column.StringColumn;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import java.math.BigInteger;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Table functions that take their columns as a text: {@code null}, {@code format} and {@code generateRandom}. */
+record StructuredTables(ExpressionBinder binder, Expression.FunctionCall call) {
+    private static final int DEFAULT_MAX_LENGTH = 10;
+
+    /** Empty for other functions. */
+    Optional<TableSource> table() {
+        return switch (call.name().toLowerCase(Locale.ROOT)) {
+            case "null" -> Optional.of(empty());
+            case "format" -> Optional.of(decoded());
+            case "generaterandom" -> Optional.of(random());
+            default -> Optional.empty();
+        };
+    }
+
+    private TableSource empty() {
+        Signatures.count(call.name(), call.arguments(), 0, 1);
+        Schema schema = call.arguments().isEmpty() ? new Schema(List.of(new Field("dummy", NumberType.UINT8)))
+                : schema(0);
+        return new InlineValues.Constants(call.name(), new BlockBuilder(schema, 0).build());
+    }
+
+    private TableSource decoded() {
+        Signatures.count(call.name(), call.arguments(), 1, 3);
+        if (call.arguments().size() < 3) {
+            throw ExpressionBinder
+                    .notSupported("format() without columns. Write format(CSV, 'a UInt8, b String', data)");
+        }
+        String format = call.arguments().getFirst() instanceof Expression.Identifier name
+                && binder.scope().aliasOf(name.joined()) == null
+                        ? name.joined()
+                        : text(0);
+        Schema schema = schema(1);
+        StringColumn data = string(2);
+        BlockBuilder rows = new BlockBuilder(schema, 0);
+        InputFormats.decoder(format, schema, formatSettings())
+                .decode(data.bytes(), data.startAt(0), data.endAt(0) - data.startAt(0), rows);
+        binder.scope().analyzer().hold(rows.sizeBytes());
+        return new InlineValues.Constants(call.name(), rows.build());
+    }
+
+    private FormatSettings formatSettings() {
+        Analyzer analyzer = binder.scope().analyzer();
+        FormatSettings settings = FormatSettings.defaults(analyzer.context().serverZone());
+        for (KnownSetting known : KnownSettings.get().all()) {
+            if (FormatSettings.isKnown(known.name()) && !analyzer.setting(known.name()).equals(known.defaultText())) {
+                settings = settings.with(known.name(), analyzer.setting(known.name()));
+            }
+        }
+        return settings;
+    }
+
+    private TableSource random() {
+        Signatures.count(call.name(), call.arguments(), 0, 4);
+        if (call.arguments().isEmpty()) {
+            throw ExpressionBinder
+                    .notSupported("generateRandom() without columns. Write generateRandom('a UInt8, b String')");
+        }
+        return new RandomTable(schema(0), number(1, ThreadLocalRandom.current().nextLong()), maxLength(2),
+                maxLength(3));
+    }
+
+    private int maxLength(int position) {
+        long length = number(position, DEFAULT_MAX_LENGTH);
+        if (length < 0 || length > RandomTable.MAX_LENGTH) {
+            throw new UserException(ErrorCode.ARGUMENT_OUT_OF_BOUND,
+                    "Lengths must be from 0 to " + RandomTable.MAX_LENGTH + " in " + QueryLine.of(call));
+        }
+        return (int) length;
+    }
+
+    private long number(int position, long otherwise) {
+        if (position >= call.arguments().size() || call.arguments().get(position) instanceof Literal.NullLiteral) {
+            return otherwise;
+        }
+        return switch (ConstantValues.of(binder.bind(call.arguments().get(position)), call)) {
+            case Long value -> value;
+            case BigInteger value -> value.longValue();
+            default -> throw badArgument(position, "integer");
+        };
+    }
+
+    private Schema schema(int position) {
+        return new Schema(InlineValues.structure(text(position), call.name(), ErrorCode.SYNTAX_ERROR));
+    }
+
+    private String text(int position) {
+        return new Argument(StringType.STRING, string(position)).string();
+    }
+
+    private StringColumn string(int position) {
+        if (binder.bind(call.arguments().get(position)) instanceof Bound.Constant constant
+                && TypeTraits.plain(constant.type()) == StringType.STRING && !constant.value().isNull(0)) {
+            return (StringColumn) ColumnShapes.withoutNulls(ColumnShapes.flat(constant.value()));
+        }
+        throw badArgument(position, "string");
+    }
+
+    private UserException badArgument(int position, String kind) {
+        return new UserException(ErrorCode.BAD_ARGUMENTS,
+                "Argument " + (position + 1) + " of table function " + call.name()
+                        + " must be a constant " + kind + ", not " + QueryLine.of(call.arguments().get(position)));
+    }
+}

@@ -1,0 +1,61 @@
+package io.millrace.sql.syntax;
+
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Walks and copies syntax trees. They are made of records and lists, so reflection reaches every clause. */
+public final class SyntaxTrees {
+    private SyntaxTrees() {}
+
+    /** Whether the test holds for the root or a node below it. */
+    public static boolean any(@Nullable Object tree, Predicate<Record> test) {
+        return switch (tree) {
+            case List<?> list -> list.stream().anyMatch(element -> any(element, test));
+            case Record node -> test.test(node) || any(components(node), test);
+            case null, default -> false;
+        };
+    }
+
+    /** A copy in which each node of the given kind below the root is replaced. What is below such a node is left to {@code change}. */
+    @SuppressWarnings("unchecked") // the copy has the class of the root
+    public static <T, K> T replaceBelow(T root, Class<K> kind, UnaryOperator<K> change) {
+        if (!(root instanceof Record node)) {
+            return root;
+        }
+        Object[] values = components(node).stream().map(value -> replace(value, kind, change)).toArray();
+        Class<?>[] types = Stream.of(node.getClass().getRecordComponents())
+                .map(RecordComponent::getType)
+                .toArray(Class<?>[]::new);
+        try {
+            return (T) node.getClass().getConstructor(types).newInstance(values);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot copy " + node.getClass(), e);
+        }
+    }
+
+    private static <K> @Nullable Object replace(@Nullable Object tree, Class<K> kind, UnaryOperator<K> change) {
+        return switch (tree) {
+            case null -> null;
+            case List<?> list -> list.stream().map(element -> replace(element, kind, change)).toList();
+            default -> kind.isInstance(tree) ? change.apply(kind.cast(tree)) : replaceBelow(tree, kind, change);
+        };
+    }
+
+    /** The values of a node's components, in order. */
+    private static List<@Nullable Object> components(Record node) {
+        List<@Nullable Object> values = new ArrayList<>();
+        for (RecordComponent component : node.getClass().getRecordComponents()) {
+            try {
+                values.add(component.getAccessor().invoke(node));
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalStateException("cannot read " + component, e);
+            }
+        }
+        return values;
+    }
+}
