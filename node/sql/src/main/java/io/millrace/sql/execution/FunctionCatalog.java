@@ -7,6 +7,7 @@ import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
+import io.millrace.sql.window.WindowFunctions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ public final class FunctionCatalog {
                     + "toIntervalMonth toIntervalQuarter toIntervalYear",
             "Dictionary", "joinGet joinGetOrNull " + String.join(" ", DictionaryCalls.names()),
             "Logical", "caseWithExpression globalIn globalNotIn in isDistinctFrom notIn",
-            "Other", "finalizeAggregation initializeAggregation runningAccumulate",
+            "Other", "finalizeAggregation grouping initializeAggregation runningAccumulate",
             "Tuple", "tuple untuple",
             AGGREGATES, "distinctDynamicTypes distinctJSONPaths distinctJSONPathsAndTypes");
 
@@ -60,6 +61,8 @@ public final class FunctionCatalog {
                     .forEach(name -> found.add(new Listed(name, function.name(), AGGREGATES, true,
                             function.has(AggregateDefinition.Property.ANY_CASE), true, false)));
         }
+        WindowFunctions.names()
+                .forEach(name -> found.add(new Listed(name, name, "Window Functions", true, true, true, false)));
         BuiltInFunctions.registry().names().forEach(name -> found.add(scalar(name)));
         Map<String, Listed> byName = new TreeMap<>();
         found.forEach(function -> byName.put(function.name(), function));
