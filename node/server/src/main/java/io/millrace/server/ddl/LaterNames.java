@@ -89,7 +89,7 @@ final class LaterNames {
         int level = ReleasedFunctions.levelOf(call.name());
         if (level > FormatLevel.FIRST) {
             return aliases.get(call.name()) instanceof Expression.Lambda ? Stream.empty()
-                    : since(level, "the function " + call.name());
+                    : Stream.concat(since(level, "the function " + call.name()), typeOfLaterFunction(call, aliases));
         }
         List<Expression> arguments = call.arguments()
                 .stream()
@@ -108,6 +108,18 @@ final class LaterNames {
             case "values" -> structureArgument(arguments.getFirst());
             default -> Stream.empty();
         };
+    }
+
+    /** These take the name of a type as their last argument, and it may be newer than they are. */
+    private static Stream<LaterFeature> typeOfLaterFunction(Expression.FunctionCall call,
+            Map<String, Expression> aliases) {
+        if (call.arguments().isEmpty()
+                || !Set.of("JSONExtractKeysAndValues", "defaultValueOfTypeName").contains(call.name())) {
+            return Stream.empty();
+        }
+        Expression last = call.arguments().getLast().withoutAlias();
+        return typeArgument(
+                last instanceof Expression.Identifier name ? aliases.getOrDefault(name.joined(), last) : last);
     }
 
     private static Stream<LaterFeature> typeArgument(Expression argument) {

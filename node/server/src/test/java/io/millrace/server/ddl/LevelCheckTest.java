@@ -88,6 +88,18 @@ final class LevelCheckTest {
     }
 
     @Test
+    void jsonAndDynamicWaitForLevelFive() {
+        register("n1", FormatLevel.FOURTH);
+        for (String statement : List.of("CREATE TABLE t (j Array(json(SKIP a))) ENGINE = Memory",
+                "CREATE VIEW v AS SELECT toString(1::Dynamic)",
+                "CREATE VIEW v AS SELECT toString(JSONExtract('{}', 'JSON'))",
+                "CREATE VIEW v AS SELECT toString(JSONExtractKeysAndValues('{}', 'Dynamic'))",
+                "CREATE VIEW v AS SELECT toString(defaultValueOfTypeName('JSON'))")) {
+            assertThatThrownBy(() -> require(statement), "%s", statement).hasMessageContaining("format level 4");
+        }
+    }
+
+    @Test
     void theErrorModeOfAViewWaitsForLevelFour() {
         register("n1", FormatLevel.THIRD);
         assertThatThrownBy(() -> require(
