@@ -152,13 +152,32 @@ public final class NativeColumns {
             }
             case Shape.OfNullable _ -> {
                 int from = skip(rows);
-                yield new NullableColumn(Arrays.copyOfRange(bytes, from, from + rows), 0,
-                        values(inner.getFirst(), rows));
+                byte[] nulls = Arrays.copyOfRange(bytes, from, from + rows);
+                yield new NullableColumn(nulls, 0, valuesUnder(nulls, inner.getFirst()));
             }
             case Shape.OfDictionary s -> dictionary(TypeTraits.plain(inner.getFirst()), s.isNullable(), rows);
             case Shape.OfArray _ -> array(inner.getFirst(), rows);
             case Shape.OfTuple _ -> tuple(inner, rows);
         };
+    }
+
+    /** The number under a NULL need not be a value of its type: ClickHouse writes 0 there, also for an Enum that lacks 0. */
+    private Column valuesUnder(byte[] nulls, DataType type) {
+        if (!(type.shape() instanceof Shape.OfInteger shape)) {
+            return values(type, nulls.length);
+        }
+        require(nulls.length, shape.widthBytes());
+        ColumnBuilder to = type.newBuilder(nulls.length);
+        ValueReader reader = type.newReader(context, to);
+        for (byte isNull : nulls) {
+            if (isNull == 0) {
+                at = reader.binary(bytes, at, end);
+            } else {
+                skip(shape.widthBytes());
+                to.appendDefault();
+            }
+        }
+        return to.build();
     }
 
     private Column tuple(List<DataType> types, int rows) {
