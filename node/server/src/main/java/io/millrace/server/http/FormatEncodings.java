@@ -1,6 +1,7 @@
 package io.millrace.server.http;
 
 import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.output.NativeEncoder;
 import io.millrace.formats.output.OutputFormats;
 import io.millrace.formats.output.OutputStatistics;
 import io.millrace.server.query.EffectiveSettings;
@@ -28,10 +29,15 @@ public final class FormatEncodings implements OutputEncodings {
     }
 
     @Override
-    public OutputEncoding open(String format, Schema schema, EffectiveSettings settings) {
+    public OutputEncoding open(String format, Schema schema, EffectiveSettings settings, long clientRevision) {
         FormatSettings allowed = settings.text("readonly").orElse("0").equals("0") ? defaults
                 : defaults.withSchemas(new ReadOnlySchemas(defaults.schemas()));
-        return new Encoding(format, OutputFormats.encoder(format, schema, allowed.with(settings.values())));
+        FormatSettings chosen = allowed.with(settings.values());
+        return new Encoding(format,
+                format.equalsIgnoreCase("Native")
+                        ? new NativeEncoder(schema, chosen,
+                                (int) Math.min(clientRevision, NativeEncoder.NEWEST_REVISION))
+                        : OutputFormats.encoder(format, schema, chosen));
     }
 
     private static final class Encoding implements OutputEncoding {

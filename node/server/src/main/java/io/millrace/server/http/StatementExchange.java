@@ -220,7 +220,8 @@ final class StatementExchange {
         String format = rows.format()
                 .or(() -> headerOr("X-ClickHouse-Format", parameters.text("default_format")))
                 .orElse(DEFAULT_FORMAT);
-        OutputEncoding opened = encodings.open(format, rows.schema(), settings);
+        OutputEncoding opened = encodings.open(format, rows.schema(), settings,
+                parameters.number("client_protocol_version").orElse(0L));
         encoding = opened;
         settings.text("session_timezone").filter(zone -> !zone.isEmpty()).ifPresent(headers::zone);
         parameters.number("buffer_size")

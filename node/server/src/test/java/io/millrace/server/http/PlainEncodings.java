@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 final class PlainEncodings implements OutputEncodings {
 
     @Override
-    public OutputEncoding open(String format, Schema schema, EffectiveSettings settings) {
+    public OutputEncoding open(String format, Schema schema, EffectiveSettings settings, long clientRevision) {
         return switch (format) {
             case "TabSeparated", "TSV" -> new Lines("TabSeparated", "text/tab-separated-values; charset=UTF-8");
             case "CSV" -> new Lines("CSV", "text/csv; charset=UTF-8; header=absent");
