@@ -50,6 +50,7 @@
     <grpc.version>1.83.0</grpc.version>
     <guava.version>33.7.1-jre</guava.version>
     <helm-java.version>0.0.19</helm-java.version>
+    <housepower.version>2.7.1</housepower.version>
     <jackson.version>2.22.1</jackson.version>
     <jline.version>3.30.13</jline.version>
     <jmh.version>1.37</jmh.version>
@@ -222,6 +223,12 @@
         <groupId>org.apache.curator</groupId>
         <artifactId>curator-test</artifactId>
         <version>${curator.version}</version>
+      </dependency>
+      <!-- A real client of the native protocol, for tests. -->
+      <dependency>
+        <groupId>com.github.housepower</groupId>
+        <artifactId>clickhouse-native-jdbc</artifactId>
+        <version>${housepower.version}</version>
       </dependency>
       <!-- What ZooKeeper's server needs at run time but does not declare. -->
       <dependency>

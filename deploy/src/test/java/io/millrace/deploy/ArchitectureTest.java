@@ -72,7 +72,7 @@ final class ArchitectureTest {
                     "aggregate expression table", "window fill", "plan", "operator", "analysis", "execution explain"),
             new MavenModule("node/server", "coordination values storage formats ingest sql",
                     "collection", "config meter query catalog terminal", "letter activity",
-                    "access ddl schema system", "table", "statement initial watch failpoint", "wire", "http rpc",
+                    "access ddl schema system", "table", "statement initial watch failpoint", "wire", "http tcp rpc",
                     "cli admin",
                     "main"),
             new MavenModule("deploy", "coordination values storage formats ingest sql server", "cli events",

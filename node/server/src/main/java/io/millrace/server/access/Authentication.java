@@ -30,7 +30,7 @@ public final class Authentication {
         this.wrong = new WrongPasswords(ticker);
         this.log = new RefusalLog(ticker);
         this.wrongTotal = meters.counter("millrace_wrong_passwords_total",
-                "Failed logins (wrong name, password or address) over HTTP or the admin RPC.");
+                "Failed logins (wrong name, password or address) on any port.");
     }
 
     /** As a node without a section {@code users}: user default, without a password, on this machine alone. */

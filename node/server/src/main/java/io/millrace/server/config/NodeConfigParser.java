@@ -50,6 +50,8 @@ public final class NodeConfigParser {
             "rpc_secure",
             "shutdown_handover",
             "shutdown_wait_unfinished",
+            "tcp_port",
+            "tcp_port_secure",
             "test",
             "timezone",
             "user_directories",

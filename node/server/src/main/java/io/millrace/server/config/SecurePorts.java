@@ -14,42 +14,51 @@ import java.util.stream.Stream;
  * @param isHttpPlain   whether there is a port for HTTP without TLS
  * @param isTransferPlain whether parts are given and taken without TLS
  * @param isRpcSecure   whether the admin RPC is over TLS, and then over nothing else
+ * @param tcp           the native protocol, with and without TLS
  */
 public record SecurePorts(OptionalInt https, OptionalInt transfer, Optional<String> transferHost, boolean isHttpPlain,
-        boolean isTransferPlain, boolean isRpcSecure) {
+        boolean isTransferPlain, boolean isRpcSecure, TcpPorts tcp) {
 
     static SecurePorts parse(ConfigNode root) {
         OptionalInt https = isUnopened(root, "http") ? OptionalInt.empty() : port(root, "https_port");
         OptionalInt transfer = isUnopened(root, "interserver_http") ? OptionalInt.empty()
                 : port(root, "interserver_https_port");
+        boolean isHttpPlain = https.isEmpty() || root.child("http_port").isPresent();
         return new SecurePorts(https, transfer, root.value("interserver_https_host"),
-                https.isEmpty() || root.child("http_port").isPresent(),
+                isHttpPlain,
                 transfer.isEmpty() || root.child("interserver_http_port").isPresent(),
-                NodeConfigParser.flag("rpc_secure", root.value("rpc_secure").orElse("false")));
+                NodeConfigParser.flag("rpc_secure", root.value("rpc_secure").orElse("false")),
+                TcpPorts.parse(root, isHttpPlain, hasCertificate(root)));
     }
 
     /** The ports with TLS that stay closed, because there is no certificate to show, and a port without TLS to go on with. */
     public static List<String> unopened(ConfigNode root) {
-        return Stream.of("http", "interserver_http")
-                .filter(port -> isUnopened(root, port))
-                .map(port -> port + "s_port")
+        return Stream.concat(
+                Stream.of("http", "interserver_http")
+                        .filter(port -> isUnopened(root, port))
+                        .map(port -> port + "s_port"),
+                Stream.of(TcpPorts.SECURE_KEY).filter(key -> root.child(key).isPresent() && !hasCertificate(root)))
                 .toList();
     }
 
-    private static boolean isUnopened(ConfigNode root, String port) {
-        boolean hasCertificate = root.child("openSSL")
+    private static boolean hasCertificate(ConfigNode root) {
+        return root.child("openSSL")
                 .flatMap(section -> section.child("server"))
                 .flatMap(server -> server.value("certificateFile"))
                 .isPresent();
-        return !hasCertificate && root.child(port + "s_port").isPresent() && root.child(port + "_port").isPresent();
+    }
+
+    private static boolean isUnopened(ConfigNode root, String port) {
+        return !hasCertificate(root) && root.child(port + "s_port").isPresent()
+                && root.child(port + "_port").isPresent();
     }
 
     /** Whether the node shows a certificate to those who connect to it. */
     public boolean isAny() {
-        return https.isPresent() || transfer.isPresent() || isRpcSecure;
+        return https.isPresent() || transfer.isPresent() || isRpcSecure || tcp.secure().isPresent();
     }
 
-    private static OptionalInt port(ConfigNode root, String key) {
+    static OptionalInt port(ConfigNode root, String key) {
         return root.value(key)
                 .map(text -> OptionalInt.of((int) NodeConfigParser.number(key, text, 0, 65_535)))
                 .orElse(OptionalInt.empty());

@@ -20,6 +20,8 @@ import io.millrace.server.http.MeterServer;
 import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.meter.MeterList;
 import io.millrace.server.schema.NodeSchemas;
+import io.millrace.server.tcp.TcpServer;
+import io.millrace.server.tcp.TcpServices;
 import io.millrace.server.watch.ProcessGauges;
 import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.PartStore;
@@ -29,7 +31,9 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -47,16 +51,19 @@ final class NodeServer implements AutoCloseable {
     private final ConfigInForce inForce;
     private final Readiness readiness;
     private final HttpServer http;
+    private final TcpServer tcp;
     /** In the order of starting; closed in reverse. Guarded by itself. */
     private final Deque<AutoCloseable> started = new ArrayDeque<>();
     private final Thread startup;
     private volatile boolean stopping;
 
-    private NodeServer(ConfigInForce inForce, Readiness readiness, HttpServer http, Deque<AutoCloseable> started,
+    private NodeServer(ConfigInForce inForce, Readiness readiness, HttpServer http, TcpServer tcp,
+            Deque<AutoCloseable> started,
             Runnable startup) {
         this.inForce = inForce;
         this.readiness = readiness;
         this.http = http;
+        this.tcp = tcp;
         this.started.addAll(started);
         this.startup = Thread.ofPlatform().daemon().name("startup").unstarted(startup);
     }
@@ -96,6 +103,7 @@ final class NodeServer implements AutoCloseable {
             HttpServer http = HttpServer.start(HttpServerOptions.of(inForce, authentication), queries,
                     new FormatEncodings(config.zone(), schemas), queries.readiness(), meters,
                     certificates.https(config));
+            started.push(() -> http.close(Duration.ZERO));
             meters.gauge("millrace_ready",
                     "1 while queries on this node see all committed rows; otherwise /ready lists what is missing.",
                     () -> queries.readiness().missing().isEmpty() ? 1 : 0);
@@ -110,12 +118,16 @@ final class NodeServer implements AutoCloseable {
             }
             config.prometheus()
                     .ifPresent(section -> started.push(MeterServer.start(config.listenHost(), section, meters)));
+            TcpServer tcp = TcpServer.start(new TcpServices(inForce, authentication, http.admission(), queries),
+                    certificates.server(), meters);
+            started.push(tcp);
+            Map<String, Integer> sqlPorts = new HashMap<>(http.ports());
+            sqlPorts.putAll(tcp.ports());
             NodeServer[] self = new NodeServer[1];
             NodeParts parts = new NodeParts(inForce, authentication, certificates, store, installationId,
-                    UUID.randomUUID().toString(), servers,
-                    http.ports(),
+                    UUID.randomUUID().toString(), servers, sqlPorts,
                     queries, end, armed, meters, schemas);
-            self[0] = new NodeServer(inForce, queries.readiness(), http, started,
+            self[0] = new NodeServer(inForce, queries.readiness(), http, tcp, started,
                     () -> parts.start(initial, () -> self[0].stopping, self[0]::keep));
             self[0].startup.start();
             return self[0];
@@ -158,6 +170,11 @@ final class NodeServer implements AutoCloseable {
             }
         }
         close(resource);
+    }
+
+    /** See {@link TcpServer#ports}. */
+    Map<String, Integer> tcpPorts() {
+        return tcp.ports();
     }
 
     int httpPort() {
@@ -205,7 +222,10 @@ final class NodeServer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        http.close(inForce.get().availability().unfinished());
+        Duration unfinished = inForce.get().availability().unfinished();
+        tcp.stopAccepting(unfinished);
+        http.close(unfinished);
+        tcp.close();
         synchronized (started) {
             closeAll(started);
         }

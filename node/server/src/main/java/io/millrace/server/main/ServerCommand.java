@@ -37,7 +37,8 @@ final class ServerCommand {
             The statements of the .sql and .sql.gz files in DIRECTORY are run when the cluster starts for the first time: once, however
             many of its nodes are started with them, and before any other statement.
 
-            Keys: display_name, path, listen_host, http_port (8123), https_port, interserver_http_port (9009), interserver_http_host,
+            Keys: display_name, path, listen_host, http_port (8123), https_port, tcp_port (9000), tcp_port_secure,
+            interserver_http_port (9009), interserver_http_host,
             interserver_https_port, interserver_https_host, interserver_http_credentials { user, password, old { user, password }, allow_empty },
             openSSL { server, client }, rpc_port (9100), rpc_secure, zookeeper { node { host, port }, root, session_timeout_ms, identity, acl, secure }, macros, kafka { … }, profiles { default },
             users { NAME { password, networks, profile } }, timezone, logger { level, log }, block_cache_size, distributed_ddl { task_timeout }; and

@@ -382,7 +382,7 @@ final class NodeConfigTest {
         assertThat(List.of("10.1.2.3", "::1", "11.0.0.1", "127.0.0.1"))
                 .filteredOn(from -> reader.networks().contains(InetAddress.ofLiteral(from)))
                 .containsExactly("10.1.2.3", "::1");
-        assertThat(ConfigKeys.withoutEffect(root)).containsExactly("quotas", "tcp_port",
+        assertThat(ConfigKeys.withoutEffect(root)).containsExactly("quotas",
                 "user_directories.local_directory", "query_log", "distributed_ddl.path");
     }
 

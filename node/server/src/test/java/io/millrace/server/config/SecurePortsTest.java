@@ -35,6 +35,24 @@ final class SecurePortsTest {
         assertThat(ports.isAny()).isEqualTo(isSecure);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {
+        "{}                                                               | 9000 | false | -1",
+        "{tcp_port: 9001}                                                 | 9001 | true  | -1",
+        "{tcp_port: none}                                                 | -1   | true  | -1",
+        "{http_port: 0}                                                   | 0    | false | -1",
+        "{rpc_port: 9000}                                                 | -1   | false | -1",
+        "{https_port: 8443}                                               | -1   | false | -1",
+        "{tcp_port_secure: 9440, openSSL: {server: {certificateFile: a}}} | -1   | false | 9440",
+        "{tcp_port_secure: 9440, tcp_port: 9000}                          | 9000 | true  | -1",
+    })
+    void theNativePortOpensByItselfOnlyWhereItDoesNoHarm(String yaml, int plain, boolean isNamed, int secure) {
+        TcpPorts ports = parse(yaml).securePorts().tcp();
+        assertThat(ports.plain().orElse(-1)).isEqualTo(plain);
+        assertThat(ports.isPlainNamed()).isEqualTo(isNamed);
+        assertThat(ports.secure().orElse(-1)).isEqualTo(secure);
+    }
+
     @Test
     void secretsHaveOlderOnesBesideThem() {
         ClusterSecret secret = parse("""

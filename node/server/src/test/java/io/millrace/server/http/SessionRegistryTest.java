@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.server.http.SessionRegistry.Held;
+import io.millrace.server.query.TemporaryTable;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -44,6 +48,24 @@ final class SessionRegistryTest {
         one.release();
         assertThat(hold("session_id=s").session().database()).isEqualTo("x");
         assertThat(hold("reader", "session_id=s", Optional.empty()).session().database()).isEqualTo("default");
+    }
+
+    @Test
+    void temporaryTablesGiveTheirMemoryBackWhenTheSessionEnds() {
+        MemoryBudget budget = new MemoryBudget(1 << 30);
+        for (String query : List.of("", "session_id=s&close_session=1", "session_id=s")) {
+            assertThat(budget.takenBytes()).isZero();
+            Held held = hold("default", query, Optional.of("other"));
+            TemporaryTable table = TemporaryTable.external("t", FakeQueryService.TEXT,
+                    new Allowance(budget, 0, 0, false));
+            table.add(FakeQueryService.block("row"));
+            held.session().putTable(table);
+            held.release();
+        }
+        assertThat(budget.takenBytes()).isPositive();
+        clockNs.addAndGet(Duration.ofMinutes(2).toNanos());
+        sessions.expire();
+        assertThat(budget.takenBytes()).isZero();
     }
 
     @Test

@@ -17,12 +17,14 @@ import io.millrace.server.admin.AdminCli;
 import io.millrace.server.cli.SqlClient;
 import io.millrace.server.config.ConfigFiles;
 import io.millrace.server.config.ConfigInForce;
+import io.millrace.server.tcp.WireClient;
 import io.millrace.storage.transfer.ClientGuard;
 import io.millrace.storage.transfer.ClusterSecret;
 import io.millrace.storage.transfer.ClusterSecret.Credentials;
 import io.millrace.storage.transfer.DistrustException;
 import io.millrace.storage.transfer.RefusedException;
 import io.millrace.storage.transfer.TransferClient;
+import io.millrace.values.error.UserException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import javax.net.SocketFactory;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -67,6 +70,13 @@ final class DoorsIT {
             | `https_port` | `verificationMode: strict` | with the password | refused: requires a client certificate |
             | `https_port` | `verificationMode: strict` | with the password and a certificate | served |
             | `https_port` | `verificationMode: strict` | with a certificate | refused: Password required |
+            | `tcp_port` | no password | on the same machine | served |
+            | `tcp_port` | a password | with the password | served |
+            | `tcp_port` | a password | without the password | refused: error 194 |
+            | `tcp_port_secure` | a password | with the password | served |
+            | `tcp_port_secure` | a password | without TLS | refused: no Hello |
+            | `tcp_port_secure` | `verificationMode: strict` | with the password | refused: no Hello |
+            | `tcp_port_secure` | `verificationMode: strict` | with the password and a certificate | served |
             | `rpc_port` | no password | on the same machine | served |
             | `rpc_port` | a password | with the password | served |
             | `rpc_port` | a password | without the password | refused: Password required |
@@ -113,6 +123,8 @@ final class DoorsIT {
                 https_port: 0
                 interserver_https_port: 0
                 rpc_secure: true
+                tcp_port: 0
+                tcp_port_secure: 0
                 users: {default: {password: s3cret}}
                 %s
                 openSSL: {server: %s, client: %s}
@@ -120,6 +132,7 @@ final class DoorsIT {
         }
         node("strict", """
                 https_port: 0
+                tcp_port_secure: 0
                 users: {default: {password: s3cret}}
                 openSSL: {server: %s}
                 """.formatted(files("strict")));
@@ -179,6 +192,7 @@ final class DoorsIT {
             String[] cells = line.replace("`", "").split(" *\\| *", -1);
             String heard = switch (cells[1]) {
                 case "http_port", "https_port" -> sql(cells[1].replace("_port", ""), cells[2], cells[3]);
+                case "tcp_port", "tcp_port_secure" -> nativeSql(cells[1].replace("_port", ""), cells[2], cells[3]);
                 case "rpc_port" -> admin(cells[2], cells[3]);
                 default -> parts(cells[1], cells[2], cells[3]);
             };
@@ -243,6 +257,17 @@ final class DoorsIT {
                 request.header("X-ClickHouse-Key", "s3cret");
             }
             return client.send(request.build(), BodyHandlers.ofString()).body();
+        }
+    }
+
+    private String nativeSql(String service, String has, String who) throws Exception {
+        SocketFactory sockets = service.equals("tcp") || who.equals("without TLS") ? SocketFactory.getDefault()
+                : tls(who.endsWith("a certificate") ? ours : others, ours).context().getSocketFactory();
+        try (WireClient client = new WireClient(sockets.createSocket("localhost", port(node(has), service)))) {
+            String hello = client.hello("", "", who.startsWith("with the password") ? "s3cret" : "");
+            return hello.startsWith("hello") ? client.run("SELECT 'ser' || 'ved'").toString() : "no Hello: " + hello;
+        } catch (IOException | UserException e) {
+            return "no Hello: " + e;
         }
     }
 

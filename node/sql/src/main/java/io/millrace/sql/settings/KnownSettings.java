@@ -75,7 +75,8 @@ public final class KnownSettings {
         return setting == null ? value : setting.type().canonical(name, value);
     }
 
-    private KnownSetting find(String name) {
+    /** @throws UserException UNKNOWN_SETTING (115) with the nearest names */
+    public KnownSetting find(String name) {
         KnownSetting setting = byName.get(name);
         if (setting == null) {
             List<String> near = NearestNames.of(name, byName.keySet());

@@ -1,0 +1,162 @@
+package io.millrace.server.tcp;
+
+import io.millrace.server.access.Verdict;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.query.Session;
+import io.millrace.server.wire.ClientGoneException;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One connection from Hello to its end. Owned by its virtual thread; any thread may call {@link #endWhenIdle}. */
+final class Conversation implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(Conversation.class);
+    private static final String WRONG_PORT = "HTTP/1.0 400 Bad Request\r\n\r\nThis port is for the native protocol. Send HTTP to http_port, usually 8123.\r\n";
+
+    private final TcpSocket socket;
+    private final PacketInput in;
+    private final TcpServices services;
+    private final Executor workers;
+    /** Guarded by this, as is the next. */
+    private boolean isBusy;
+    private boolean isEnding;
+
+    Conversation(TcpSocket socket, TcpServices services, Executor workers) {
+        this.socket = socket;
+        this.in = socket.input();
+        this.services = services;
+        this.workers = workers;
+    }
+
+    @Override
+    public void run() {
+        boolean isOrderly = false;
+        try {
+            try {
+                isOrderly = converse();
+            } catch (UserException e) {
+                LOG.debug("connection from {} ends", socket.clientAddress(), e);
+                socket.send(ServerPackets.exception(e));
+            }
+        } catch (ClientGoneException | RejectedExecutionException e) {
+            LOG.debug("connection from {} ends: {}", socket.clientAddress(), e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            socket.finish(!isOrderly);
+        }
+    }
+
+    /** @return whether it ended between two requests */
+    private boolean converse() throws InterruptedException {
+        NodeConfig config = services.config().get();
+        Future<?> tooSlow = socket.closeAfter(config.http().headTimeout());
+        if (!awaitPacket()) {
+            return true;
+        }
+        if (Character.isUpperCase(in.feed().peek())) {
+            ByteSink answer = new ByteSink(0);
+            answer.put(WRONG_PORT);
+            socket.send(answer);
+            return false;
+        }
+        // step 1
+        ClientHello hello = ClientHello.read(in);
+        tooSlow.cancel(false);
+        Session session = new Session(hello.database());
+        authenticate(hello, session);
+        if (!hello.database().equals(Catalog.DEFAULT_DATABASE) && services.queries().lacksDatabase(hello.database())) {
+            throw new UserException(ErrorCode.UNKNOWN_DATABASE, "Database " + hello.database() + " does not exist");
+        }
+        socket.send(new ServerPackets(hello.revision()).hello(config.nodeName(), config.zone()));
+        try {
+            return serve(hello, session);
+        } finally {
+            session.end();
+        }
+    }
+
+    private boolean serve(ClientHello hello, Session session) throws InterruptedException {
+        // Some clients send the addendum only with their first request.
+        boolean lacksAddendum = hello.revision() >= Revisions.ADDENDUM;
+        do {
+            in.feed().shrink();
+            socket.limitWaits(timeouts(session).idle(), timeouts(session).send());
+            if (!awaitPacket() || !become(true)) {
+                return true;
+            }
+            socket.limitWaits(timeouts(session).receive(), timeouts(session).send());
+            if (lacksAddendum) {
+                in.readName(); // quota key
+                lacksAddendum = false;
+            } else if (!answer(in.readKind(), hello, session)) {
+                return false;
+            }
+        } while (become(false));
+        return true;
+    }
+
+    /** @return whether another packet can be read */
+    private boolean answer(ClientPacket kind, ClientHello hello, Session session) throws InterruptedException {
+        return switch (kind) {
+            // The user is checked again, because the configuration may have changed.
+            case QUERY ->
+                new TcpStatement(socket, services, hello, authenticate(hello, session), session).runOn(workers);
+            case PING -> {
+                socket.send(ServerPackets.of(ServerPackets.PONG));
+                yield true;
+            }
+            case CANCEL -> true; // its statement is over
+            case HELLO, DATA -> throw kind.unexpected(ClientPacket.QUERY);
+        };
+    }
+
+    private boolean awaitPacket() {
+        try {
+            return in.feed().peek() >= 0;
+        } catch (UserException e) {
+            LOG.debug("idle connection from {} ends: {}", socket.clientAddress(), e.getMessage());
+            return false;
+        }
+    }
+
+    private Verdict.Known authenticate(ClientHello hello, Session session) throws InterruptedException {
+        return switch (services.authentication()
+                .check(hello.credentials(), socket.clientAddress(), "clickhouse-client takes it as --password")) {
+            case Verdict.Known known -> {
+                known.user().settings().forEach(session.settings()::putIfAbsent);
+                yield known;
+            }
+            case Verdict.Refused refused -> {
+                Thread.sleep(refused.delay());
+                throw refused.why();
+            }
+        };
+    }
+
+    private TcpTimeouts timeouts(Session session) {
+        return new TcpTimeouts(name -> Optional
+                .ofNullable(session.settings().getOrDefault(name, services.config().get().profile().get(name))));
+    }
+
+    /** @return false if the conversation should end instead */
+    private synchronized boolean become(boolean busy) {
+        isBusy = busy;
+        return !isEnding;
+    }
+
+    /** Lets a running statement finish, and takes no other. */
+    synchronized void endWhenIdle() {
+        isEnding = true;
+        if (!isBusy) {
+            socket.endInput();
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.millrace.server.tcp;
+
+import io.millrace.server.query.QueryProgress;
+import io.millrace.values.text.ByteSink;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** The packets that answer one statement. The worker sends; another thread may call {@link #offerProgress}. */
+final class StatementOutput {
+    private final TcpSocket socket;
+    private final ServerPackets packets;
+    /** Keeps packets whole, and guards the fields below. The other thread never waits for it. */
+    private final ReentrantLock sending = new ReentrantLock();
+    private QueryProgress reported = QueryProgress.NONE;
+    private boolean hasBegun;
+    private boolean isProgressOver;
+
+    StatementOutput(TcpSocket socket, ServerPackets packets) {
+        this.socket = socket;
+        this.packets = packets;
+    }
+
+    void send(ByteSink packet) {
+        sending.lock();
+        try {
+            hasBegun = true;
+            socket.send(packet);
+        } finally {
+            sending.unlock();
+        }
+    }
+
+    /** Sends Progress if there is room. A statement that has neither read nor sent anything may be an INSERT, which must not get it. */
+    void offerProgress(QueryProgress now) {
+        if (sending.tryLock()) {
+            try {
+                if (!isProgressOver && (hasBegun || now.readRows() > 0) && socket.hasRoom()) {
+                    send(packets.progress(reported, now));
+                    reported = now;
+                }
+            } finally {
+                sending.unlock();
+            }
+        }
+    }
+
+    /** No Progress is sent after this. @return what the client was told so far */
+    QueryProgress stopProgress() {
+        sending.lock();
+        try {
+            isProgressOver = true;
+            return reported;
+        } finally {
+            sending.unlock();
+        }
+    }
+}

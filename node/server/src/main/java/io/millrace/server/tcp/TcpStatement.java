@@ -1,0 +1,252 @@
+package io.millrace.server.tcp;
+
+import io.millrace.server.access.Verdict;
+import io.millrace.server.query.ClientFacts;
+import io.millrace.server.query.ClientLink;
+import io.millrace.server.query.EffectiveSettings;
+import io.millrace.server.query.QueryProgress;
+import io.millrace.server.query.QueryRequest;
+import io.millrace.server.query.QueryResult;
+import io.millrace.server.query.Session;
+import io.millrace.server.query.TemporaryTable;
+import io.millrace.server.wire.ClientGoneException;
+import io.millrace.server.wire.ErrorReport;
+import io.millrace.server.wire.RowWindow;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
+import java.io.ByteArrayInputStream;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One statement from the Query packet to the end of its answer. A worker runs it while the conversation's thread watches. */
+final class TcpStatement implements ClientLink {
+    private static final Logger LOG = LoggerFactory.getLogger(TcpStatement.class);
+    private static final long WATCH_MS = 100;
+
+    private final TcpSocket socket;
+    private final TcpServices services;
+    private final ClientHello hello;
+    private final Verdict.Known user;
+    private final Session session;
+    private final ServerPackets packets;
+    private final StatementInput input;
+    private final StatementOutput output;
+    private final Map<String, TemporaryTable> externalTables = new HashMap<>();
+    private volatile @Nullable QueryContext running;
+    private String queryId = "";
+    private boolean hasRequestedRows;
+    private boolean canContinue;
+
+    TcpStatement(TcpSocket socket, TcpServices services, ClientHello hello, Verdict.Known user, Session session) {
+        this.socket = socket;
+        this.services = services;
+        this.hello = hello;
+        this.user = user;
+        this.session = session;
+        this.packets = new ServerPackets(hello.revision());
+        this.input = new StatementInput(socket, hello.revision());
+        this.output = new StatementOutput(socket, packets);
+    }
+
+    /** Returns when the worker is done. @return whether the connection can take another request */
+    boolean runOn(Executor workers) throws InterruptedException {
+        CountDownLatch done = new CountDownLatch(1);
+        workers.execute(() -> {
+            try {
+                answer();
+                canContinue = input.isIntact();
+            } catch (ClientGoneException | UserException e) {
+                LOG.debug("query {}: the connection ends: {}", queryId, e.getMessage());
+            } catch (RuntimeException e) {
+                LOG.error("query {}: the connection ends with an internal error", queryId, e);
+            } finally {
+                done.countDown();
+            }
+        });
+        while (!done.await(WATCH_MS, TimeUnit.MILLISECONDS)) {
+            Optional.ofNullable(running).ifPresent(this::watch);
+        }
+        return canContinue;
+    }
+
+    // step 5
+    private void watch(QueryContext context) {
+        if (socket.isLost() || input.pollCancel()) {
+            context.cancel();
+            return;
+        }
+        try {
+            output.offerProgress(
+                    new QueryProgress(context.readRows(), context.readBytes(), 0, 0, 0, 0, context.elapsedNs()));
+        } catch (ClientGoneException e) {
+            context.cancel();
+        }
+    }
+
+    // step 6
+    private void answer() {
+        try {
+            sendEnd(execute());
+        } catch (ClientGoneException e) {
+            throw e;
+        } catch (RuntimeException | StackOverflowError e) {
+            if (ErrorReport.isExpected(e)) {
+                LOG.debug("query {} failed", queryId, e);
+            } else {
+                LOG.error("query {} failed with an internal error", queryId, e);
+            }
+            output.stopProgress();
+            output.send(ServerPackets.exception(e));
+            input.skipData(services.queries());
+        }
+    }
+
+    private QueryProgress execute() {
+        try (Allowance held = services.queries().newAllowance()) {
+            // step 2
+            QueryPacket query = held.during(input::readQuery);
+            queryId = query.queryId();
+            session.client(new ClientFacts(ClientFacts.Door.TCP, socket.clientAddress(), hello.clientName(),
+                    query.sender().osUser(), query.sender().hostName(), ""));
+            readExternalTables();
+            services.admission().beginStatement();
+            try (QueryResult result = services.queries()
+                    .execute(new QueryRequest(queryId, session, user.name(), new ByteArrayInputStream(query.text()),
+                            query.settings(), query.parameters(), user.user().isReadOnly(), this))) {
+                return result instanceof QueryResult.Rows rows ? rows.during(() -> sendUntilCancelled(rows))
+                        : result.progress();
+            } finally {
+                services.admission().endStatement();
+            }
+        } finally {
+            externalTables.values().forEach(TemporaryTable::close);
+        }
+    }
+
+    private void readExternalTables() {
+        try (Allowance reading = services.queries().newAllowance()) {
+            while (reading.during(input::readData).orElse(null) instanceof DataPacket(String table, Block block)) {
+                reading.nextBatch();
+                externalTables
+                        .computeIfAbsent(table.isEmpty() ? "_data" : table,
+                                name -> TemporaryTable.external(name, block.schema(),
+                                        services.queries().newAllowance()))
+                        .add(block);
+            }
+        }
+    }
+
+    @Override
+    public Collection<TemporaryTable> externalTables() {
+        return externalTables.values();
+    }
+
+    @Override
+    public void started(QueryContext context) {
+        TcpTimeouts timeouts = new TcpTimeouts(context::setting);
+        socket.limitWaits(timeouts.receive(), timeouts.send());
+        running = context;
+    }
+
+    // step 3
+    @Override
+    public Optional<Supplier<@Nullable Block>> requestRows(TableDefinition table, Schema columns,
+            EffectiveSettings settings) {
+        hasRequestedRows = true;
+        output.stopProgress();
+        boolean hasDefaults = table.columns()
+                .stream()
+                .anyMatch(column -> column.expression() != null && columns.indexOf(column.name()) >= 0);
+        if (hasDefaults && hello.revision() >= Revisions.COLUMN_DEFAULTS
+                && settings.text("input_format_defaults_for_omitted_fields").orElse("1").equals("1")) {
+            output.send(ServerPackets.tableColumns(table));
+        }
+        output.send(blockPackets(settings).header(columns));
+        return Optional.of(this::readRows);
+    }
+
+    private @Nullable Block readRows() {
+        Optional<DataPacket> data = input.readData();
+        // Without room the client is not reading, so it does not wait for this either. To wait for it would block both sides.
+        if (data.isPresent() && hello.revision() >= Revisions.PROFILE_EVENTS_IN_INSERT && socket.hasRoom()) {
+            sendEvents(QueryProgress.NONE);
+        }
+        return data.map(DataPacket::block).orElse(null);
+    }
+
+    /** A result that its own client cancels ends without an error. */
+    private QueryProgress sendUntilCancelled(QueryResult.Rows rows) {
+        try {
+            sendRows(rows);
+        } catch (UserException e) {
+            if (e.code() != ErrorCode.QUERY_WAS_CANCELLED || !input.pollCancel()) {
+                throw e;
+            }
+        }
+        return rows.progress();
+    }
+
+    // step 4
+    private void sendRows(QueryResult.Rows rows) {
+        BlockPackets blocks = blockPackets(rows.settings());
+        BiConsumer<Integer, Block> send = (kind, block) -> output.send(Allowance.leaving(_ -> 0,
+                () -> blocks.of(kind, new Block(rows.schema(), block.columns(), block.rowCount()))));
+        boolean areRowsWanted = rows.format().filter("Null"::equalsIgnoreCase).isEmpty();
+        output.send(blocks.header(rows.schema()));
+        long rowCount = 0;
+        long blockCount = 0;
+        long sizeBytes = 0;
+        RowWindow window = new RowWindow(rows.settings(), rows::next);
+        for (Block block = window.next(); block != null; block = window.next()) {
+            if (input.pollCancel()) {
+                return;
+            }
+            if (areRowsWanted) {
+                send.accept(ServerPackets.DATA, block);
+            }
+            rowCount += block.rowCount();
+            blockCount++;
+            sizeBytes += block.sizeBytes();
+        }
+        rows.totals().ifPresent(block -> send.accept(ServerPackets.TOTALS, block));
+        rows.extremes().ifPresent(block -> send.accept(ServerPackets.EXTREMES, block));
+        output.send(ServerPackets.profile(rowCount, blockCount, sizeBytes, rows.rowsBeforeLimit()));
+        output.send(blocks.endMark());
+    }
+
+    private BlockPackets blockPackets(EffectiveSettings settings) {
+        return BlockPackets.forStatement(hello.revision(), input.isCompressed(), services.config().get().zone(),
+                settings);
+    }
+
+    private void sendEnd(QueryProgress progress) {
+        QueryProgress reported = output.stopProgress();
+        if (!hasRequestedRows) {
+            output.send(packets.progress(reported, progress));
+        }
+        if (hello.revision() >= (hasRequestedRows ? Revisions.PROFILE_EVENTS_IN_INSERT : Revisions.PROFILE_EVENTS)) {
+            sendEvents(progress);
+        }
+        output.send(ServerPackets.of(ServerPackets.END_OF_STREAM));
+    }
+
+    private void sendEvents(QueryProgress counted) {
+        output.send(packets.profileEvents(services.config().get().nodeName(), Instant.now(), counted));
+    }
+}
