@@ -38,7 +38,7 @@ services:
       context: ..
       dockerfile: deploy/image/Containerfile
     hostname: millrace1
-    ports: ["127.0.0.1:8123:8123"]
+    ports: ["127.0.0.1:8123:8123", "127.0.0.1:9000:9000"]
     volumes:
       - millrace1:/var/lib/millrace
       - &statements ./compose/create_tables.sql:/docker-entrypoint-initdb.d/create_tables.sql:ro
@@ -46,7 +46,7 @@ services:
   millrace2:
     <<: *node
     hostname: millrace2
-    ports: ["127.0.0.1:8124:8123"]
+    ports: ["127.0.0.1:8124:8123", "127.0.0.1:9001:9000"]
     volumes:
       - millrace2:/var/lib/millrace
       - *statements
@@ -54,7 +54,7 @@ services:
   millrace3:
     <<: *node
     hostname: millrace3
-    ports: ["127.0.0.1:8125:8123"]
+    ports: ["127.0.0.1:8125:8123", "127.0.0.1:9002:9000"]
     volumes:
       - millrace3:/var/lib/millrace
       - *statements

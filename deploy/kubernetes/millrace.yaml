@@ -27,6 +27,7 @@ spec:
         - podSelector: {}
       ports:
         - {port: http}
+        - {port: native}
 ---
 # Drained machines give up one node at a time; the next when that one is ready elsewhere.
 apiVersion: policy/v1
@@ -67,6 +68,7 @@ data:
     listen_host: 0.0.0.0
     path: /var/lib/millrace
     rpc_port: 9100
+    tcp_port: 9000
     users:
       default:
         password:
@@ -92,6 +94,7 @@ spec:
     app.kubernetes.io/instance: millrace
   ports:
     - {name: http, port: 8123, targetPort: http}
+    - {name: native, port: 9000, targetPort: native}
 ---
 # For the nodes among themselves: each has a name, from the moment it starts.
 apiVersion: v1
@@ -110,6 +113,7 @@ spec:
     app.kubernetes.io/instance: millrace
   ports:
     - {name: http, port: 8123, targetPort: http}
+    - {name: native, port: 9000, targetPort: native}
     - {name: parts, port: 9009, targetPort: parts}
     - {name: admin, port: 9100, targetPort: admin}
 ---
@@ -141,7 +145,7 @@ spec:
         app.kubernetes.io/version: "0.1.0"
       annotations:
         # a changed configuration restarts the nodes, one by one
-        checksum/config: 2ca0b9aff982e172b8f5ff3d1de765c2457956b597df0619861be22f610c8983
+        checksum/config: 3317af4465b886ddd6c1aac70f0518357b31ec1f2f0b00ef28fefdd4c5ff60bc
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -190,6 +194,7 @@ spec:
               value: $(POD_NAME).millrace-nodes.$(POD_NAMESPACE).svc
           ports:
             - {name: http, containerPort: 8123}
+            - {name: native, containerPort: 9000}
             - {name: parts, containerPort: 9009}
             - {name: admin, containerPort: 9100}
           # It answers as soon as it runs, also while ZooKeeper is not there yet: a restart would not help. A large data directory takes its time.

@@ -30,9 +30,11 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- define "millrace.ports" -}}
 {{- if include "millrace.plain" . }}
 - {name: http, port: 8123, targetPort: http}
+- {name: native, port: 9000, targetPort: native}
 {{- end }}
 {{- if .Values.certificates.secret }}
 - {name: https, port: 8443, targetPort: https}
+- {name: native-tls, port: 9440, targetPort: native-tls}
 {{- end }}
 {{- end }}
 
@@ -50,10 +52,12 @@ interserver_http_host: {"@from_env": POD_ADDRESS}
 rpc_port: 9100
 {{- if include "millrace.plain" . }}
 http_port: 8123
+tcp_port: 9000
 interserver_http_port: 9009
 {{- end }}
 {{- if .Values.certificates.secret }}
 https_port: 8443
+tcp_port_secure: 9440
 interserver_https_port: 9010
 rpc_secure: {{ .Values.certificates.required }}
 openSSL:

@@ -26,8 +26,10 @@ spec:
       ports:
         {{- if include "millrace.plain" . }}
         - {port: http}
+        - {port: native}
         {{- end }}
         {{- if .Values.certificates.secret }}
         - {port: https}
+        - {port: native-tls}
         {{- end }}
 {{- end }}

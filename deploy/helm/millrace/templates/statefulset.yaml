@@ -98,10 +98,12 @@ spec:
           ports:
             {{- if include "millrace.plain" . }}
             - {name: http, containerPort: 8123}
+            - {name: native, containerPort: 9000}
             - {name: parts, containerPort: 9009}
             {{- end }}
             {{- if .Values.certificates.secret }}
             - {name: https, containerPort: 8443}
+            - {name: native-tls, containerPort: 9440}
             - {name: parts-tls, containerPort: 9010}
             {{- end }}
             - {name: admin, containerPort: 9100}

@@ -13,6 +13,8 @@ http_port: 8123
 interserver_http_port: 9009
 #interserver_http_host: this-host.example
 rpc_port: 9100
+# The native protocol (clickhouse-client, Grafana). If this is not set, the node takes port 9000 when it is free.
+#tcp_port: 9000
 
 # The ensemble that the nodes of a cluster share. Without it the node starts an embedded ZooKeeper and runs alone.
 #zookeeper:

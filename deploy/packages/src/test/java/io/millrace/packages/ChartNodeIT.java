@@ -47,7 +47,7 @@ final class ChartNodeIT {
 
     @Test
     void nodeTakesTheChartsConfigurationAndPasswords() throws Exception {
-        URI address = start("config.http_port=0", "config.interserver_http_port=0");
+        URI address = start("config.http_port=0", "config.tcp_port=0", "config.interserver_http_port=0");
 
         assertThat(ask(address, "open sesame")).isEqualTo("200 millrace-0\n");
         assertThat(ask(address, "wrong")).startsWith("403 ");
@@ -55,7 +55,8 @@ final class ChartNodeIT {
 
     @Test
     void nodeWithCertificatesSpeaksTlsAlone() throws Exception {
-        URI address = start("certificates.secret=tls", "config.https_port=0", "config.interserver_https_port=0");
+        URI address = start("certificates.secret=tls", "config.https_port=0", "config.tcp_port_secure=0",
+                "config.interserver_https_port=0");
 
         assertThat(address).hasScheme("https");
         assertThat(Files.readString(directory.resolve("output"))).doesNotContain("http://");

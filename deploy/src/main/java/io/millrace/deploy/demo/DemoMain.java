@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** {@code millrace demo}. */
 public final class DemoMain {
     private static final int FIRST_HTTP_PORT = 8123;
+    private static final int FIRST_TCP_PORT = 9000;
     private static final int BROKER_PORT = 9092;
     private static final int WATCH_MS = 500;
 
@@ -39,6 +40,7 @@ public final class DemoMain {
         LocalCluster cluster = LocalCluster.in(directory)
                 .nodes(options.nodeCount())
                 .preferredHttpPort(FIRST_HTTP_PORT)
+                .preferredTcpPort(FIRST_TCP_PORT)
                 .preferredBrokerPort(BROKER_PORT)
                 .build();
         // the one place that cleans up, whether the demo ends, fails or is interrupted
@@ -87,6 +89,7 @@ public final class DemoMain {
         screen.line("");
         screen.line("  more events:   ./millrace produce --bootstrap " + cluster.bootstrap() + " --from "
                 + options.eventCount() + " --events 100k");
+        screen.line("  native port:   clickhouse-client --port " + nodes.getFirst().tcpPort());
         screen.line("  the cluster:   ./millrace admin --port " + nodes.getFirst().rpcPort() + " members");
         for (LocalNode node : nodes) {
             screen.line("  " + node.name() + ":         " + node.http() + "/  pid " + node.process().pid()

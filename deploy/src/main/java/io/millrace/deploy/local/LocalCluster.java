@@ -67,16 +67,17 @@ public final class LocalCluster implements AutoCloseable {
         for (int i = 0; i < builder.nodeCount; i++) {
             String name = "node" + (i + 1);
             int httpPort = ports.prefer(builder.preferredHttpPort == 0 ? 0 : builder.preferredHttpPort + i);
+            int tcpPort = ports.prefer(builder.preferredTcpPort == 0 ? 0 : builder.preferredTcpPort + i);
             int rpcPort = ports.next();
             int transferPort = ports.next();
             Path config = layout.writeConfig(name, httpPort, rpcPort, transferPort, zooKeeperPort,
                     builder.sessionTimeoutMs,
-                    builder.nodeYaml);
+                    "tcp_port: " + tcpPort + "\n" + builder.nodeYaml);
             LocalProcess process = new LocalProcess(name,
                     layout.command(builder.nodeHeapMb, builder.nodeJvmOptions, LocalLayout.NODE_MAIN,
                             List.of("server", "--config", config.toString())),
                     layout.output(name));
-            all.add(new LocalNode(name, httpPort, rpcPort, transferPort, config, layout.log(name), process));
+            all.add(new LocalNode(name, httpPort, tcpPort, rpcPort, transferPort, config, layout.log(name), process));
         }
         nodes = List.copyOf(all);
     }
@@ -293,6 +294,7 @@ public final class LocalCluster implements AutoCloseable {
         private int nodeHeapMb;
         private int sessionTimeoutMs = 10_000;
         private int preferredHttpPort;
+        private int preferredTcpPort;
         private int preferredBrokerPort;
         private Duration startTimeout = Duration.ofSeconds(90);
         private String nodeYaml = "";
@@ -325,6 +327,12 @@ public final class LocalCluster implements AutoCloseable {
         /** HTTP port of the first node, the next ones follow; any free port where it is taken. */
         public Builder preferredHttpPort(int port) {
             preferredHttpPort = port;
+            return this;
+        }
+
+        /** The same for the native protocol. */
+        public Builder preferredTcpPort(int port) {
+            preferredTcpPort = port;
             return this;
         }
 

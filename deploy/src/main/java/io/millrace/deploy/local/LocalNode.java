@@ -14,6 +14,8 @@ import java.util.Optional;
  *            of the node, also its replica name
  * @param httpPort
  *            of the SQL interface
+ * @param tcpPort
+ *            of the native protocol
  * @param rpcPort
  *            of the admin RPC
  * @param transferPort
@@ -25,7 +27,7 @@ import java.util.Optional;
  * @param process
  *            the process
  */
-public record LocalNode(String name, int httpPort, int rpcPort, int transferPort, Path config, Path log,
+public record LocalNode(String name, int httpPort, int tcpPort, int rpcPort, int transferPort, Path config, Path log,
         LocalProcess process) {
 
     /** Where its HTTP interface is, without a slash at the end. */
