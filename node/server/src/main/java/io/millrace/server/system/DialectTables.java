@@ -2,6 +2,7 @@ package io.millrace.server.system;
 
 import io.millrace.formats.input.InputFormats;
 import io.millrace.formats.output.OutputFormats;
+import io.millrace.sql.aggregate.combinator.Combinator;
 import io.millrace.sql.parser.SqlWords;
 import io.millrace.sql.table.TableFunctionNames;
 import io.millrace.values.error.UserException;
@@ -19,7 +20,8 @@ final class DialectTables {
         return List.of(typeFamilies(), FunctionTable.of(), formats(),
                 new RowTable("table_functions", "name String\ndescription String\nallow_readonly UInt8",
                         (sink, _) -> TableFunctionNames.ALL.forEach(name -> sink.row(name, "", true))),
-                new RowTable("keywords", "keyword String", (sink, _) -> SqlWords.keywords().forEach(sink::row)),
+                new RowTable("aggregate_function_combinators", "name String\nis_internal UInt8", (sink, _) -> Stream.of(Combinator.values()).forEach(each -> sink.row(each.suffix(), false))),
+new RowTable("keywords", "keyword String", (sink, _) -> SqlWords.keywords().forEach(sink::row)),
                 new RowTable("time_zones", "time_zone String",
                         (sink, _) -> ZoneId.getAvailableZoneIds().stream().sorted().forEach(sink::row)));
     }
