@@ -20,8 +20,9 @@ final class DialectTables {
         return List.of(typeFamilies(), FunctionTable.of(), formats(),
                 new RowTable("table_functions", "name String\ndescription String\nallow_readonly UInt8",
                         (sink, _) -> TableFunctionNames.ALL.forEach(name -> sink.row(name, "", true))),
-                new RowTable("aggregate_function_combinators", "name String\nis_internal UInt8", (sink, _) -> Stream.of(Combinator.values()).forEach(each -> sink.row(each.suffix(), false))),
-new RowTable("keywords", "keyword String", (sink, _) -> SqlWords.keywords().forEach(sink::row)),
+                new RowTable("aggregate_function_combinators", "name String\nis_internal UInt8",
+                        (sink, _) -> Stream.of(Combinator.values()).forEach(each -> sink.row(each.suffix(), false))),
+                new RowTable("keywords", "keyword String", (sink, _) -> SqlWords.keywords().forEach(sink::row)),
                 new RowTable("time_zones", "time_zone String",
                         (sink, _) -> ZoneId.getAvailableZoneIds().stream().sorted().forEach(sink::row)));
     }
