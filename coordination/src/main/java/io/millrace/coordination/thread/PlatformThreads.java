@@ -1,7 +1,13 @@
 package io.millrace.coordination.thread;
 
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 final class PlatformThreads implements Threads {
     private record PlatformTask(Thread thread) implements Task {
@@ -21,32 +27,94 @@ final class PlatformThreads implements Threads {
         }
     }
 
-    private static final class MonitorBell implements Bell {
-        private long rings;
+    private static final class LockBell implements Bell {
+        private final Lock lock = new ReentrantLock();
+        private final Condition rung = lock.newCondition();
+        private final AtomicLong rings = new AtomicLong();
 
         @Override
-        public synchronized long rings() {
-            return rings;
+        public long rings() {
+            return rings.get();
         }
 
         @Override
-        public synchronized void ring() {
-            rings++;
-            notifyAll();
-        }
-
-        @Override
-        public synchronized boolean awaitBeyond(long seen, Duration timeout) throws InterruptedException {
-            long endNs = System.nanoTime() + timeout.toNanos();
-            while (rings <= seen) {
-                long leftNs = endNs - System.nanoTime();
-                if (leftNs <= 0) {
-                    return false;
-                }
-                TimeUnit.NANOSECONDS.timedWait(this, leftNs);
+        public void ring() {
+            lock.lock();
+            try {
+                rings.incrementAndGet();
+                rung.signalAll();
+            } finally {
+                lock.unlock();
             }
-            return true;
         }
+
+        @Override
+        public boolean awaitBeyond(long seen, Duration timeout) throws InterruptedException {
+            lock.lock();
+            try {
+                long leftNs = timeout.toNanos();
+                while (rings.get() <= seen && leftNs > 0) {
+                    leftNs = rung.awaitNanos(leftNs);
+                }
+                return rings.get() > seen;
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    /** The caller reads the fields after the thread has ended. */
+    private static final class HeavyCall<T> implements Runnable {
+        private final Supplier<T> work;
+        private @Nullable T result;
+        private @Nullable Throwable failure;
+
+        HeavyCall(Supplier<T> work) {
+            this.work = work;
+        }
+
+        @Override
+        public void run() {
+            try {
+                result = work.get();
+            } catch (RuntimeException | Error e) {
+                failure = e;
+            }
+        }
+
+        T outcome() {
+            if (failure instanceof Error error) {
+                throw error;
+            }
+            if (failure instanceof RuntimeException exception) {
+                throw exception;
+            }
+            return Objects.requireNonNull(result);
+        }
+    }
+
+    @Override
+    public Task startLight(String name, Runnable body) {
+        return new PlatformTask(Thread.ofVirtual().name(name).start(body));
+    }
+
+    @Override
+    public <T> T callHeavy(String name, Supplier<T> work) {
+        HeavyCall<T> call = new HeavyCall<>(work);
+        Thread thread = Thread.ofPlatform().daemon().name(name).start(call);
+        boolean isInterrupted = false;
+        while (thread.isAlive()) {
+            try {
+                thread.join();
+            } catch (InterruptedException e) {
+                isInterrupted = true;
+                thread.interrupt();
+            }
+        }
+        if (isInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return call.outcome();
     }
 
     @Override
@@ -56,6 +124,6 @@ final class PlatformThreads implements Threads {
 
     @Override
     public Bell newBell() {
-        return new MonitorBell();
+        return new LockBell();
     }
 }

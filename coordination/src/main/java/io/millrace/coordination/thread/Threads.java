@@ -1,8 +1,11 @@
 package io.millrace.coordination.thread;
 
+import java.util.function.Supplier;
+
 /** Where threads and bells come from. For any thread. */
 public interface Threads {
     /** The machine's own: daemon threads and its clock. */
+    @SuppressWarnings("ClassInitializationDeadlock") // nothing else names PlatformThreads, so it is never initialized first
     Threads PLATFORM = new PlatformThreads();
 
     /** Starts a thread with a name; it does not keep the process alive. */
@@ -10,4 +13,21 @@ public interface Threads {
 
     /** A bell that waits by the same clock as these threads. */
     Bell newBell();
+
+    /** Starts a thread that costs little while it waits. Light threads take turns, so long work belongs in {@link #callHeavy}. */
+    default Task startLight(String name, Runnable body) {
+        return start(name, body);
+    }
+
+    /** Does work that computes or blocks for long, for a light thread. Interrupts and exceptions pass as in a plain call. */
+    default <T> T callHeavy(String name, Supplier<T> work) {
+        return work.get();
+    }
+
+    default void runHeavy(String name, Runnable work) {
+        var _ = callHeavy(name, () -> {
+            work.run();
+            return true;
+        });
+    }
 }

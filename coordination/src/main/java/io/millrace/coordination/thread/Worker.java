@@ -8,11 +8,11 @@ import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thread that runs what it is given, in order; it starts with the first task and ends with {@link #close}. For any thread.
+ * One thread that runs what it is given, in order; it starts with a task and ends when it has had none for a while. For any thread.
  * A task that throws ends the worker's thread as it would any other; the next task starts a new one.
  */
 public final class Worker implements Executor, AutoCloseable {
-    private static final Duration IDLE = Duration.ofSeconds(10);
+    private static final Duration IDLE = Duration.ofSeconds(2);
 
     private final Threads threads;
     private final String name;
@@ -57,12 +57,21 @@ public final class Worker implements Executor, AutoCloseable {
                 continue;
             }
             try {
-                work.awaitBeyond(seen, IDLE);
+                if (!work.awaitBeyond(seen, IDLE) && retire()) {
+                    return;
+                }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 return;
             }
         }
+    }
+
+    private synchronized boolean retire() {
+        if (tasks.isEmpty()) {
+            thread = null;
+        }
+        return thread == null;
     }
 
     /** Interrupts the task that is running; those behind it are dropped. Does not wait. */
