@@ -5,6 +5,7 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.time.Rota;
 import io.millrace.coordination.znode.Watch;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
@@ -12,6 +13,7 @@ import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.ZnodeOp.CreateMode;
 import io.millrace.coordination.znode.Znodes;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +29,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class Ephemerals implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Ephemerals.class);
+
+    /** Of those that are held and of which no change was told. */
+    private static final int CHECKED_PER_ROUND = 16;
 
     private final Znodes znodes;
     private final Duration interval;
@@ -44,7 +49,10 @@ public final class Ephemerals implements AutoCloseable {
         this.interval = interval;
         this.threads = threads;
         this.wakeUps = threads.newBell();
-        znodes.addSessionListener(_ -> wakeUp());
+        znodes.addSessionListener(_ -> {
+            kept.values().forEach(each -> each.isDoubted = true);
+            wakeUp();
+        });
     }
 
     /** Starts the thread. Once. */
@@ -67,13 +75,21 @@ public final class Ephemerals implements AutoCloseable {
             throw new IllegalStateException("closed, or already kept by this process: " + path);
         }
         hold.round();
-        hold.watch = znodes.watch(path, this::wakeUp);
+        hold.watch = znodes.watch(path, () -> {
+            hold.isDoubted = true;
+            wakeUp();
+        });
+        hold.isDoubted = true; // it may have changed before the watch
         return hold;
     }
 
     /** One attempt for each kept ephemeral, and for each that was released and may still be there. */
     public void round() {
-        kept.values().forEach(each -> {
+        round(kept.values());
+    }
+
+    private void round(Collection<Kept> chosen) {
+        chosen.forEach(each -> {
             try {
                 each.round();
             } catch (RuntimeException e) {
@@ -89,10 +105,11 @@ public final class Ephemerals implements AutoCloseable {
     }
 
     private void run() {
+        Rota rota = new Rota(CHECKED_PER_ROUND);
         while (!isClosed) {
             long seen = wakeUps.rings();
             try {
-                round();
+                round(rota.next(kept.values(), each -> each.isDoubted || each.state != HoldState.HELD));
             } catch (RuntimeException e) {
                 LOG.error("refreshing ephemeral znodes failed; retrying", e);
             }
@@ -131,6 +148,7 @@ public final class Ephemerals implements AutoCloseable {
         private volatile HoldState state = HoldState.PENDING;
         private volatile String blockedBy = "";
         private volatile @Nullable Watch watch;
+        private volatile boolean isDoubted;
 
         Kept(String path, String text, Predicate<String> mayReplace) {
             this.path = path;
@@ -142,6 +160,7 @@ public final class Ephemerals implements AutoCloseable {
             if (state == HoldState.RELEASED) {
                 return;
             }
+            isDoubted = false;
             HoldState next = HoldState.PENDING;
             String blocker = "";
             try {

@@ -9,8 +9,10 @@ import io.millrace.coordination.failure.NotConnectedException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.log.TableLog;
+import io.millrace.coordination.time.Rota;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.slf4j.Logger;
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class Chores implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Chores.class);
     private static final String LEASE = "chores";
+    private static final int IDLE_TABLES_PER_ROUND = 50;
 
     private final Replicas replicas;
     private final ReplicaContext context;
@@ -31,6 +34,9 @@ public final class Chores implements AutoCloseable {
     private final Runnable clusterChore;
     private final Hold lease;
     private final Map<UUID, BlockWindow> windows = new HashMap<>();
+    private final Rota rota = new Rota(IDLE_TABLES_PER_ROUND);
+    /** The applied index at which each table was tidied last. */
+    private final Map<UUID, Long> tidiedAt = new HashMap<>();
     private final PeriodicTask task;
 
     public Chores(Replicas replicas, ReplicaContext context, Leases leases, ChoreLimits limits) {
@@ -57,7 +63,9 @@ public final class Chores implements AutoCloseable {
         checkFence();
         replicas.finishDrops();
         if (lease.state() == HoldState.HELD) {
-            replicas.all().forEach(replica -> attempt(String.valueOf(replica.path()), () -> tidy(replica)));
+            tidiedAt.keySet().removeIf(table -> replicas.find(table).isEmpty());
+            rota.next(replicas.all(), this::mayHaveWork)
+                    .forEach(replica -> attempt(String.valueOf(replica.path()), () -> tidy(replica)));
             attempt("the cluster", clusterChore);
         }
     }
@@ -71,7 +79,13 @@ public final class Chores implements AutoCloseable {
         }
     }
 
+    private boolean mayHaveWork(TableReplica replica) {
+        return !Objects.equals(tidiedAt.get(replica.tableId()), replica.view().appliedIndex())
+                || replicas.windowOf(replica.tableId()).maxAge().isPresent();
+    }
+
     private void tidy(TableReplica replica) {
+        tidiedAt.put(replica.tableId(), replica.view().appliedIndex());
         TableLog log = replica.log();
         OptionalLong lowest = replica.registry().lowestAppliedOfLive();
         if (lowest.isPresent() && log.entryCount() > 2L * limits.keptEntries()) {

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,22 +60,36 @@ public final class Replicas implements AutoCloseable {
         }
 
         void start(Threads threads) {
-            thread = threads.start("replica-" + replica.path(), this::run);
+            String name = "replica-" + replica.path();
+            thread = threads.startLight(name, () -> run(threads, name));
         }
 
-        private void run() {
+        private void run(Threads threads, String name) {
             try {
-                while (!stopping) {
+                while (goesOn()) {
+                    threads.runHeavy(name, () -> workWhile(() -> !replica.isIdle()));
+                    workWhile(replica::isIdle);
+                }
+            } catch (RuntimeException | Error e) {
+                faults.fault("following the log of " + replica.path(), e);
+            } finally {
+                threads.runHeavy(name, this::end);
+            }
+        }
+
+        private boolean goesOn() {
+            return !stopping && !Thread.currentThread().isInterrupted();
+        }
+
+        private void workWhile(BooleanSupplier condition) {
+            try {
+                while (goesOn() && condition.getAsBoolean()) {
                     if (replica.doWork() == 0 && !stopping) {
                         replica.await();
                     }
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-            } catch (RuntimeException | Error e) {
-                faults.fault("following the log of " + replica.path(), e);
-            } finally {
-                end();
             }
         }
 
@@ -113,7 +128,7 @@ public final class Replicas implements AutoCloseable {
 
     /** Opens a table's replica, which then follows the table's log by itself, as soon as ZooKeeper answers. */
     public TableReplica open(ReplicaSpec spec) {
-        TableReplica replica = new TableReplica(spec, context, fetches);
+        TableReplica replica = new TableReplica(spec, context, fetches, new LookPace(tables::size));
         Running running = new Running(replica, context.faults());
         if (tables.putIfAbsent(spec.tableId(), running) != null) {
             throw new IllegalStateException("table " + spec.tableId() + " is open already");

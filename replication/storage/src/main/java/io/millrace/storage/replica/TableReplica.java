@@ -35,10 +35,6 @@ import org.slf4j.LoggerFactory;
 public final class TableReplica {
     private static final Logger LOG = LoggerFactory.getLogger(TableReplica.class);
     private static final int BATCH = 200;
-    /** How often the owner looks for work without being told; what failed is tried again then. */
-    private static final Duration IDLE = Duration.ofSeconds(1);
-    /** How often the log is looked at without being told: a notice may be lost, and a node may have thousands of tables. */
-    private static final long LOOK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
     private static final Duration SETTLE_TIMEOUT = Duration.ofSeconds(1);
 
     private final ReplicaSpec spec;
@@ -60,16 +56,15 @@ public final class TableReplica {
     private final FirstFill firstFill;
     private final PartLosses losses;
     private final ReplicaPresence presence;
-    /** Set by whoever knows or guesses of new entries; wakes for other reasons cost ZooKeeper nothing. */
-    private volatile boolean isLogDue = true;
+    private final LookPace pace;
 
     // Written by the owner thread alone.
     private volatile ReplicaPhase phase = ReplicaPhase.REGISTERING;
     private volatile String lastError = "";
     private volatile long logReadAtMs;
-    private long lookedAtNs;
 
-    TableReplica(ReplicaSpec spec, ReplicaContext context, FetchQueue fetches) {
+    TableReplica(ReplicaSpec spec, ReplicaContext context, FetchQueue fetches, LookPace pace) {
+        this.pace = pace;
         this.spec = spec;
         this.context = context;
         this.fetches = fetches;
@@ -194,7 +189,7 @@ public final class TableReplica {
     }
 
     private void lookSoon() {
-        isLogDue = true;
+        pace.lookSoon();
         wake();
     }
 
@@ -227,14 +222,19 @@ public final class TableReplica {
         lastError = error;
     }
 
-    /** Waits until it was woken since {@link #doWork} began to look, at most {@link #IDLE}. */
+    /** Waits until it was woken since {@link #doWork} began to look, or it is time to look anyway. */
     void await() throws InterruptedException {
-        wakes.awaitBeyond(wakesSeen, IDLE);
+        wakes.awaitBeyond(wakesSeen, pace.nextWait());
+    }
+
+    boolean isIdle() {
+        return pace.isIdle() && wakes.rings() == wakesSeen;
     }
 
     /** @return how much was done; 0 = idle */
     int doWork() {
         wakesSeen = wakes.rings();
+        pace.setIdle(false);
         try {
             int done = inbox.takeArrived()
                     + inbox.takeDamaged(lost -> fetches.add(this, lost.fact(), lost.origin(), -1));
@@ -249,6 +249,7 @@ public final class TableReplica {
                 firstFill.update(state.progress().appliedIndex());
                 undecided.judge(state.progress().appliedIndex(), () -> deadline(SETTLE_TIMEOUT));
                 publisher.publish(state.progress(), done == 0);
+                pace.setIdle(done == 0 && firstFill.isComplete());
             }
             return done;
         } catch (LogTruncatedException e) {
@@ -302,21 +303,18 @@ public final class TableReplica {
     }
 
     private int followIfDue() {
-        long nowNs = context.ticker().nanoTime();
-        if (!isLogDue && nowNs - lookedAtNs < LOOK_INTERVAL_NS) {
+        if (!pace.takeLook(context.ticker().nanoTime())) {
             return 0;
         }
-        isLogDue = false; // before looking: what comes meanwhile is looked for again
-        lookedAtNs = nowNs;
         try {
             int done = follow();
             logReadAtMs = context.clock().millis();
             if (!reader.isAtEnd() || undecided.hasLeftovers()) {
-                isLogDue = true;
+                pace.lookSoon();
             }
             return done;
         } catch (RuntimeException e) {
-            isLogDue = true;
+            pace.lookSoon();
             throw e;
         }
     }
