@@ -65,7 +65,7 @@ final class ArchitectureTest {
             new MavenModule("kafka-ingest/formats", "values", "columnar layout avro capnp proto tagged",
                     "arrow capnproto orc parquet protobuf",
                     "input output"),
-            new MavenModule("kafka-ingest/ingest", "coordination values storage formats", "fetch settings",
+            new MavenModule("kafka-ingest/ingest", "coordination values storage formats", "link", "fetch settings", "group",
                     "source block", "seek", "consume produce"),
             new MavenModule("node/sql", "values formats", "grammar syntax json time value", "parser settings",
                     "function",

@@ -38,6 +38,8 @@ final class BlockFiller {
     private SpareArrays spare = new SpareArrays();
     /** Spent on decoding into the open block. */
     private long decodeNs;
+    /** Whether the builders may have grown since the last {@link #idle}. */
+    private boolean isUsed;
 
     BlockFiller(ConsumerSetup setup, Assignment assignment, ConsumerLog log) {
         this.setup = setup;
@@ -89,6 +91,17 @@ final class BlockFiller {
     void renewEmpty() {
         renewBuilders(); // nothing comes: hold no memory for it
         open = newBlock();
+    }
+
+    /** A whole flush interval has passed without a message. */
+    void idle() {
+        if (isUsed) {
+            isUsed = false;
+            renewEmpty();
+        } else {
+            spare = new SpareArrays();
+            open = new OpenBlock(rows, virtualColumns, tracing.newTrace(), setup.limits(), setup.ticker().nanoTime());
+        }
     }
 
     private void renewBuilders() {
@@ -164,6 +177,7 @@ final class BlockFiller {
 
     /** False if the topic partition stands still and the rest of its records is of no use. */
     private boolean fill(MessageRun run, OwnedPartition partition) {
+        isUsed = true;
         open.enter(partition);
         while (run.hasNext() && !open.isFull()) {
             Message message = run.next();

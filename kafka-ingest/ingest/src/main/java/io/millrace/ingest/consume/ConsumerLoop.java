@@ -67,7 +67,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     }
 
     void start() {
-        steering.start();
+        steering.start(source::rouse);
         source.subscribe(setup.topics(), this);
     }
 
@@ -102,7 +102,15 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         }
     }
 
+    /** Whether the next round will only wait. */
+    boolean isResting() {
+        return source.isResting() && pipeline.unsettled().isEmpty() && !filler.open().hasProgress();
+    }
+
     private Duration pollTimeout(long nowNs) {
+        if (isResting()) {
+            return setup.tuning().restingPoll(nowNs);
+        }
         long ns = Math.min(setup.pollTimeout().toNanos(), filler.open().dueInNs(nowNs));
         if (backingOff) {
             ns = Math.min(ns, backOffUntilNs - nowNs);
@@ -119,7 +127,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         if (pipeline.unsettled().isEmpty()) {
             topicWatch.takeRecreated(assignment, identity).forEach(this::recreated);
         }
-        topicWatch.look(assignment);
+        topicWatch.look(assignment, source.isResting());
         List<TopicPartition> moved = steering.findMoved(nowNs);
         if (!moved.isEmpty()) { // as if they were lost and assigned again
             forget(moved);
@@ -158,7 +166,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         }
         if (!open.hasProgress()) {
             if (open.isDue(nowNs)) {
-                filler.renewEmpty();
+                filler.idle();
                 steering.blockEnded();
             }
             return false;

@@ -3,10 +3,12 @@ package io.millrace.ingest.consume;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Worker;
 import io.millrace.coordination.time.Retry;
+import io.millrace.ingest.group.OldBrokersException;
 import io.millrace.ingest.source.Departure;
 import io.millrace.ingest.source.RecordSource;
 import io.millrace.ingest.source.RecordSources;
 import java.time.Duration;
+import java.util.Optional;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.FencedInstanceIdException;
@@ -35,6 +37,7 @@ final class ConsumerThread implements Runnable {
     private volatile @Nullable RecordSource source;
     private volatile @Nullable Stop stop;
     private volatile boolean isRetired;
+    private volatile boolean isResting;
     private volatile @Nullable Task thread;
     /** When the loop last came round. */
     private volatile long lastRoundNs;
@@ -61,7 +64,7 @@ final class ConsumerThread implements Runnable {
     }
 
     void start() {
-        thread = setup.threads().start(name, this);
+        thread = setup.threads().startLight(name, this);
     }
 
     @Override
@@ -82,38 +85,58 @@ final class ConsumerThread implements Runnable {
         log.become(ConsumerState.CONNECTING, "");
         RecordSource opened;
         try {
-            opened = connection.open(index);
+            opened = setup.threads().callHeavy(name, () -> connection.open(index));
         } catch (RuntimeException e) {
             log.become(ConsumerState.BROKER_UNREACHABLE, String.valueOf(e.getMessage()));
             pause("no Kafka client", e);
             return;
         }
         source = opened;
-        Departure departure = Departure.RETURN;
-        long deadlineNs = 0;
         @Nullable
         ConsumerLoop loop = null;
         try {
-            loop = new ConsumerLoop(setup, opened, pipeline, topicWatch, log, seeks, owner);
-            loop.start();
-            while (!isRetired) {
-                Stop asked = stop;
-                if (asked != null) {
-                    departure = asked.departure();
-                    deadlineNs = asked.deadlineNs();
-                    break;
-                }
-                round(loop);
-            }
+            loop = setup.threads()
+                    .callHeavy(name, () -> new ConsumerLoop(setup, opened, pipeline, topicWatch, log, seeks, owner));
+            drive(loop);
         } catch (RuntimeException e) {
             failed(e);
         } finally {
             source = null;
-            end(opened, loop, deadlineNs == 0 ? setup.inNs(setup.tuning().revokeDeadline()) : deadlineNs, departure);
+            isResting = false;
+            ConsumerLoop ended = loop;
+            setup.threads().runHeavy(name, () -> end(opened, ended));
         }
     }
 
-    private void end(RecordSource opened, @Nullable ConsumerLoop loop, long deadlineNs, Departure departure) {
+    /** Only a consumer that has work takes a thread of the operating system. */
+    private void drive(ConsumerLoop loop) {
+        loop.start();
+        while (stop == null && !isRetired) {
+            setup.threads().runHeavy(name, () -> roundsWhile(loop, false));
+            roundsWhile(loop, true);
+        }
+    }
+
+    private void roundsWhile(ConsumerLoop loop, boolean resting) {
+        isResting = resting;
+        while (stop == null && !isRetired && loop.isResting() == resting) {
+            round(loop);
+        }
+    }
+
+    boolean isResting() {
+        return isResting;
+    }
+
+    /** Makes a resting consumer look at its commands. */
+    void rouse() {
+        Optional.ofNullable(source).ifPresent(RecordSource::rouse);
+    }
+
+    private void end(RecordSource opened, @Nullable ConsumerLoop loop) {
+        Stop asked = isRetired ? null : stop;
+        Departure departure = asked == null ? Departure.RETURN : asked.departure();
+        long deadlineNs = asked == null ? setup.inNs(setup.tuning().revokeDeadline()) : asked.deadlineNs();
         try {
             if (loop == null) {
                 opened.close(Duration.ofMillis(500), departure);
@@ -142,6 +165,10 @@ final class ConsumerThread implements Runnable {
     private void failed(RuntimeException e) {
         if (e instanceof InterruptException) {
             return; // retired, or stopping
+        }
+        if (e instanceof OldBrokersException) {
+            connection.fallBack(index);
+            return;
         }
         log.rebuilt();
         if (e instanceof UnsupportedVersionException) {

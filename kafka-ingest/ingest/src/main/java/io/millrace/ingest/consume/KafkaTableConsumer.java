@@ -54,7 +54,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
         private final ConsumerLog log;
         private final int index;
         private int generation;
-        private ConsumerThread thread;
+        private volatile ConsumerThread thread;
 
         Slot(ConsumerLog log, int index, ConsumerThread thread) {
             this.log = log;
@@ -157,7 +157,11 @@ public final class KafkaTableConsumer implements AutoCloseable {
         }
         isStarted = true;
         slots.forEach(slot -> slot.thread.start());
-        var _ = setup.threads().start("kafka-watch-" + setup.database() + "." + setup.table(), this::watch);
+        var _ = setup.threads().startLight(watchName(), this::watch);
+    }
+
+    private String watchName() {
+        return "kafka-watch-" + setup.database() + "." + setup.table();
     }
 
     private void watch() {
@@ -180,7 +184,13 @@ public final class KafkaTableConsumer implements AutoCloseable {
 
     private void measureLag(LagWatch watch) {
         try {
-            watch.look(slots.stream().map(slot -> slot.log.status()).toList());
+            if (slots.stream().allMatch(slot -> slot.thread.isResting())) {
+                watch.look(List.of()); // nothing lags
+            } else {
+                setup.threads()
+                        .runHeavy(watchName(),
+                                () -> watch.look(slots.stream().map(slot -> slot.log.status()).toList()));
+            }
         } catch (RuntimeException e) {
             // One text, so that it does not push the cause of an outage out of the list.
             slots.getFirst().log.record("the lag cannot be measured: " + e.getClass().getSimpleName());
@@ -212,6 +222,11 @@ public final class KafkaTableConsumer implements AutoCloseable {
     /** Returns at once; each consumer follows after its present poll. */
     public void give(ConsumerCommand command) {
         setup.pauses().give(command);
+        rouse();
+    }
+
+    private void rouse() {
+        slots.forEach(slot -> slot.thread.rouse());
     }
 
     /** Whether a block may still be committed after STOP or PAUSE. */
@@ -222,6 +237,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
     /** Stops fetching; what was read is still committed. The membership stays. */
     public void pause() {
         setup.pauses().pauseAll(true);
+        rouse();
     }
 
     /** Pauses what is paused in the consumers that these replace. */
@@ -235,6 +251,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
 
     public void pause(String topic, int topicPartition) {
         setup.pauses().pause(new TopicPartition(topic, topicPartition), true);
+        rouse();
     }
 
     public void resume(String topic, int topicPartition) {
@@ -256,6 +273,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
                 .anyMatch(a -> a.topic().equals(topic) && a.topicPartition() == topicPartition);
         if (isHere) {
             seeks.ask(new TopicPartition(topic, topicPartition), offset);
+            rouse();
         }
         return isHere;
     }

@@ -48,9 +48,13 @@ final class Steering implements AutoCloseable {
         this.nextLookNs = setup.inNs(LOOK_ANYWAY);
     }
 
-    void start() {
+    /** {@code rouse} makes a resting consumer look at a seek. */
+    void start(Runnable rouse) {
         setup.pauses().add(this);
-        watch = setup.ledgers().watchMoves(setup.group(), () -> isNotified.set(true));
+        watch = setup.ledgers().watchMoves(setup.group(), () -> {
+            isNotified.set(true);
+            rouse.run();
+        });
     }
 
     /** Once in each round, before the poll. */

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * do not exist are told, and now and then how long the others keep their messages is asked. Owned by the consumer's thread; brokers are asked on the executor's, one question at a time.
  */
 final class TopicWatch {
+    /** A rest ends by itself when a topic is deleted, so a resting consumer asks so many times less often. */
+    private static final int RESTING_FACTOR = 30;
     private static final long SOON_NS = 1_000_000_000;
     private static final long RETENTION_ASKED_AGAIN_NS = 300_000_000_000L;
 
@@ -56,11 +58,14 @@ final class TopicWatch {
     }
 
     /** Asks for the topics of what is being read, and for those of which nothing is assigned here, if it is time. */
-    void look(Assignment assignment) {
+    void look(Assignment assignment, boolean isResting) {
         long nowNs = ticker.nanoTime();
         // Whoever has just made a table wants to know soon.
         long pauseNs = assignment.isEmpty() && (!hasAnswer || !missing.isEmpty()) ? Math.min(SOON_NS, intervalNs)
                 : intervalNs;
+        if (isResting && !assignment.isEmpty() && hasAnswer && missing.isEmpty()) {
+            pauseNs *= RESTING_FACTOR;
+        }
         if (isAsking || nowNs - askedNs < pauseNs) {
             return;
         }

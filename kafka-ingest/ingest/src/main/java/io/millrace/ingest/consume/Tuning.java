@@ -17,11 +17,19 @@ import java.time.Duration;
  */
 public record Tuning(long maxBlockBytes, Duration revokeDeadline, Duration brokerTimeout, Duration longestPause,
         Duration fencedPause, Duration hangTimeout, Duration topicCheck) {
+    private static final Duration RESTING_POLL = Duration.ofSeconds(5);
+
     public static final Tuning DEFAULT = new Tuning(32L << 20, Duration.ofSeconds(5), Duration.ofSeconds(10),
             Duration.ofSeconds(30), Duration.ofSeconds(5), Duration.ofSeconds(120), Duration.ofSeconds(10));
 
     public Tuning withMaxBlockBytes(long bytes) {
         return new Tuning(bytes, revokeDeadline, brokerTimeout, longestPause, fencedPause, hangTimeout,
                 topicCheck);
+    }
+
+    /** The poll of a resting consumer. All of them end at the same moments, which costs less than waking for each. */
+    Duration restingPoll(long nowNs) {
+        long periodNs = Math.min(RESTING_POLL.toNanos(), hangTimeout.toNanos() / 4);
+        return Duration.ofNanos(periodNs - Math.floorMod(nowNs, periodNs));
     }
 }

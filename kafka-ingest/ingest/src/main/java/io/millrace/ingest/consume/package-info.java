@@ -8,6 +8,7 @@
  * <h2>Threads</h2>
  * Each consumer has two: {@code kafka-<db>.<table>-<i>} polls, decodes and decides; {@code kafka-<db>.<table>-<i>-commit} takes
  * one block at a time through the sink. Nothing is shared but the hand-over of that block and of its result.
+ * A consumer that {@linkplain io.millrace.ingest.source.RecordSource#isResting rests} has neither: it waits on a light thread.
  *
  * <h2>Steps</h2>
  * <pre>

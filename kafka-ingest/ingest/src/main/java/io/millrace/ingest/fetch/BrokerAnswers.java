@@ -101,4 +101,8 @@ final class BrokerAnswers {
             partition.forgetEpoch();
         }
     }
+
+    void freeBuffers() {
+        reading.idle().clear();
+    }
 }

@@ -10,10 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ClientResponse;
-import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.FetchSessionHandler;
 import org.apache.kafka.clients.KafkaClient;
@@ -27,13 +26,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.DisconnectException;
-import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.FetchResponse;
 import org.apache.kafka.common.utils.LogContext;
 import org.apache.kafka.common.utils.Time;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +39,6 @@ import org.jspecify.annotations.Nullable;
  * consumer's thread, but for {@link #wakeup}.
  */
 public final class BrokerFetcher implements AutoCloseable {
-    private static final String METRICS = "consumer";
-    private static final int MAX_IN_FLIGHT = 100;
     /** What must not be read is asked about so seldom, so that the rest is read meanwhile. */
     private static final long FORBIDDEN_MS = 1000;
 
@@ -57,10 +52,9 @@ public final class BrokerFetcher implements AutoCloseable {
     private final int requestTimeoutMs;
     private final LogContext log;
     private final Time time;
-    private final Metrics metrics;
     private final TopicMetadata metadata;
-    private final KafkaClient network;
-    private final ApiVersions versions;
+    private final Supplier<FetchNetwork> networks;
+    private volatile @Nullable FetchNetwork network;
     private final BrokerAnswers answers;
     /** In the order in which they are taken from: one that has brought something goes to the end. */
     private final Map<TopicPartition, FetchedPartition> partitions = new LinkedHashMap<>();
@@ -72,17 +66,14 @@ public final class BrokerFetcher implements AutoCloseable {
 
     /** Connects when the first topic partition is to be read. */
     public BrokerFetcher(ConsumerConfig config) {
-        this(config, new TopicMetadata(config, log(config)), new ApiVersions(), new Metrics());
+        this(config, new TopicMetadata(config, log(config)));
     }
 
-    private BrokerFetcher(ConsumerConfig config, TopicMetadata metadata, ApiVersions versions, Metrics metrics) {
-        this(config, metadata, ClientUtils.createNetworkClient(config, metrics, METRICS, log(config), versions,
-                Time.SYSTEM, MAX_IN_FLIGHT, metadata, null, null), versions, metrics, Time.SYSTEM);
+    private BrokerFetcher(ConsumerConfig config, TopicMetadata metadata) {
+        this(config, metadata, () -> FetchNetwork.open(config, metadata, log(config)), Time.SYSTEM);
     }
 
-    /** Takes ownership of all; {@code versions} are those that the network client finds out. */
-    BrokerFetcher(ConsumerConfig config, TopicMetadata metadata, KafkaClient network, ApiVersions versions,
-            Metrics metrics, Time time) {
+    BrokerFetcher(ConsumerConfig config, TopicMetadata metadata, Supplier<FetchNetwork> networks, Time time) {
         this.fetch = new FetchConfig(config);
         this.retryMs = config.getLong(CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG);
         // A broker may take its time over an answer, and must not be hung up on meanwhile.
@@ -91,10 +82,8 @@ public final class BrokerFetcher implements AutoCloseable {
                 Math.max(timeoutMs, (long) fetch.maxWaitMs + timeoutMs / 2));
         this.log = log(config);
         this.time = time;
-        this.metrics = metrics;
         this.metadata = metadata;
-        this.network = network;
-        this.versions = versions;
+        this.networks = networks;
         this.answers = new BrokerAnswers(fetch, config.getLong(CommonClientConfigs.METADATA_MAX_AGE_CONFIG), time);
     }
 
@@ -149,6 +138,19 @@ public final class BrokerFetcher implements AutoCloseable {
         return partitions.values().stream().anyMatch(FetchedPartition::isWanted);
     }
 
+    public boolean hasAskedAll() {
+        return partitions.values().stream().allMatch(each -> each.isAsked() || !each.isWanted());
+    }
+
+    /** Empty unless every topic partition waits at the end of its log. */
+    public Optional<List<LogEnd>> ends() {
+        List<LogEnd> ends = new ArrayList<>();
+        partitions.forEach((name, each) -> node(each, time.milliseconds())
+                .flatMap(broker -> each.end(broker, metadata.leaderEpoch(name)))
+                .ifPresent(ends::add));
+        return ends.size() == partitions.size() ? Optional.of(ends) : Optional.empty();
+    }
+
     /** Sends what can be asked now. Does not wait. */
     public void request() {
         long nowMs = time.milliseconds();
@@ -173,9 +175,9 @@ public final class BrokerFetcher implements AutoCloseable {
         }
         byNode.forEach((node, asked) -> {
             if (busy.add(node.id())) {
-                if (network.ready(node, nowMs)) {
+                if (network().client().ready(node, nowMs)) {
                     ask(node, asked, nowMs);
-                } else if (network.connectionFailed(node)) {
+                } else if (network().client().connectionFailed(node)) {
                     failed(node, asked);
                 }
             }
@@ -214,7 +216,7 @@ public final class BrokerFetcher implements AutoCloseable {
 
     /** No connection; others are asked nevertheless. */
     private void failed(Node node, List<FetchedPartition> unasked) {
-        AuthenticationException refused = network.authenticationException(node);
+        AuthenticationException refused = network().client().authenticationException(node);
         if (refused != null) {
             failure = refused;
         }
@@ -251,13 +253,14 @@ public final class BrokerFetcher implements AutoCloseable {
                 .replaced(data.toReplace())
                 .rackId(fetch.clientRackId);
         askedNodes.add(node.id());
-        network.send(network.newClientRequest(node.idString(), request, nowMs, true, requestTimeoutMs,
+        KafkaClient client = network().client();
+        client.send(client.newClientRequest(node.idString(), request, nowMs, true, requestTimeoutMs,
                 response -> answered(node.id(), session, questions, response)), nowMs);
     }
 
     /** To an older broker the question cannot be put; the group's member asks for the epoch's end when it seeks. */
     private boolean comparesEpochs(Node node) {
-        NodeApiVersions known = versions.get(node.idString());
+        NodeApiVersions known = network().versions().get(node.idString());
         return known == null || known.latestUsableVersion(ApiKeys.FETCH) >= FIRST_VERSION_WITH_EPOCHS;
     }
 
@@ -355,18 +358,29 @@ public final class BrokerFetcher implements AutoCloseable {
     }
 
     private void takeAnswers(long timeoutMs) {
-        List<ClientResponse> _ = network.poll(timeoutMs, time.milliseconds());
+        List<ClientResponse> _ = network().client().poll(timeoutMs, time.milliseconds());
     }
 
     /** Ends a waiting, or the next one. Any thread. */
     public void wakeup() {
-        network.wakeup();
+        Optional.ofNullable(network).ifPresent(open -> open.client().wakeup());
     }
 
+    private FetchNetwork network() {
+        if (network == null) {
+            network = networks.get();
+        }
+        return network;
+    }
+
+    /** Frees connections and buffers. The positions stay, and the next request connects again. */
     @Override
     public void close() {
-        Utils.closeQuietly(network, "connections to brokers");
-        Utils.closeQuietly(metadata, "topic metadata");
-        Utils.closeQuietly(metrics, "metrics of fetching");
+        Optional.ofNullable(network).ifPresent(FetchNetwork::close);
+        network = null;
+        sessions.clear();
+        askedNodes.clear();
+        partitions.values().forEach(FetchedPartition::answered);
+        answers.freeBuffers();
     }
 }

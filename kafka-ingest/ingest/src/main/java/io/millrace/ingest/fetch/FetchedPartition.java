@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -224,5 +225,16 @@ final class FetchedPartition {
         boolean had = preferredNode != NO_NODE;
         preferredNode = NO_NODE;
         return had;
+    }
+
+    /** Whether a broker owes an answer. */
+    boolean isAsked() {
+        return isAsked;
+    }
+
+    /** Empty unless all was read and the broker is being asked for more. */
+    Optional<LogEnd> end(Node broker, Optional<Integer> leaderEpoch) {
+        boolean isAtEnd = isWanted() && isAsked && fetchOffset == endOffset && !topicId.equals(Uuid.ZERO_UUID);
+        return bounds().filter(_ -> isAtEnd).map(log -> new LogEnd(topicPartition, topicId, broker, leaderEpoch, log));
     }
 }

@@ -64,4 +64,9 @@ final class TopicMetadata extends Metadata {
     protected synchronized boolean retainTopic(String topic, Uuid topicId, boolean isInternal, long nowMs) {
         return topics.contains(topic);
     }
+
+    @Override
+    public synchronized void close() {
+        // A network client closes its metadata, but the next client goes on with these. They hold no resource.
+    }
 }

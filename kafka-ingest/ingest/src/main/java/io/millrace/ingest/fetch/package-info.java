@@ -7,10 +7,12 @@
  *
  * <h2>Why not the client's own fetching</h2>
  * Kafka's consumer makes a buffer, a copy and several objects for each record of a compressed batch, and offers no way round it. Here a
- * batch is unpacked at once into memory that the next one uses again, and a record is read where it lies. Kafka's consumer is still the
- * member of the group: it joins, is assigned, keeps its heartbeats, looks offsets up, and checks a position's leader epoch
- * when it is sought; all that it is assigned stays paused in it, so that it fetches nothing. Connections, security, metadata and fetch sessions are its
- * library's as well.
+ * batch is unpacked at once into memory that the next one uses again, and a record is read where it lies. Connections, security,
+ * metadata and fetch sessions are those of Kafka's library. Membership in the group is kept elsewhere.
+ *
+ * <h2>Idle readers</h2>
+ * A fetcher has its own connections, so a busy or stuck table delays no other. When nothing comes, it is closed, and the shared
+ * {@link io.millrace.ingest.fetch.Lookout} tells when to fetch again.
  *
  * <h2>What happens, all of it in memory</h2>
  * <pre>

@@ -1,6 +1,7 @@
 package io.millrace.ingest.source;
 
 import io.millrace.ingest.fetch.BrokerFetcher;
+import io.millrace.ingest.link.KnownBrokers;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.values.error.ErrorCode;
@@ -17,22 +18,30 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 import java.util.zip.CRC32;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.admin.MemberToRemove;
+import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +60,7 @@ import org.slf4j.LoggerFactory;
 public final class KafkaConnection implements RecordSources, TopicIds {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaConnection.class);
     private static final String CLASSIC = "classic";
+    private static final String SHARING = "sharing";
     /** No hundreds of JMX beans for each client: what consumers do is in system tables. */
     static final String NO_REPORTERS = "";
     /** Kafka's limit of 249 less the index that is appended. */
@@ -66,9 +76,12 @@ public final class KafkaConnection implements RecordSources, TopicIds {
     private final int consumerCount;
     private final int pollMaxBatch;
     private final Duration timeout;
-    private @Nullable Admin admin;
+    private @Nullable SharedBrokers shared;
+    private @Nullable KnownBrokers brokers;
+    /** Whether the brokers are new enough for members on shared connections. */
+    private volatile boolean canShare = true;
     private volatile String protocol;
-    /** That of each consumer's newest client. */
+    /** The protocol of each consumer's newest client, or {@link #SHARING}. */
     private final Map<Integer, String> openedWith = new ConcurrentHashMap<>();
     /** Whether members have names that they keep across restarts; brokers know them since Kafka 2.3. */
     private volatile boolean isStatic = true;
@@ -117,7 +130,8 @@ public final class KafkaConnection implements RecordSources, TopicIds {
                     "kafka_group_name is empty: nothing can be consumed without a group; create the table with one");
         }
         String chosen = protocol;
-        openedWith.put(consumerIndex, chosen);
+        boolean isSharing = canShare && chosen.equals(CLASSIC);
+        openedWith.put(consumerIndex, isSharing ? SHARING : chosen);
         Map<String, Object> properties = consumerProperties(config, clientId(consumerIndex), pollMaxBatch);
         if (chosen.equals(CLASSIC)) {
             properties.putIfAbsent(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, "10000");
@@ -138,22 +152,33 @@ public final class KafkaConnection implements RecordSources, TopicIds {
         if (isNamed) {
             properties.put(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG, instanceId + "-" + consumerIndex);
         }
-        KafkaConsumer<ByteBuffer, ByteBuffer> member = member(properties);
+        try {
+            return isSharing ? openSharing(properties) : openAlone(properties, isNamed);
+        } catch (KafkaException e) {
+            // What is wrong stands in the cause, and never of which brokers.
+            throw new KafkaException("no client for " + properties.get(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG) + ": "
+                    + Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+        }
+    }
+
+    private RecordSource openSharing(Map<String, Object> properties) {
+        SharedBrokers share = new SharedBrokers(new AdminClientConfig(config.admin()));
+        try {
+            return new SharingRecordSource(fetching(properties), share);
+        } catch (RuntimeException e) {
+            share.close();
+            throw e;
+        }
+    }
+
+    private static RecordSource openAlone(Map<String, Object> properties, boolean isNamed) {
+        KafkaConsumer<ByteBuffer, ByteBuffer> member = new KafkaConsumer<>(properties, new ViewDeserializer(),
+                new ViewDeserializer());
         try {
             return new KafkaRecordSource(member, new BrokerFetcher(fetching(properties)), isNamed);
         } catch (RuntimeException e) {
             member.close(CloseOptions.timeout(Duration.ZERO));
             throw e;
-        }
-    }
-
-    private static KafkaConsumer<ByteBuffer, ByteBuffer> member(Map<String, Object> properties) {
-        try {
-            return new KafkaConsumer<>(properties, new ViewDeserializer(), new ViewDeserializer());
-        } catch (KafkaException e) {
-            // What is wrong stands in the cause, and never of which brokers.
-            throw new KafkaException("no client for " + properties.get(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG) + ": "
-                    + Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
         }
     }
 
@@ -197,6 +222,9 @@ public final class KafkaConnection implements RecordSources, TopicIds {
         if (!protocol.equals(CLASSIC)) {
             LOG.warn("group {}: the brokers do not have the consumer protocol; using the classic one", group);
             protocol = CLASSIC;
+        } else if (SHARING.equals(openedWith.get(consumerIndex))) {
+            LOG.info("group {}: the brokers are older than Kafka 3.1, so each consumer has its own connections", group);
+            canShare = false;
         } else if (isStatic && CLASSIC.equals(openedWith.get(consumerIndex))) {
             LOG.warn(
                     "group {}: the brokers may be too old for static membership (group.instance.id);"
@@ -208,21 +236,34 @@ public final class KafkaConnection implements RecordSources, TopicIds {
 
     @Override
     public void evict(int consumerIndex) {
-        answer(admin().removeMembersFromConsumerGroup(group,
-                new org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions(List.of(
-                        new org.apache.kafka.clients.admin.MemberToRemove(instanceId + "-" + consumerIndex))))
-                .all()::get);
+        Map<String, Object> properties = new HashMap<>(config.admin());
+        properties.putIfAbsent(AdminClientConfig.CLIENT_ID_CONFIG, clientId + "-admin");
+        properties.put(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, false);
+        properties.put(AdminClientConfig.METRIC_REPORTER_CLASSES_CONFIG, NO_REPORTERS);
+        Admin admin = Admin.create(properties);
+        try {
+            await(admin
+                    .removeMembersFromConsumerGroup(group,
+                            new RemoveMembersFromConsumerGroupOptions(
+                                    List.of(new MemberToRemove(instanceId + "-" + consumerIndex))))
+                    .all());
+        } finally {
+            admin.close(Duration.ZERO);
+        }
     }
 
     @Override
     public Optional<String> lookup(String topic) {
-        try {
-            Map<String, TopicDescription> described = answer(
-                    admin().describeTopics(List.of(topic)).allTopicNames()::get);
-            return Optional.ofNullable(described.get(topic)).map(description -> description.topicId().toString());
-        } catch (UnknownTopicOrPartitionException e) {
-            return Optional.empty();
+        for (var told : metadata(MetadataRequest.Builder.forTopicNames(List.of(topic), false)).data().topics()) {
+            Errors error = Errors.forCode(told.errorCode());
+            if (error == Errors.NONE) {
+                return Optional.of(told.topicId().toString());
+            }
+            if (error != Errors.UNKNOWN_TOPIC_OR_PARTITION) {
+                throw error.exception("topic " + topic + ": " + error.message());
+            }
         }
+        return Optional.empty();
     }
 
     @Override
@@ -231,15 +272,20 @@ public final class KafkaConnection implements RecordSources, TopicIds {
             return lookup(topicOrPattern).isPresent();
         }
         Predicate<String> isFound = TopicPattern.of(List.of(topicOrPattern)).asMatchPredicate();
-        return answer(admin().listTopics().names()::get).stream().anyMatch(isFound);
+        return metadata(MetadataRequest.Builder.allTopics()).data()
+                .topics()
+                .stream()
+                .anyMatch(topic -> !topic.isInternal() && isFound.test(topic.name()));
     }
 
     @Override
     public OptionalLong retentionMs(String topic) {
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        var resource = new DescribeConfigsResource().setResourceType(ConfigResource.Type.TOPIC.id())
+                .setResourceName(topic)
+                .setConfigurationKeys(List.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.RETENTION_MS_CONFIG));
         try {
-            Config config = answer(admin().describeConfigs(List.of(resource)).all()::get)
-                    .getOrDefault(resource, new Config(List.of()));
+            var config = (DescribeConfigsResponse) ask(new DescribeConfigsRequest.Builder(
+                    new DescribeConfigsRequestData().setResources(List.of(resource))));
             boolean isDeleted = value(config, TopicConfig.CLEANUP_POLICY_CONFIG)
                     .contains(TopicConfig.CLEANUP_POLICY_DELETE);
             String retention = value(config, TopicConfig.RETENTION_MS_CONFIG);
@@ -252,16 +298,22 @@ public final class KafkaConnection implements RecordSources, TopicIds {
         }
     }
 
-    private static String value(Config config, String name) {
-        ConfigEntry entry = config.get(name);
-        return entry == null || entry.value() == null ? "" : entry.value();
+    private static String value(DescribeConfigsResponse config, String name) {
+        return config.data()
+                .results()
+                .stream()
+                .flatMap(result -> result.configs().stream())
+                .filter(entry -> entry.name().equals(name))
+                .findFirst()
+                .map(entry -> entry.value())
+                .orElse("");
     }
 
     @Override
     public String lookupCluster() {
         for (int tries = 0; tries < CLUSTER_TRIES; tries++) {
             @Nullable
-            String told = answer(admin().describeCluster().clusterId()::get);
+            String told = metadata(MetadataRequest.Builder.forTopicNames(List.of(), false)).clusterId();
             if (told != null && !told.isEmpty()) {
                 cluster = told;
                 break;
@@ -270,29 +322,34 @@ public final class KafkaConnection implements RecordSources, TopicIds {
         return cluster;
     }
 
-    private synchronized Admin admin() {
+    private MetadataResponse metadata(MetadataRequest.Builder request) {
+        return (MetadataResponse) ask(request);
+    }
+
+    private AbstractResponse ask(AbstractRequest.Builder<?> request) {
+        KnownBrokers known = brokers();
+        return known.retrying(timeout, once -> known.askAny(request, once));
+    }
+
+    private synchronized KnownBrokers brokers() {
         if (isClosed) {
             throw new IllegalStateException("the table's connection is closed");
         }
-        if (admin == null) {
-            Map<String, Object> properties = new HashMap<>(config.admin());
-            properties.putIfAbsent(AdminClientConfig.CLIENT_ID_CONFIG, clientId + "-admin");
-            properties.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, (int) timeout.toMillis());
-            properties.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, (int) Math.max(1, timeout.toMillis() / 2));
-            properties.put(AdminClientConfig.ENABLE_METRICS_PUSH_CONFIG, false);
-            properties.putIfAbsent(AdminClientConfig.METRIC_REPORTER_CLASSES_CONFIG, NO_REPORTERS);
-            admin = Admin.create(properties);
+        if (brokers == null) {
+            Map<String, Object> properties = config.admin();
+            AdminClientConfig settings = new AdminClientConfig(properties);
+            if (shared == null) {
+                shared = new SharedBrokers(settings);
+            }
+            brokers = new KnownBrokers(shared.link(), settings,
+                    properties.getOrDefault(AdminClientConfig.CLIENT_ID_CONFIG, clientId + "-admin").toString());
         }
-        return admin;
+        return brokers;
     }
 
-    private interface Answer<T> {
-        T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException;
-    }
-
-    private <T> T answer(Answer<T> future) {
+    private void await(Future<?> future) {
         try {
-            return future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new org.apache.kafka.common.errors.InterruptException(e);
@@ -306,15 +363,10 @@ public final class KafkaConnection implements RecordSources, TopicIds {
     }
 
     @Override
-    public void close() {
-        Admin open;
-        synchronized (this) {
-            isClosed = true;
-            open = admin;
-            admin = null;
-        }
-        if (open != null) {
-            open.close(Duration.ofMillis(500));
+    public synchronized void close() {
+        isClosed = true;
+        if (shared != null) {
+            shared.close();
         }
     }
 }

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A {@link RecordSource} on Kafka's own client, which is the member of the group, and a {@link BrokerFetcher}, which fetches. Owned
- * by the consumer's thread, but for {@link #wakeup}.
+ * by the consumer's thread, but for {@link #wakeup}. Used for the consumer protocol and for old brokers.
  */
 final class KafkaRecordSource implements RecordSource {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaRecordSource.class);

@@ -63,6 +63,17 @@ public interface RecordSource {
     /** Ends a poll that is waiting, or the next one. Any thread. */
     void wakeup();
 
+    /**
+     * Whether everything was read some time ago and nothing is paused. A poll then only waits, at no cost, and returns empty as soon as a
+     * log or the group changes.
+     */
+    default boolean isResting() {
+        return false;
+    }
+
+    /** Ends a rest. Unlike {@link #wakeup}, it never makes another call fail. Any thread. */
+    default void rouse() {}
+
     /** Never waits longer than {@code timeout}. Does not call the listener. */
     void close(Duration timeout, Departure departure);
 }

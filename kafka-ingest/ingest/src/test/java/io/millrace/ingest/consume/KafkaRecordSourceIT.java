@@ -40,6 +40,8 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("FutureReturnValueIgnored") // sends are awaited by closing the producer
 final class KafkaRecordSourceIT extends RecordSourceContract {
     private static final AtomicInteger NAMES = new AtomicInteger();
+    /** The member of this name is Kafka's own consumer. */
+    private static final String LIBRARY = "library";
     private static EmbeddedBroker broker;
 
     private final List<KafkaConnection> connections = new ArrayList<>();
@@ -90,7 +92,12 @@ final class KafkaRecordSourceIT extends RecordSourceContract {
 
     @Override
     RecordSource open(String member) {
-        return connect(member).open(0);
+        KafkaConnection connection = connect(member);
+        if (member.equals(LIBRARY)) {
+            connection.open(0).close(TIMEOUT, Departure.RETURN);
+            connection.fallBack(0);
+        }
+        return connection.open(0);
     }
 
     @Override
@@ -292,12 +299,12 @@ final class KafkaRecordSourceIT extends RecordSourceContract {
 
     @Test
     void nothingIsLeftBehindByClients() throws Exception {
+        List<Thread> threads = threads();
         createTopic(1);
         produce(0, "a");
         Client client = new Client("m");
         until(() -> client.read.size() == 1, client);
         client.source.close(TIMEOUT, Departure.LEAVE);
-        List<String> threads = threads();
         for (int i = 0; i < 3; i++) {
             Client another = new Client("m" + i);
             until(() -> another.read.size() == 1, another);
@@ -306,12 +313,70 @@ final class KafkaRecordSourceIT extends RecordSourceContract {
         until(() -> threads.containsAll(threads()));
     }
 
-    private static List<String> threads() {
+    @Test
+    void restingClientsWakeForTheirOwnMessagesAndDeletedTopics() throws Exception {
+        String quiet = topic;
+        createTopic(1);
+        Client bystander = new Client("m");
+        topic += "-fed";
+        createTopic(2);
+        group += "a";
+        Client first = new Client("m");
+        group += "b";
+        Client second = new Client("m");
+        until(() -> Stream.of(bystander, first, second)
+                .allMatch(each -> !each.owned.isEmpty() && each.source.isResting()), bystander, first, second);
+
+        produce(1, "a");
+        until(() -> !first.read.isEmpty() && !second.read.isEmpty(), bystander, first, second);
+        assertThat(first.read).containsExactly("1@0=a").isEqualTo(second.read);
+        assertThat(bystander.source.isResting()).isTrue();
+
+        topic = quiet;
+        deleteTopic();
+        until(() -> !bystander.source.isResting(), bystander);
+    }
+
+    /** Earlier releases have such members. Each kind leads the group once. */
+    @Test
+    void sharesAGroupWithKafkasOwnConsumer() throws Exception {
+        more.put("heartbeat_interval_ms", "100");
+        createTopic(4);
+        Client first = new Client("a");
+        until(() -> first.owned.size() == 4, first);
+        Client library = new Client(LIBRARY);
+        until(() -> first.owned.size() == 2 && library.owned.size() == 2, first, library);
+        assertThat(first.owned).doesNotContainAnyElementsOf(library.owned);
+
+        first.source.close(TIMEOUT, Departure.LEAVE);
+        until(() -> library.owned.size() == 4, library);
+        Client second = new Client("b");
+        until(() -> second.owned.size() == 2 && library.owned.size() == 2, second, library);
+        assertThat(second.owned).doesNotContainAnyElementsOf(library.owned);
+    }
+
+    @Test
+    void aGroupThatIsStuckInARebalanceHoldsUpNoOther() throws Exception {
+        more.putAll(Map.of("partition_assignment_strategy", "range", "max_poll_interval_ms", "600000"));
+        createTopic(2);
+        produce(0, "a");
+        Client stuck = new Client("a");
+        until(() -> stuck.owned.size() == 2, stuck);
+        Client waiting = new Client("b");
+        settle(waiting);
+
+        group += "-other";
+        Client other = new Client("a");
+        until(() -> other.read.size() == 1, other, waiting);
+        assertThat(waiting.owned).isEmpty();
+    }
+
+    private static List<Thread> threads() {
         return Thread.getAllStackTraces()
                 .keySet()
                 .stream()
-                .map(Thread::getName)
-                .filter(name -> name.contains("consumer") || name.contains("coordinator-heartbeat"))
+                .filter(thread -> thread.getName()
+                        .matches("kafka-(link|lookout).*|.*(consumer|coordinator-heartbeat).*"))
                 .toList();
     }
 }

@@ -225,4 +225,23 @@ final class KafkaTableConsumerIT extends BrokerFixture {
             broker = shared;
         }
     }
+
+    @Test
+    void anIdleTableGivesUpItsThreadsAndStillObeys() throws Exception {
+        broker.createTopic(topic, 1);
+        KafkaTableConsumer table = node.table("resting", broker.bootstrap(), topic, group, FAST, Map.of());
+        table.start();
+        await(() -> assigned(table) == 1);
+        await(() -> Thread.getAllStackTraces()
+                .keySet()
+                .stream()
+                .noneMatch(thread -> thread.getName().contains(".resting")));
+
+        table.pause();
+        await(() -> table.status().getFirst().state() == ConsumerState.PAUSED);
+        produce(1, 0, 5);
+        table.resume();
+        await(() -> store.rowCount() >= 5);
+        assertExactlyOnce();
+    }
 }

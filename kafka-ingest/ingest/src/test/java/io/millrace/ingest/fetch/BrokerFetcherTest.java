@@ -267,6 +267,7 @@ final class BrokerFetcherTest extends FetcherFixture {
 
     @Test
     void closingTwiceIsClosing() {
+        fetcher.await(0); // connects
         follow(A);
         fetcher.close();
         fetcher.close();

@@ -33,7 +33,8 @@ abstract class FetcherFixture {
         ConsumerConfig config = new ConsumerConfig(properties);
         TopicMetadata metadata = new TopicMetadata(config, new LogContext());
         brokers.informs(metadata);
-        return new BrokerFetcher(config, metadata, brokers, new ApiVersions(), new Metrics(), brokers.time);
+        return new BrokerFetcher(config, metadata, () -> new FetchNetwork(brokers, new ApiVersions(), new Metrics()),
+                brokers.time);
     }
 
     void follow(TopicPartition... partitions) {

@@ -29,7 +29,7 @@ final class KafkaConnectionTest {
     private static boolean hasName(KafkaConnection connection, int consumerIndex) {
         RecordSource opened = connection.open(consumerIndex);
         opened.close(Duration.ZERO, Departure.RETURN);
-        return ((KafkaRecordSource) opened).isStatic();
+        return opened instanceof SharingRecordSource || ((KafkaRecordSource) opened).isStatic();
     }
 
     @Test
@@ -46,6 +46,8 @@ final class KafkaConnectionTest {
     void brokersThatDoNotKnowNamesAreAskedForNone() {
         try (KafkaConnection connection = connection("classic")) {
             assertThat(hasName(connection, 0)).isTrue();
+            connection.fallBack(0);
+            assertThat(hasName(connection, 0)).as("Kafka's own consumer is tried first").isTrue();
             connection.fallBack(0);
             assertThat(hasName(connection, 0)).isFalse();
         }

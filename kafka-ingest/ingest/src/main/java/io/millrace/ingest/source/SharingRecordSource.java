@@ -1,0 +1,262 @@
+package io.millrace.ingest.source;
+
+import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.ingest.fetch.BrokerFetcher;
+import io.millrace.ingest.fetch.LogBounds;
+import io.millrace.ingest.fetch.MessageRun;
+import io.millrace.ingest.group.GroupMember;
+import io.millrace.ingest.link.KnownBrokers;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link RecordSource} on shared connections. It has connections of its own only for fetching, and only while messages come. Owned by
+ * the consumer's thread, but for {@link #wakeup} and {@link #rouse}.
+ */
+final class SharingRecordSource implements RecordSource {
+    /** A topic partition that could not be asked about is tried again so often. */
+    private static final long RETRY_MS = 20;
+
+    private final ConsumerConfig config;
+    private final SharedBrokers shared;
+    private final KnownBrokers brokers;
+    private final BrokerFetcher fetcher;
+    private final OffsetLookup offsets;
+    private final Rest rest;
+    private final Bell news = Threads.PLATFORM.newBell();
+    private final AtomicBoolean isWoken = new AtomicBoolean();
+    private @Nullable GroupMember member;
+    private @Nullable Listener listener;
+
+    /** Takes ownership of {@code shared}. */
+    SharingRecordSource(ConsumerConfig config, SharedBrokers shared) {
+        IsolationLevel isolation = IsolationLevel
+                .valueOf(config.getString(ConsumerConfig.ISOLATION_LEVEL_CONFIG).toUpperCase(Locale.ROOT));
+        this.config = config;
+        this.shared = shared;
+        this.brokers = new KnownBrokers(shared.link(), config, config.getString(ConsumerConfig.CLIENT_ID_CONFIG));
+        this.fetcher = new BrokerFetcher(config);
+        this.offsets = new OffsetLookup(brokers, isolation);
+        this.rest = new Rest(fetcher, shared.lookout(isolation), this::ring);
+    }
+
+    @Override
+    public void subscribe(Collection<String> topics, ConsumerRebalanceListener outer) {
+        listener = new Listener(outer);
+        member = new GroupMember(brokers, config, topics, this::ring);
+    }
+
+    private GroupMember member() {
+        if (member == null) {
+            throw new IllegalStateException("the consumer is closed, or has not subscribed");
+        }
+        return member;
+    }
+
+    @Override
+    public List<MessageRun> poll(Duration timeout) {
+        long endNs = System.nanoTime() + timeout.toNanos();
+        GroupMember polled = member();
+        polled.setPolling(true);
+        try {
+            if (rest.isResting()) {
+                sleep(endNs);
+                return List.of();
+            }
+            return fetch(endNs);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e); // sets the flag again
+        } finally {
+            polled.setPolling(false);
+        }
+    }
+
+    /** Only waits. What ends the rest is left to the next poll. */
+    private void sleep(long endNs) throws InterruptedException {
+        long seen;
+        do {
+            seen = news.rings();
+            if (isWoken.getAndSet(false) || member().hasNews()) {
+                rest.end();
+            }
+            rest.update();
+        } while (rest.isResting() && news.awaitBeyond(seen, Duration.ofNanos(endNs - System.nanoTime())));
+    }
+
+    private List<MessageRun> fetch(long endNs) throws InterruptedException {
+        while (!Thread.interrupted()) {
+            long seen = news.rings();
+            if (member().hasNews()) {
+                rest.end();
+                member().deliver(Objects.requireNonNull(listener));
+                return List.of();
+            }
+            fetcher.request();
+            MessageRun run = fetcher.take();
+            if (run != null) {
+                rest.messagesCame();
+                fetcher.request(); // on its way while the run is decoded
+                return List.of(run);
+            }
+            if (isWoken.getAndSet(false)) {
+                rest.end();
+                return List.of();
+            }
+            rest.update();
+            long leftMs = (endNs - System.nanoTime()) / 1_000_000;
+            if (leftMs <= 0 || rest.isResting()) {
+                return List.of();
+            }
+            if (!fetcher.isWanted()) {
+                news.awaitBeyond(seen, Duration.ofMillis(leftMs));
+            } else if (news.rings() == seen) { // else the request may have used up the wake-up
+                fetcher.await(fetcher.hasAskedAll() ? leftMs : Math.min(leftMs, RETRY_MS));
+            }
+        }
+        throw new InterruptedException();
+    }
+
+    private final class Listener implements ConsumerRebalanceListener {
+        private final ConsumerRebalanceListener outer;
+
+        Listener(ConsumerRebalanceListener outer) {
+            this.outer = outer;
+        }
+
+        @Override
+        public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+            fetcher.add(partitions);
+            outer.onPartitionsAssigned(partitions);
+        }
+
+        @Override
+        public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+            outer.onPartitionsRevoked(partitions);
+            fetcher.remove(partitions);
+        }
+
+        @Override
+        public void onPartitionsLost(Collection<TopicPartition> partitions) {
+            outer.onPartitionsLost(partitions);
+            fetcher.remove(partitions);
+        }
+    }
+
+    @Override
+    public boolean isResting() {
+        return rest.isResting();
+    }
+
+    @Override
+    public void pause(Collection<TopicPartition> partitions) {
+        rest.end();
+        fetcher.pause(partitions);
+    }
+
+    @Override
+    public void resume(Collection<TopicPartition> partitions) {
+        rest.end();
+        fetcher.resume(partitions);
+    }
+
+    @Override
+    public void seek(TopicPartition partition, OffsetAndMetadata position) {
+        rest.end();
+        fetcher.seek(partition, position);
+    }
+
+    @Override
+    public Map<TopicPartition, OffsetAndMetadata> committed(Set<TopicPartition> partitions, Duration timeout) {
+        return member().committed(partitions, timeout);
+    }
+
+    @Override
+    public Map<TopicPartition, Long> beginningOffsets(Collection<TopicPartition> partitions, Duration timeout) {
+        return offsets.at(partitions, ListOffsetsRequest.EARLIEST_TIMESTAMP, timeout);
+    }
+
+    @Override
+    public Map<TopicPartition, Long> endOffsets(Collection<TopicPartition> partitions, Duration timeout) {
+        return offsets.at(partitions, ListOffsetsRequest.LATEST_TIMESTAMP, timeout);
+    }
+
+    @Override
+    public Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, Instant time, Duration timeout) {
+        // The ends come first, so that a message which arrives between the two questions is not skipped.
+        Map<TopicPartition, Long> found = new HashMap<>(endOffsets(partitions, timeout));
+        found.putAll(offsets.at(partitions, Math.max(0, time.toEpochMilli()), timeout));
+        return found;
+    }
+
+    @Override
+    public OptionalLong lag(TopicPartition partition) {
+        return fetcher.lag(partition);
+    }
+
+    @Override
+    public Optional<LogBounds> bounds(TopicPartition partition) {
+        return fetcher.bounds(partition);
+    }
+
+    @Override
+    public void commitAdvisory(Map<TopicPartition, OffsetAndMetadata> positions) {
+        member().commitLater(positions);
+    }
+
+    @Override
+    public void commitSync(Map<TopicPartition, OffsetAndMetadata> positions, Duration timeout) {
+        member().commit(positions, timeout);
+    }
+
+    @Override
+    public int connectionCount() {
+        return shared.link().connectionCount();
+    }
+
+    @Override
+    public void wakeup() {
+        isWoken.set(true);
+        ring();
+    }
+
+    @Override
+    public void rouse() {
+        wakeup();
+    }
+
+    private void ring() {
+        news.ring();
+        fetcher.wakeup();
+    }
+
+    @Override
+    public void close(Duration timeout, Departure departure) {
+        GroupMember leaving = member;
+        member = null;
+        try (shared; fetcher) {
+            rest.end();
+            if (leaving != null) {
+                leaving.close(timeout, departure == Departure.LEAVE);
+            }
+        }
+    }
+}
