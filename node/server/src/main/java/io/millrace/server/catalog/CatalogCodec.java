@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The catalog as stored by a node: JSON with a format number; statements as text.
@@ -26,22 +28,33 @@ import java.util.UUID;
  * </pre>
  *
  * Format 2 adds {@code "typeChanges"} to a table, and the lists {@code "dropped"} and {@code "collections"} (CREATE statements).
- * It is written only when needed.
+ * It is written only when needed. Format 3 is the same, but leaves out the tables of a base catalog.
  */
 public final class CatalogCodec {
     private static final int FORMAT = 1;
     private static final int SECOND_FORMAT = 2;
+    private static final int ADDITIONS_FORMAT = 3;
 
     private CatalogCodec() {}
 
     public static byte[] encode(Catalog catalog) {
+        return encode(catalog, needsSecondFormat(catalog) ? SECOND_FORMAT : FORMAT, _ -> true);
+    }
+
+    /** The other tables must be exactly those of the base. */
+    public static byte[] encodeAdditions(Catalog catalog, Predicate<TableEntry> isAdded) {
+        return encode(catalog, ADDITIONS_FORMAT, isAdded);
+    }
+
+    private static byte[] encode(Catalog catalog, int format, Predicate<TableEntry> isIncluded) {
         List<Fields> databases = new ArrayList<>();
         for (DatabaseEntry database : catalog.databases().values()) {
             databases.add(new Fields().with("name", database.name())
                     .with("uuid", database.uuid().toString())
-                    .withObjects("tables", database.tables().values().stream().map(CatalogCodec::encode).toList()));
+                    .withObjects("tables",
+                            database.tables().values().stream().filter(isIncluded).map(CatalogCodec::encode).toList()));
         }
-        Fields root = new Fields().with("format", needsSecondFormat(catalog) ? SECOND_FORMAT : FORMAT)
+        Fields root = new Fields().with("format", format)
                 .with("ddlIndex", catalog.ddlIndex())
                 .with("formatLevel", catalog.formatLevel())
                 .withObjects("databases", databases);
@@ -77,16 +90,25 @@ public final class CatalogCodec {
 
     /** @throws CorruptionException when the bytes are not a catalog of this format */
     public static Catalog decode(byte[] bytes) {
+        return decode(bytes, null);
+    }
+
+    /** @param base is read only if {@code bytes} are additions */
+    public static Catalog decode(byte[] bytes, byte @Nullable [] base) {
         try {
             Fields root = Fields.ofJson(new String(bytes, StandardCharsets.UTF_8));
-            if (root.longValue("format") != FORMAT && root.longValue("format") != SECOND_FORMAT) {
+            Catalog before = Catalog.EMPTY;
+            if (base != null && root.longValue("format") == ADDITIONS_FORMAT) {
+                before = decode(base);
+            } else if (root.longValue("format") != FORMAT && root.longValue("format") != SECOND_FORMAT) {
                 throw new CorruptionException(
                         "format " + root.longValue("format") + ", expected " + FORMAT + " or " + SECOND_FORMAT);
             }
             Map<String, DatabaseEntry> databases = new TreeMap<>();
             for (Fields database : root.objects("databases")) {
                 String name = database.string("name");
-                Map<String, TableEntry> tables = new TreeMap<>();
+                Map<String, TableEntry> tables = new TreeMap<>(
+                        before.database(name).map(DatabaseEntry::tables).orElse(Map.of()));
                 for (Fields table : database.objects("tables")) {
                     TableEntry entry = decodeOrKeep(table);
                     tables.put(entry.name().name(), entry);

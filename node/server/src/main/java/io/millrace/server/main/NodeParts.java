@@ -204,7 +204,7 @@ final class NodeParts {
         Merges merges = new Merges(context, mergeLimits, memory);
         keep.accept(merges);
         MergeMeters.showIn(meters, merges);
-        StoredCatalog stored = new StoredCatalog(store.space("catalog"));
+        StoredCatalog stored = new StoredCatalog(store.space("catalog"), level);
         DdlLog log = new DdlLog(znodes, fence);
         DdlProgress progress = new DdlProgress(znodes, fence);
         CatalogHolder catalog = new CatalogHolder(patient.untilDone(unreachable,

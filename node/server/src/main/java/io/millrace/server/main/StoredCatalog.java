@@ -1,9 +1,12 @@
 package io.millrace.server.main;
 
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.CatalogCodec;
 import io.millrace.server.catalog.DroppedTable;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.ddl.CatalogRecords;
 import io.millrace.server.ddl.CatalogStore;
 import io.millrace.storage.store.MetaSpace;
 import java.util.List;
@@ -11,24 +14,26 @@ import java.util.Optional;
 
 /** The catalog in the node's store. */
 final class StoredCatalog implements CatalogStore {
-    private static final String KEY = "catalog";
+
     /** Holds a catalog that has only dropped tables. */
     private static final String DROPS_KEY = "unfinished-drops";
 
     private final MetaSpace space;
+    private final CatalogRecords records;
 
-    StoredCatalog(MetaSpace space) {
+    StoredCatalog(MetaSpace space, ClusterLevel level) {
+        this.records = new CatalogRecords(space, () -> level.has(FormatLevel.FIFTH));
         this.space = space;
     }
 
     @Override
     public Optional<Catalog> load() {
-        return Optional.ofNullable(space.get(KEY)).map(CatalogCodec::decode);
+        return records.load();
     }
 
     @Override
     public void save(Catalog catalog) {
-        space.put(KEY, CatalogCodec.encode(catalog));
+        records.save(catalog);
     }
 
     @Override

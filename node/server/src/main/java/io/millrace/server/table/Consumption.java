@@ -9,6 +9,7 @@ import io.millrace.ingest.source.Departure;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
+import io.millrace.server.catalog.ViewSources;
 import io.millrace.server.letter.DeadLetterTables;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.engine.KafkaEngine;
@@ -71,17 +72,19 @@ public final class Consumption implements AutoCloseable {
     /** Starts and stops consumers so that they fit the catalog. */
     void follow(Catalog next, Map<UUID, TableEngine> tables) {
         catalog = next;
+        Set<QualifiedName> read = new HashSet<>();
+        next.tables().filter(t -> !t.isDetached()).forEach(t -> ViewSources.of(t).ifPresent(read::add));
 
         for (Running r : List.copyOf(running.values())) {
             boolean isWanted = next.attached(r.entry().name()).filter(t -> t.equals(r.entry())).isPresent()
-                    && next.viewsOf(r.entry().name()).findAny().isPresent();
+                    && read.contains(r.entry().name());
             if (!isWanted) {
                 stop(r.entry().uuid());
             }
         }
         for (TableEngine table : tables.values()) {
             if (table instanceof KafkaEngine kafka && !running.containsKey(table.entry().uuid())
-                    && next.viewsOf(kafka.entry().name()).findAny().isPresent()) {
+                    && read.contains(kafka.entry().name())) {
                 start(kafka);
             }
         }
