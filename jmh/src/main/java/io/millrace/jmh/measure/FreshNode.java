@@ -130,6 +130,10 @@ public final class FreshNode implements AutoCloseable {
         return String.join("\n", node.logTail(25));
     }
 
+    public long pid() {
+        return process.pid();
+    }
+
     public URI http() {
         return node.http();
     }

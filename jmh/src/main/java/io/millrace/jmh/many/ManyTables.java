@@ -1,0 +1,74 @@
+package io.millrace.jmh.many;
+
+import io.millrace.deploy.cli.Tool;
+import io.millrace.deploy.local.LocalCluster;
+import io.millrace.jmh.measure.FreshNode;
+import io.millrace.jmh.measure.HeapSize;
+import io.millrace.jmh.measure.Scratch;
+import io.millrace.jmh.measure.Teardown;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** The command {@code ./jmh/many-tables}. */
+public final class ManyTables {
+    private static final int SMALL_BYTES = 100;
+    private static final String WIDE = "wide";
+
+    private ManyTables() {}
+
+    public static void main(String[] args) {
+        System.exit(Tool.run("./jmh/many-tables", Set.of(), ManyOptions.VALUED, args, System.out, System.err,
+                line -> run(ManyOptions.of(line))));
+    }
+
+    private static int run(ManyOptions options) throws IOException, InterruptedException {
+        Findings findings = new Findings();
+        try (Teardown teardown = new Teardown()) {
+            Scratch scratch = teardown.add(Scratch.of(options.keep()));
+            LocalCluster services = teardown.add(LocalCluster.in(scratch.sub("services"))
+                    .nodes(0)
+                    .classPath(options.node().distribution().mainJar().toString())
+                    .build());
+            services.startServices(ManyTables::note);
+            if (options.tables() > 0) {
+                try (FreshNode node = FreshNode.start(options.node(), scratch.sub("tables"), teardown);
+                        Pipelines pipelines = new Pipelines(services.bootstrap(), node, SMALL_BYTES)) {
+                    new TablesRun(options, node, pipelines, findings).run();
+                }
+            }
+            if (options.partitions() > 0) {
+                try (FreshNode node = FreshNode.start(options.node(), scratch.sub(WIDE), teardown);
+                        Pipelines pipelines = new Pipelines(services.bootstrap(), node, options.messageBytes())) {
+                    readWideTopic(options, node, pipelines, findings);
+                }
+            }
+        } finally {
+            findings.print();
+        }
+        return findings.areAllMet() ? Tool.OK : Tool.FAILED;
+    }
+
+    private static void readWideTopic(ManyOptions options, FreshNode node, Pipelines pipelines, Findings findings)
+            throws IOException, InterruptedException {
+        note("filling a topic of " + options.partitions() + " partitions");
+        pipelines.createTopics(List.of(WIDE), options.partitions());
+        pipelines.send(WIDE, options.messages(), options.partitions());
+        pipelines.flush();
+        note("reading it");
+        double cpuBefore = node.usage().cpuSeconds();
+        pipelines.createTables(WIDE, 1000);
+        pipelines.awaitRows(WIDE, Duration.ofMillis(500));
+        findings.add("wide topic: CPU seconds", node.usage().cpuSeconds() - cpuBefore);
+        findings.add("wide topic: rows, each once", pipelines.checkRows(WIDE));
+        findings.atMost("wide topic: read with a heap limit of, MiB",
+                Objects.requireNonNullElse(options.node().heap(), HeapSize.SCRIPT_DEFAULT).megabytes(), 512);
+        findings.add("wide topic: peak resident MiB", node.usage().peakBytes() >> 20);
+    }
+
+    static void note(String text) {
+        System.err.println(text);
+    }
+}
