@@ -64,14 +64,14 @@ public interface RecordSource {
     void wakeup();
 
     /**
-     * Whether everything was read some time ago and nothing is paused. A poll then only waits, at no cost, and returns empty as soon as a
+     * Whether everything was read some time ago and nothing is paused. A poll then only waits, at no cost, and returns empty when a
      * log or the group changes.
      */
     default boolean isResting() {
         return false;
     }
 
-    /** Ends a rest. Unlike {@link #wakeup}, it never makes another call fail. Any thread. */
+    /** Ends the long poll of a rest. Unlike {@link #wakeup}, it never makes another call fail. Any thread. */
     default void rouse() {}
 
     /** Never waits longer than {@code timeout}. Does not call the listener. */

@@ -3,26 +3,33 @@ package io.millrace.ingest.source;
 import io.millrace.ingest.fetch.Alarm;
 import io.millrace.ingest.fetch.BrokerFetcher;
 import io.millrace.ingest.fetch.Lookout;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Decides when an idle consumer closes its own connections and leaves its logs to the lookout. Owned by the consumer's thread. */
+/** Decides when an idle consumer closes its own connections, and when it works again. Owned by the consumer's thread. */
 final class Rest {
-    /** Connecting again has its price, so a topic with a message every few seconds keeps its connections. */
-    private static final long AFTER_MESSAGE_NS = TimeUnit.SECONDS.toNanos(20);
-    private static final long AFTER_CHANGE_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long SHORT_NS = Duration.ofSeconds(2).toNanos();
+    /** Connecting again has its price, so a topic that keeps getting messages within this time keeps its connections. */
+    private static final long LONG_NS = Duration.ofSeconds(20).toNanos();
 
     private final BrokerFetcher fetcher;
     private final Lookout lookout;
+    private final WakeTurns turns;
     private final Runnable onChange;
-    private long notBeforeNs = System.nanoTime() + AFTER_CHANGE_NS;
+    private long notBeforeNs = System.nanoTime();
+    private long firstMessageNs;
+    private long lastMessageNs = System.nanoTime() - LONG_NS;
     private @Nullable Alarm alarm;
-    private boolean isResting;
+    private boolean isResting = true;
+    private OptionalLong turnNs = OptionalLong.empty();
 
-    Rest(BrokerFetcher fetcher, Lookout lookout, Runnable onChange) {
+    Rest(BrokerFetcher fetcher, Lookout lookout, WakeTurns turns, Runnable onChange) {
         this.fetcher = fetcher;
         this.lookout = lookout;
+        this.turns = turns;
         this.onChange = onChange;
+        endIfDue(true);
     }
 
     boolean isResting() {
@@ -30,33 +37,50 @@ final class Rest {
     }
 
     /** Call it when there is nothing to take. The fetcher goes on until the lookout has taken over, so no message is noticed late. */
-    void update() {
+    void beginIfDue() {
         if (alarm == null && System.nanoTime() - notBeforeNs >= 0) {
             alarm = fetcher.ends().map(logs -> lookout.watch(logs, onChange)).orElse(null);
         }
-        if (alarm == null) {
-            return;
-        }
-        if (alarm.isOver()) {
+        if (alarm != null && alarm.isOver()) {
             end();
-        } else if (alarm.isSet() && !isResting) {
+        } else if (alarm != null && alarm.isSet()) {
             fetcher.close();
             isResting = true;
         }
     }
 
+    /** Ends the rest if there is work, and its turn has come. */
+    void endIfDue(boolean hasOtherWork) {
+        if (turnNs.isEmpty() && (hasOtherWork || (alarm != null && alarm.isOver()))) {
+            turnNs = OptionalLong.of(turns.take(System.nanoTime()));
+        }
+        if (turnInNs() <= 0) {
+            end();
+        }
+    }
+
+    long turnInNs() {
+        return turnNs.isEmpty() ? Long.MAX_VALUE : turnNs.getAsLong() - System.nanoTime();
+    }
+
     void messagesCame() {
-        endFor(AFTER_MESSAGE_NS);
+        long nowNs = System.nanoTime();
+        if (nowNs - lastMessageNs >= LONG_NS) {
+            firstMessageNs = nowNs;
+        }
+        lastMessageNs = nowNs;
+        endFor(nowNs - firstMessageNs < SHORT_NS ? SHORT_NS : LONG_NS);
     }
 
     void end() {
-        endFor(AFTER_CHANGE_NS);
+        endFor(SHORT_NS);
     }
 
     private void endFor(long pauseNs) {
         long nowNs = System.nanoTime();
         notBeforeNs = nowNs + Math.max(pauseNs, notBeforeNs - nowNs);
         isResting = false;
+        turnNs = OptionalLong.empty();
         if (alarm != null) {
             alarm.cancel();
             alarm = null;

@@ -14,16 +14,17 @@ import org.apache.kafka.common.config.SslConfigs;
 
 /** A share in the connections of all tables that have the same brokers and connection settings. For any thread. */
 final class SharedBrokers implements AutoCloseable {
-    /** Those of the whole process. An entry goes with its last share. */
+    private static final int WAKES_PER_CORE_SECOND = 10;
+/** Those of the whole process. An entry goes with its last share. */
     private static final Map<List<Object>, Shared> ALL = new ConcurrentHashMap<>();
 
     private final List<Object> key;
     private final Shared shared;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    private record Shared(PooledLink link, Map<IsolationLevel, Lookout> lookouts, int shareCount) {
+    private record Shared(PooledLink link, Map<IsolationLevel, Lookout> lookouts, WakeTurns turns, int shareCount) {
         Shared plus(int shares) {
-            return new Shared(link, lookouts, shareCount + shares);
+            return new Shared(link, lookouts, turns, shareCount + shares);
         }
     }
 
@@ -43,7 +44,8 @@ final class SharedBrokers implements AutoCloseable {
 
     private static Shared open(List<Object> key, AdminClientConfig config) {
         PooledLink link = new PooledLink(config); // outside the map's lock, because a login may take long
-        Shared shared = ALL.merge(key, new Shared(link, new ConcurrentHashMap<>(), 1), (known, _) -> known.plus(1));
+        WakeTurns turns = new WakeTurns(WAKES_PER_CORE_SECOND * Runtime.getRuntime().availableProcessors(), System.nanoTime());
+Shared shared = ALL.merge(key, new Shared(link, new ConcurrentHashMap<>(), turns, 1), (known, _) -> known.plus(1));
         if (shared.shareCount() > 1) {
             link.close();
         }
@@ -54,7 +56,11 @@ final class SharedBrokers implements AutoCloseable {
         return shared.link();
     }
 
-    Lookout lookout(IsolationLevel isolation) {
+    WakeTurns turns() {
+return shared.turns();
+}
+
+Lookout lookout(IsolationLevel isolation) {
         return shared.lookouts().computeIfAbsent(isolation, _ -> new Lookout(link(), isolation));
     }
 

@@ -56,7 +56,7 @@ final class SharingRecordSource implements RecordSource {
         this.brokers = new KnownBrokers(shared.link(), config, config.getString(ConsumerConfig.CLIENT_ID_CONFIG));
         this.fetcher = new BrokerFetcher(config);
         this.offsets = new OffsetLookup(brokers, isolation);
-        this.rest = new Rest(fetcher, shared.lookout(isolation), this::ring);
+        this.rest = new Rest(fetcher, shared.lookout(isolation), shared.turns(), this::ring);
     }
 
     @Override
@@ -92,14 +92,15 @@ final class SharingRecordSource implements RecordSource {
 
     /** Only waits. What ends the rest is left to the next poll. */
     private void sleep(long endNs) throws InterruptedException {
-        long seen;
-        do {
-            seen = news.rings();
-            if (isWoken.getAndSet(false) || member().hasNews()) {
-                rest.end();
-            }
-            rest.update();
-        } while (rest.isResting() && news.awaitBeyond(seen, Duration.ofNanos(endNs - System.nanoTime())));
+        while (true) {
+long seen = news.rings();
+rest.endIfDue(member().hasNews());
+long leftNs = endNs - System.nanoTime();
+if (isWoken.getAndSet(false) || !rest.isResting() || leftNs <= 0) {
+return;
+}
+news.awaitBeyond(seen, Duration.ofNanos(Math.min(leftNs, rest.turnInNs())));
+}
     }
 
     private List<MessageRun> fetch(long endNs) throws InterruptedException {
@@ -121,7 +122,7 @@ final class SharingRecordSource implements RecordSource {
                 rest.end();
                 return List.of();
             }
-            rest.update();
+            rest.beginIfDue();
             long leftMs = (endNs - System.nanoTime()) / 1_000_000;
             if (leftMs <= 0 || rest.isResting()) {
                 return List.of();
