@@ -247,7 +247,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
 
     public void resume() {
         setup.pauses().pauseAll(false);
-rouse();
+        rouse();
     }
 
     public void pause(String topic, int topicPartition) {

@@ -15,7 +15,7 @@ import org.apache.kafka.common.config.SslConfigs;
 /** A share in the connections of all tables that have the same brokers and connection settings. For any thread. */
 final class SharedBrokers implements AutoCloseable {
     private static final int WAKES_PER_CORE_SECOND = 10;
-/** Those of the whole process. An entry goes with its last share. */
+    /** Those of the whole process. An entry goes with its last share. */
     private static final Map<List<Object>, Shared> ALL = new ConcurrentHashMap<>();
 
     private final List<Object> key;
@@ -44,8 +44,10 @@ final class SharedBrokers implements AutoCloseable {
 
     private static Shared open(List<Object> key, AdminClientConfig config) {
         PooledLink link = new PooledLink(config); // outside the map's lock, because a login may take long
-        WakeTurns turns = new WakeTurns(WAKES_PER_CORE_SECOND * Runtime.getRuntime().availableProcessors(), System.nanoTime());
-Shared shared = ALL.merge(key, new Shared(link, new ConcurrentHashMap<>(), turns, 1), (known, _) -> known.plus(1));
+        WakeTurns turns = new WakeTurns(WAKES_PER_CORE_SECOND * Runtime.getRuntime().availableProcessors(),
+                System.nanoTime());
+        Shared shared = ALL.merge(key, new Shared(link, new ConcurrentHashMap<>(), turns, 1),
+                (known, _) -> known.plus(1));
         if (shared.shareCount() > 1) {
             link.close();
         }
@@ -57,10 +59,10 @@ Shared shared = ALL.merge(key, new Shared(link, new ConcurrentHashMap<>(), turns
     }
 
     WakeTurns turns() {
-return shared.turns();
-}
+        return shared.turns();
+    }
 
-Lookout lookout(IsolationLevel isolation) {
+    Lookout lookout(IsolationLevel isolation) {
         return shared.lookouts().computeIfAbsent(isolation, _ -> new Lookout(link(), isolation));
     }
 

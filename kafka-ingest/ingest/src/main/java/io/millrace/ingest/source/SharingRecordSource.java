@@ -93,14 +93,14 @@ final class SharingRecordSource implements RecordSource {
     /** Only waits. What ends the rest is left to the next poll. */
     private void sleep(long endNs) throws InterruptedException {
         while (true) {
-long seen = news.rings();
-rest.endIfDue(member().hasNews());
-long leftNs = endNs - System.nanoTime();
-if (isWoken.getAndSet(false) || !rest.isResting() || leftNs <= 0) {
-return;
-}
-news.awaitBeyond(seen, Duration.ofNanos(Math.min(leftNs, rest.turnInNs())));
-}
+            long seen = news.rings();
+            rest.endIfDue(member().hasNews());
+            long leftNs = endNs - System.nanoTime();
+            if (isWoken.getAndSet(false) || !rest.isResting() || leftNs <= 0) {
+                return;
+            }
+            news.awaitBeyond(seen, Duration.ofNanos(Math.min(leftNs, rest.turnInNs())));
+        }
     }
 
     private List<MessageRun> fetch(long endNs) throws InterruptedException {
