@@ -29,7 +29,8 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Queries with what ClickHouse 26.7 answered them: names, types and rows as TabSeparatedWithNamesAndTypes, or the error.
  * A case is a line with the query and lines that start with two spaces with the answer. An error may be its code alone.
- * The files {@code kept_*.txt} have the answers of Millrace at format level 2 instead: users and stored views rely on them.
+ * The files {@code kept_*.txt} have Millrace's own answers instead: users and stored views rely on them.
+ * {@code node/sql/record} writes and checks the others.
  */
 class RecordedQueriesTest {
     private static final FormatSettings SETTINGS = FormatSettings.defaults(ZoneOffset.UTC);
