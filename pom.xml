@@ -669,7 +669,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${it.forks}</forkCount>
-          <argLine>@{argLine} ${test.jvmArgs}</argLine>
+          <!-- These tests are too short to gain from the optimizing compiler. -->
+          <argLine>@{argLine} ${test.jvmArgs} -XX:TieredStopAtLevel=1</argLine>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
         </configuration>

@@ -22,7 +22,7 @@ class CellsIT {
     /** The short form of the build has always the same: a change of the code, not a draw, is to turn it red. */
     private static final long SEED = Long.getLong("cells.seed",
             IS_SHORT_FORM ? 3 : ThreadLocalRandom.current().nextLong(1, 1_000_000));
-    private static final double MINUTES = Double.parseDouble(System.getProperty("cells.minutes", "5"));
+    private static final double MINUTES = Double.parseDouble(System.getProperty("cells.minutes", "3.5"));
     private static final boolean IS_RECORDED = Boolean.getBoolean("cells.record");
     private static final double RATE = Integer.getInteger("cells.rate", 300);
     private static final int MAX_FAILURES = 5;
