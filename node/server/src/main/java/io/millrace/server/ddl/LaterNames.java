@@ -67,6 +67,9 @@ final class LaterNames {
     }
 
     private static Stream<LaterFeature> type(Record node) {
+        if (node instanceof DdlStatement.IndexDefinition index && index.typeName().equals("text")) {
+            return since(FormatLevel.FIFTH, "the index type text");
+        }
         if (!(node instanceof TypeName type)) {
             return Stream.empty();
         }
@@ -171,7 +174,8 @@ final class LaterNames {
             // Not its codecs: they look like calls, but are no functions.
             collect(Arrays.asList(column.type(), column.defaultExpression(), column.ttl()), nodes);
         } else if (tree instanceof DdlStatement.IndexDefinition index) {
-            collect(index.expression(), nodes); // nor is its type
+            nodes.add(index);
+collect(index.expression(), nodes); // nor is its type
         } else if (tree instanceof TypeName type && STATE_TYPES.contains(type.name().toUpperCase(Locale.ROOT))) {
             nodes.add(type);
             List<TypeName> inner = type.arguments()

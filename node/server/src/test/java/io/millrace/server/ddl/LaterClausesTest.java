@@ -29,6 +29,13 @@ class LaterClausesTest {
         assertThat(levelOf(query)).isEqualTo(FormatLevel.FIRST);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"CREATE TABLE t (s String, INDEX i s TYPE text(tokenizer = array))",
+        "ALTER TABLE t ADD INDEX i s TYPE TEXT(tokenizer = ngrams(2))"})
+    void aTextIndexNeedsTheFifthLevel(String statement) {
+        assertThat(LaterNames.in(Catalogs.parse(statement)).map(LaterFeature::formatLevel)).contains(FormatLevel.FIFTH);
+    }
+
     private static int levelOf(String query) {
         DdlStatement view = Catalogs.parse("CREATE VIEW v AS " + query);
         assertThat(Catalogs.parse(SqlText.format(view))).as("the stored text").isEqualTo(view);

@@ -17,6 +17,11 @@ import java.util.function.Predicate;
 final class IndexTypes {
 
     private static final double DEFAULT_RATE = 0.025;
+    private static final Pattern TOKENIZER = Pattern.compile("tokenizer = '?(\\w+)'?(?:\\((.*)\\))?");
+    /** The filters of the type {@code text}. Stored summaries depend on the seed, which is 0. */
+    private static final double TEXT_RATE = 0.001;
+    private static final int TEXT_BYTES = 32768;
+    private static final int TEXT_HASHES = 3;
 
     private IndexTypes() {}
 
@@ -33,11 +38,12 @@ final class IndexTypes {
             case "bloom_filter" -> bloom(arguments, types);
             case "tokenbf_v1" -> text(false, arguments, types);
             case "ngrambf_v1" -> text(true, arguments, types);
-            case "text", "sparse_grams", "hypothesis", "vector_similarity" ->
+            case "text" -> tokenized(arguments, types);
+case "sparse_grams", "hypothesis", "vector_similarity" ->
                 throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                         "Index type " + index.typeName() + " is not supported; for text, use tokenbf_v1 or ngrambf_v1");
             default -> throw new UserException(ErrorCode.INCORRECT_QUERY, "Unknown index type " + index.typeName()
-                    + "; the types are minmax, set, bloom_filter, ngrambf_v1 and tokenbf_v1");
+                    + "; the types are minmax, set, bloom_filter, text, ngrambf_v1 and tokenbf_v1");
         };
     }
 
@@ -62,6 +68,32 @@ final class IndexTypes {
         refuse(types, type -> !SummaryColumns.elementType(type).innerTypes().isEmpty(), ErrorCode.ILLEGAL_COLUMN,
                 "bloom_filter takes single values and arrays of them, such as mapKeys(m)");
         return new BloomIndex(types.stream().map(SummaryColumns::elementType).toList(), Double.parseDouble(rate));
+    }
+
+    /** {@code text(tokenizer = name)}. ClickHouse lists the rows of each term; here the terms go into a filter. */
+    private static IndexType<?> tokenized(List<String> arguments, List<DataType> types) {
+        if (types.size() != 1) {
+            throw new UserException(ErrorCode.INCORRECT_NUMBER_OF_COLUMNS, "text takes one expression, not " + types.size());
+        }
+        refuse(types, type -> !StringType.isStringLike(SummaryColumns.elementType(type)), ErrorCode.BAD_ARGUMENTS,
+                "text needs strings or arrays of strings");
+        if (arguments.size() > 1) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Of the arguments " + arguments + " of text, only tokenizer is supported");
+        }
+        Matcher tokenizer = TOKENIZER.matcher(String.join("", arguments));
+        String name = tokenizer.matches() ? tokenizer.group(1) : "";
+        String parameter = name.isEmpty() ? "" : Objects.requireNonNullElse(tokenizer.group(2), "");
+        if (name.equals("ngrams")) {
+            int length = parameter.isEmpty() ? 3 : (int) number(parameter, "n-gram length", 1, 255);
+            return new TextIndex(1, length, TEXT_BYTES, TEXT_HASHES, 0);
+        }
+        if (name.equals("splitByNonAlpha") && parameter.isEmpty()) {
+            return new TextIndex(1, TextIndex.TOKENS, TEXT_BYTES, TEXT_HASHES, 0);
+        }
+        if (name.equals("array") && parameter.isEmpty()) {
+            return new BloomIndex(List.of(SummaryColumns.elementType(types.getFirst())), TEXT_RATE);
+        }
+        throw new UserException(ErrorCode.BAD_ARGUMENTS, "text supports tokenizer = splitByNonAlpha, ngrams(n) or array, not " + arguments);
     }
 
     private static TextIndex text(boolean hasNgrams, List<String> arguments, List<DataType> types) {

@@ -161,7 +161,8 @@ public final class SkipIndex implements IndexRecipe {
 
     @Override
     public int granularity() {
-        return Math.clamp(definition.granularity(), 1, Integer.MAX_VALUE);
+        // ClickHouse ignores the number for text, and prints 100000000. One filter for so many rows would match everything.
+        return definition.typeName().equals("text") ? 1 : Math.clamp(definition.granularity(), 1, Integer.MAX_VALUE);
     }
 
     @Override
