@@ -32,6 +32,8 @@ final class AnswerHeaders {
     private static final String EXPOSED = "X-ClickHouse-Query-Id,X-ClickHouse-Summary,X-ClickHouse-Server-Display-Name,"
             + "X-ClickHouse-Format,X-ClickHouse-Timezone,X-ClickHouse-Exception-Code,X-ClickHouse-Exception-Tag";
     private static final int TAG_LETTERS = 16;
+    /** Older Java clients decompress the errors with these statuses, and no others. */
+    private static final Set<Integer> FRAMED_STATUSES = Set.of(400, 404, 500);
 
     private final HttpServerOptions options;
     private String queryId = "";
@@ -82,6 +84,11 @@ final class AnswerHeaders {
     List<HttpObject> failure(HttpExchange exchange, ErrorReport report) {
         HttpResponseStatus status = HttpStatuses.of(report.code());
         byte[] text = report.text().getBytes(StandardCharsets.UTF_8);
+        if (wantsFrames(exchange) && FRAMED_STATUSES.contains(status.code())) {
+            ByteSink frames = new ByteSink(0);
+            NativeFrames.pack(text, text.length, NativeFrames.Packing.LZ4, 0, frames);
+            text = Arrays.copyOf(frames.array(), frames.length());
+        }
         HttpResponse response = head(exchange, status);
         response.headers()
                 .set(EXCEPTION_CODE, report.code())
@@ -91,6 +98,11 @@ final class AnswerHeaders {
             response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"SQL over HTTP\"");
         }
         return whole(exchange, response, text);
+    }
+
+    private static boolean wantsFrames(HttpExchange exchange) {
+        String compress = StatementParameters.reservedOf(UrlEncoding.parse(exchange.target().queryString())).get("compress");
+        return "1".equals(compress) || "true".equals(compress);
     }
 
     /** A head with its length, the text unless only the head was asked for, and the end. */

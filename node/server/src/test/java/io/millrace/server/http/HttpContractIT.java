@@ -328,8 +328,11 @@ final class HttpContractIT {
             throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error");
         };
         Answer error = client.post("/?compress=1", select, "Accept-Encoding: gzip\r\n");
-        assertThat(error.text()).startsWith("Code: 62.");
+        try (var in = NativeFrames.reader(new ByteArrayInputStream(error.body()))) {
+            assertThat(in.readAllBytes()).asString(StandardCharsets.UTF_8).startsWith("Code: 62.");
+        }
         assertThat(error.header("Content-Encoding")).isEmpty();
+        assertThat(client.post("/?compress=1&user=nobody&password=x", select, "").text()).startsWith("Code: 516.");
     }
 
     @Test
