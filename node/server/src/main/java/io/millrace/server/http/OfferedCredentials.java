@@ -15,6 +15,7 @@ final class OfferedCredentials {
 
     private static final String USER = "X-ClickHouse-User";
     private static final String KEY = "X-ClickHouse-Key";
+private static final String CHARSET = "UTF-8''";
     private static final String CERTIFICATE = "X-ClickHouse-SSL-Certificate-Auth";
 
     private OfferedCredentials() {}
@@ -25,8 +26,8 @@ final class OfferedCredentials {
      * @throws UserException AUTHENTICATION_FAILED (516) for what cannot be understood
      */
     static Optional<Credentials> of(HttpHeaders headers, Map<String, String> reserved) {
-        String user = headers.get(USER);
-        String key = headers.get(KEY);
+        String user = header(headers, USER);
+        String key = header(headers, KEY);
         String authorization = headers.get(HttpHeaderNames.AUTHORIZATION);
         boolean byParameter = reserved.containsKey("user") || reserved.containsKey("password");
         if (headers.contains(CERTIFICATE)) {
@@ -49,6 +50,18 @@ final class OfferedCredentials {
         return byParameter
                 ? Optional.of(new Credentials(reserved.getOrDefault("user", ""), reserved.getOrDefault("password", "")))
                 : Optional.empty();
+    }
+
+    /** The Java client sends text outside ASCII as {@code Name*: UTF-8''text}, encoded as in a URL. */
+    private static @Nullable String header(HttpHeaders headers, String name) {
+        String encoded = headers.get(name + "*");
+        if (encoded == null || headers.contains(name)) {
+            return headers.get(name);
+        }
+        if (!encoded.regionMatches(true, 0, CHARSET, 0, CHARSET.length())) {
+            throw failed("the header " + name + "* must begin with " + CHARSET);
+        }
+        return new String(UrlEncoding.decode(encoded.substring(CHARSET.length())), StandardCharsets.UTF_8);
     }
 
     private static UserException failed(String why) {

@@ -38,7 +38,7 @@ final class UrlEncoding {
         return pairs;
     }
 
-    private static byte[] decode(String text) {
+    static byte[] decode(String text) {
         // The request line was read byte by byte, so each char is one byte.
         byte[] raw = text.getBytes(StandardCharsets.ISO_8859_1);
         ByteArrayOutputStream out = new ByteArrayOutputStream(raw.length);
