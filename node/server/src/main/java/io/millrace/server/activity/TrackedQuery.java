@@ -64,7 +64,7 @@ public final class TrackedQuery {
     public void started() {
         if (!hasStarted && running != null) {
             hasStarted = true;
-            append(new QueryEvent(QueryEvent.Stage.QUERY_START, startedAt, running.facts(), QueryProgress.NONE, 0,
+            append(new QueryEvent(QueryEvent.Stage.QUERY_START, startedAt, running.facts(), QueryProgress.NONE,
                     running.context().usage().tables(), 0, ""));
         }
     }
@@ -73,7 +73,7 @@ public final class TrackedQuery {
     public void end(QueryProgress result, @Nullable Throwable failure) {
         Activity.RunningQuery query = running;
         if (query == null) {
-            report(facts(), result, 0, List.of(), failure);
+            report(facts(), result, List.of(), failure);
             return;
         }
         try {
@@ -86,17 +86,17 @@ public final class TrackedQuery {
                     new QueryProgress(context.readRows(), context.readBytes(),
                             Math.max(result.writtenRows(), usage.writtenRows()),
                             Math.max(result.writtenBytes(), usage.writtenBytes()), result.resultRows(),
-                            result.resultBytes(), context.elapsedNs()),
-                    context.allowance().peakBytes(), usage.tables(), failure);
+                            result.resultBytes(), context.elapsedNs(), context.allowance().peakBytes()),
+                    usage.tables(), failure);
         } finally {
             activity.remove(query); // last: whoever waits for the end finds it in the log
         }
     }
 
-    private void report(QueryFacts facts, QueryProgress progress, long peakBytes, List<QualifiedName> tables,
+    private void report(QueryFacts facts, QueryProgress progress,  List<QualifiedName> tables,
             @Nullable Throwable failure) {
         if (failure == null) {
-            append(new QueryEvent(QueryEvent.Stage.QUERY_FINISH, Instant.now(), facts, progress, peakBytes, tables, 0,
+            append(new QueryEvent(QueryEvent.Stage.QUERY_FINISH, Instant.now(), facts, progress, tables, 0,
                     ""));
             return;
         }
@@ -107,7 +107,7 @@ public final class TrackedQuery {
         activity.count(error.code(), message, facts);
         append(new QueryEvent(
                 hasStarted ? QueryEvent.Stage.EXCEPTION_WHILE_PROCESSING : QueryEvent.Stage.EXCEPTION_BEFORE_START,
-                Instant.now(), facts, progress, peakBytes, tables,
+                Instant.now(), facts, progress, tables,
                 error.code().number(), new UserException(error.code(), message).describe()));
     }
 

@@ -136,8 +136,8 @@ final class AnswerHeaders {
         return String.format(Locale.ROOT,
                 "{\"read_rows\":\"%d\",\"read_bytes\":\"%d\",\"written_rows\":\"%d\",\"written_bytes\":\"%d\","
                         + "\"total_rows_to_read\":\"%d\",\"result_rows\":\"%d\",\"result_bytes\":\"%d\","
-                        + "\"elapsed_ns\":\"%d\",\"memory_usage\":\"0\"}",
+                        + "\"elapsed_ns\":\"%d\",\"memory_usage\":\"%d\"}",
                 p.readRows(), p.readBytes(), p.writtenRows(), p.writtenBytes(), p.readRows(),
-                Math.max(p.resultRows(), rowsSent), p.resultBytes(), p.elapsedNs());
+                Math.max(p.resultRows(), rowsSent), p.resultBytes(), p.elapsedNs(), p.peakMemoryBytes());
     }
 }

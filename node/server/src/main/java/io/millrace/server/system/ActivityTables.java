@@ -123,7 +123,7 @@ final class ActivityTables {
                 sink.row(node.nodeName(), e.stage().number(), day(e.time(), scan), e.time(), e.time(), q.startedAt(),
                         q.startedAt(), p.elapsedNs() / 1_000_000,
                         p.readRows(), p.readBytes(), p.writtenRows(), p.writtenBytes(), p.resultRows(), p.resultBytes(),
-                        e.peakMemoryBytes(), q.database(), q.text().text(),
+                        e.progress().peakMemoryBytes(), q.database(), q.text().text(),
                         RowSink.lazy(q.text()::shapeHash), q.kind(),
                         RowSink.lazy(() -> e.tables()
                                 .stream()

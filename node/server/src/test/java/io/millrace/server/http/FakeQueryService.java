@@ -63,7 +63,7 @@ public final class FakeQueryService implements QueryService {
     }
 
     public static QueryResult done(long writtenRows) {
-        return new QueryResult.Done(new QueryProgress(0, 0, writtenRows, writtenRows * 8, 0, 0, 5));
+        return new QueryResult.Done(new QueryProgress(0, 0, writtenRows, writtenRows * 8, 0, 0, 5, 0));
     }
 
     public static Block block(String... values) {
@@ -134,7 +134,7 @@ public final class FakeQueryService implements QueryService {
 
         @Override
         public QueryProgress progress() {
-            return new QueryProgress(rowCount, rowCount * 10, 0, 0, rowCount, rowCount * 10, 42);
+            return new QueryProgress(rowCount, rowCount * 10, 0, 0, rowCount, rowCount * 10, 42, 7);
         }
 
         @Override

@@ -115,7 +115,7 @@ final class HttpContractIT {
         assertThat(answer.header("Content-Type")).isEqualTo("text/tab-separated-values; charset=UTF-8");
         assertThat(answer.header("X-ClickHouse-Summary")).isEqualTo("{\"read_rows\":\"1\",\"read_bytes\":\"10\","
                 + "\"written_rows\":\"0\",\"written_bytes\":\"0\",\"total_rows_to_read\":\"1\",\"result_rows\":\"1\","
-                + "\"result_bytes\":\"10\",\"elapsed_ns\":\"42\",\"memory_usage\":\"0\"}");
+                + "\"result_bytes\":\"10\",\"elapsed_ns\":\"42\",\"memory_usage\":\"7\"}");
         assertThat(client.post("/?session_timezone=Asia/Tokyo", "SELECT 1").header("X-ClickHouse-Timezone"))
                 .isEqualTo("Asia/Tokyo");
     }

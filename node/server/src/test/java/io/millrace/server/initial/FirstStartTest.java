@@ -165,7 +165,7 @@ final class FirstStartTest {
             } else {
                 log(text);
             }
-            return new QueryResult.Done(new QueryProgress(0, 0, 0, 0, 0, 0, 0));
+            return new QueryResult.Done(QueryProgress.NONE);
         }
 
         private static String text(QueryRequest request) {
