@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /** Reports one statement to {@link Activity}. Owned by the thread that runs the statement. */
 public final class TrackedQuery {
     private static final int MAX_MESSAGE_CHARS = 4096;
+private static final Duration PAUSE = Duration.ofMillis(10);
 
     private final Activity activity;
     private final QueryRequest request;
@@ -56,8 +57,20 @@ public final class TrackedQuery {
     /** Lists it as running. @throws UserException QUERY_WITH_SAME_ID_IS_ALREADY_RUNNING (216) */
     public void begin(QueryContext context) {
         Activity.RunningQuery query = new Activity.RunningQuery(facts(), context);
+        if (query.facts().setting("replace_running_query").equals("1")) {
+            activity.find(request.queryId()).filter(older -> older.facts().user().equals(request.user())).ifPresent(older -> replace(older, query));
+        }
         activity.add(query);
         running = query;
+    }
+
+    private void replace(Activity.RunningQuery older, Activity.RunningQuery newer) {
+        older.context().cancel();
+        double waitMs = Double.parseDouble(newer.facts().setting("replace_running_query_max_wait_ms"));
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofMillis((int) waitMs));
+        while (activity.find(request.queryId()).filter(older::equals).isPresent() && !deadline.isPassed() && deadline.sleep(PAUSE)) {
+            newer.context().checkRunning();
+        }
     }
 
     /** The statement was accepted. An error after this is one "while processing". Idempotent. */

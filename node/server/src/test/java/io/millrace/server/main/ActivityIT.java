@@ -38,7 +38,7 @@ final class ActivityIT {
                 http_port: 0
                 interserver_http_port: 0
                 rpc_port: 0
-                users: {default: {password: ""}, reader: {password: r, profile: looks}}
+                users: {default: {password: ""}, other: {password: o}, reader: {password: r, profile: looks}}
                 profiles: {looks: {readonly: 1}}
                 """.formatted(dir.resolve("data")));
         node = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
@@ -90,6 +90,16 @@ final class ActivityIT {
         assertThat(List.of(admins.join(), readers.join())).allMatch(answer -> answer.startsWith("Code: 394"));
         assertThat(send(READER, "SELECT query_id, type FROM system.query_log WHERE exception_code = 394").join())
                 .isEqualTo("k2\tExceptionWhileProcessing");
+    }
+
+    @Test
+    void replacesOnlyTheUsersOwnQuery() {
+        String replacing = "query_id=r1&replace_running_query=1&replace_running_query_max_wait_ms=60000";
+        CompletableFuture<String> older = send(replacing, "SELECT sum(number) FROM system.numbers");
+        await("SELECT count() FROM system.processes WHERE query_id = 'r1'", "1");
+        assertThat(send("user=other&password=o&" + replacing, "SELECT 1").join()).startsWith("Code: 216");
+        assertThat(send(replacing, "SELECT 1").join()).isEqualTo("1");
+        assertThat(older.join()).startsWith("Code: 394");
     }
 
     @Test
