@@ -50,7 +50,7 @@ record DdlRun(CatalogHolder catalog, DdlService ddl, LiveTables tables, Inserts 
         run.accept(
                 statement instanceof DdlStatement.Drop drop && (isSync || isDiskFull()) ? drop.withSync() : statement);
         if (!isThere && statement instanceof DdlStatement.CreateTable create
-                && create.as() instanceof DdlStatement.CreateSource.OfQuery query) {
+                && create.as() instanceof DdlStatement.CreateSource.OfQuery query && query.withRows()) {
             inserts.fill(create.name().inDatabase(database), query.query(), effective, context);
         }
     }

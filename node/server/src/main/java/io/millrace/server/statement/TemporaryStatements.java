@@ -109,7 +109,7 @@ record TemporaryStatements(Catalog catalog, LiveTables tables, Inserts inserts, 
         TemporaryTable table = new TemporaryTable(name, Definitions.of(entry, List.of()).columns(), Optional.of(entry),
                 new Allowance(memory, 0, 0, false));
         try {
-            if (create.as() instanceof DdlStatement.CreateSource.OfQuery source) {
+            if (create.as() instanceof DdlStatement.CreateSource.OfQuery source && source.withRows()) {
                 inserts.fill(new TemporaryWriter(table, context), source.query(), settings, context);
             }
         } catch (RuntimeException | Error e) {

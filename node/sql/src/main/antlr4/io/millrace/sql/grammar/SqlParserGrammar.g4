@@ -116,7 +116,7 @@ createDatabase: CREATE DATABASE ifNotExists? qualifiedName onCluster? (ENGINE EQ
 
 createTable
     : (CREATE (OR REPLACE)? | REPLACE) TEMPORARY? TABLE ifNotExists? qualifiedName uuidClause? onCluster?
-        tableElements? storageClause* (AS selectUnion (COMMENT STRING)? | AS (functionCall | qualifiedName) storageClause*)?
+        tableElements? storageClause* (EMPTY? AS selectUnion (COMMENT STRING)? | EMPTY? AS (functionCall | qualifiedName) storageClause*)?
     ;
 
 createView: CREATE (OR REPLACE)? VIEW ifNotExists? qualifiedName uuidClause? onCluster? tableElements? definer? (COMMENT STRING)?

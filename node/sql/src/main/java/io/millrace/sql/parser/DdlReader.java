@@ -174,7 +174,7 @@ final class DdlReader {
                 : context.REPLACE() != null ? CreateMode.CREATE_OR_REPLACE : CreateMode.CREATE;
         CreateSource source = null;
         if (context.selectUnion() != null) {
-            source = new CreateSource.OfQuery(tree.queries().union(context.selectUnion()));
+            source = new CreateSource.OfQuery(tree.queries().union(context.selectUnion()), context.EMPTY() == null);
         } else if (context.functionCall() != null) {
             source = new CreateSource.OfFunction(tree.expressions().primaries().call(context.functionCall()));
         } else if (context.AS() != null) {

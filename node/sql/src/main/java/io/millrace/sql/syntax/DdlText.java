@@ -172,7 +172,8 @@ final class DdlText {
         storage(create.storage());
         comment(create.comment());
         if (create.as() instanceof CreateSource.OfQuery query) {
-            as(query.query());
+            out.text(query.withRows() ? "" : " EMPTY");
+as(query.query());
         }
     }
 
