@@ -449,7 +449,7 @@ literal
 
 plainLiteral
     : (NUMBER | INF | NAN) # numberLiteral
-    | (STRING | HEX_STRING | HEREDOC) # stringLiteral
+    | (STRING | HEX_STRING) # stringLiteral
     | (TRUE | FALSE) # booleanLiteral
     | NULL # nullLiteral
     ;

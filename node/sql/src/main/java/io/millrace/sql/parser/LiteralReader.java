@@ -87,7 +87,8 @@ final class LiteralReader {
     static StringLiteral string(String token) {
         byte[] bytes;
         if (token.startsWith("$")) {
-            bytes = token.substring(2, token.length() - 2).getBytes(StandardCharsets.ISO_8859_1);
+            int markLength = token.indexOf('$', 1) + 1;
+bytes = token.substring(markLength, token.length() - markLength).getBytes(StandardCharsets.ISO_8859_1);
         } else if (token.startsWith("'")) {
             bytes = unquoted(token, '\'');
         } else {

@@ -200,7 +200,7 @@ final class SyntaxErrors {
             case Token.EOF -> "end of query";
             case SqlLexer.IDENTIFIER, SqlLexer.BACKQUOTED, SqlLexer.DOUBLE_QUOTED -> "identifier";
             case SqlLexer.NUMBER -> "number";
-            case SqlLexer.STRING, SqlLexer.HEX_STRING, SqlLexer.HEREDOC -> "string literal";
+            case SqlLexer.STRING, SqlLexer.HEX_STRING -> "string literal";
             case SqlLexer.EQUALS -> "=";
             case SqlLexer.NOT_EQUALS -> "!=";
             case SqlLexer.TUPLE_INDEX -> "tuple element";

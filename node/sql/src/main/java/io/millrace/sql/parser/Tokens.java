@@ -58,9 +58,7 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
     }
 
     static Lexer newLexer(byte[] text, int from) {
-        ByteCharStream stream = new ByteCharStream(text);
-        stream.seek(from);
-        SqlLexer lexer = new SqlLexer(stream);
+        Lexer lexer = new HeredocLexer(text, from);
         lexer.removeErrorListeners();
         return lexer;
     }
