@@ -43,6 +43,7 @@
     <archunit.version>1.5.0</archunit.version>
     <arrow.version>18.3.0</arrow.version>
     <assertj.version>3.27.7</assertj.version>
+    <clickhouse-java.version>0.11.2</clickhouse-java.version>
     <commons-io.version>2.20.0</commons-io.version>
     <curator.version>5.9.0</curator.version>
     <bcrypt.version>0.10.2</bcrypt.version>
@@ -223,6 +224,19 @@
         <groupId>org.apache.curator</groupId>
         <artifactId>curator-test</artifactId>
         <version>${curator.version}</version>
+      </dependency>
+      <!-- The official JDBC driver and client-v2, for tests. This jar contains their dependencies. -->
+      <dependency>
+        <groupId>com.clickhouse</groupId>
+        <artifactId>clickhouse-jdbc</artifactId>
+        <version>${clickhouse-java.version}</version>
+        <classifier>all</classifier>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <!-- A real client of the native protocol, for tests. -->
       <dependency>

@@ -116,6 +116,13 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- Last, so that the libraries inside this jar do not hide ours. -->
+    <dependency>
+      <groupId>com.clickhouse</groupId>
+      <artifactId>clickhouse-jdbc</artifactId>
+      <classifier>all</classifier>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -1,5 +1,7 @@
 package io.millrace.server.activity;
 
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
 import io.millrace.server.query.QueryProgress;
 import io.millrace.server.query.QueryRequest;
 import io.millrace.server.query.UserErrors;
@@ -12,6 +14,7 @@ import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.QueryUsage;
 import io.millrace.values.error.UserException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;

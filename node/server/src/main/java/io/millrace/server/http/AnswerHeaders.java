@@ -2,6 +2,8 @@ package io.millrace.server.http;
 
 import io.millrace.server.query.QueryProgress;
 import io.millrace.server.wire.ErrorReport;
+import io.millrace.server.wire.NativeFrames;
+import io.millrace.values.text.ByteSink;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.DefaultLastHttpContent;
@@ -15,8 +17,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.UUID;
 
 /** What every answer to a statement carries. Owned by one worker. */

@@ -5,8 +5,10 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** How a request says who asks: X-ClickHouse-User and -Key, or Basic, or the parameters user and password; never two ways at once. */
 final class OfferedCredentials {

@@ -12,7 +12,8 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
+import com.github.housepower.jdbc.ClickHouseDriver;
+import java.util.Properties;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -57,7 +58,7 @@ final class NativeClientsIT {
             Array(Nullable(String)) | ['a',NULL]
             Tuple(UInt8, String) | (1,'t')
             """;
-    private static final String JDBC_TYPES = TYPES + """
+    static final String JDBC_TYPES = TYPES + """
             Date32 | '1950-01-01'
             DateTime64(3, 'UTC') | '2024-02-29 01:02:03.456'
             IPv4 | '1.2.3.4'
@@ -81,23 +82,23 @@ final class NativeClientsIT {
         node.close();
     }
 
-    private static String create(String table, String types) {
+    static String create(String table, String types) {
         List<String> lines = types.lines().toList();
         return IntStream.range(0, lines.size())
                 .mapToObj(i -> "c" + i + " " + lines.get(i).replaceFirst(" \\|.*", ""))
                 .collect(Collectors.joining(", ", "CREATE TABLE " + table + " (", ") ENGINE = MergeTree ORDER BY c0"));
     }
 
-    private static String row(String types) {
+    static String row(String types) {
         return types.lines().map(line -> line.replaceFirst(".*\\| ", "")).collect(Collectors.joining(",", "(", ")"));
     }
 
     private static Connection jdbc() throws SQLException {
-        return DriverManager.getConnection("jdbc:clickhouse://127.0.0.1:" + node.tcpPorts().get("tcp")
-                + "?max_block_size=1000&connect_timeout=60");
+        return new ClickHouseDriver().connect("jdbc:clickhouse://127.0.0.1:" + node.tcpPorts().get("tcp")
+                + "?max_block_size=1000&connect_timeout=60", new Properties());
     }
 
-    private static List<String> column(ResultSet rows, String name) throws SQLException {
+    static List<String> column(ResultSet rows, String name) throws SQLException {
         List<String> values = new ArrayList<>();
         while (rows.next()) {
             values.add(String.valueOf(rows.getObject(name)));
@@ -150,11 +151,12 @@ final class NativeClientsIT {
         }
     }
 
+    static boolean isInstalled(String program) {
+        return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1)).anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+    }
+
     private static ProcessBuilder client(String... arguments) {
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "clickhouse-client"))),
-                "clickhouse-client is not installed");
+        assumeTrue(isInstalled("clickhouse-client"), "clickhouse-client is not installed");
         return new ProcessBuilder(Stream.concat(
                 Stream.of("clickhouse-client", "--host=127.0.0.1", "--port=" + node.tcpPorts().get("tcp"), "--query"),
                 Stream.of(arguments)).toList()).redirectErrorStream(true);

@@ -11,7 +11,10 @@ import io.millrace.values.type.state.StateType;
 import io.millrace.values.type.string.StringType;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads and checks what follows TYPE. */
 final class IndexTypes {
