@@ -11,6 +11,7 @@ import io.millrace.server.system.ShownStatements;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.LiveTables;
 import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.function.tuple.Subcolumn;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
@@ -34,8 +35,11 @@ import io.millrace.values.type.Schema;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** SHOW CREATE, DESCRIBE and EXISTS. Stateless; any thread. */
 final class Shows {
@@ -77,18 +81,29 @@ final class Shows {
 
     Answer describe(Statement.Describe s, EffectiveSettings settings, QueryContext context) {
         boolean withSubcolumns = settings.text("describe_include_subcolumns").filter("1"::equals).isPresent();
-        List<List<String>> rows = switch (s.source()) {
+        List<Described> columns = switch (s.source()) {
             case FromItem.Table t -> context.temporaryTable(t.name())
-                    .map(table -> ofColumns(table.definition(), Optional.empty(), context))
+                    .map(table -> ofColumns(table.definition(), Optional.empty()))
                     .orElseGet(() -> ofTable(t.name().inDatabase(context.currentDatabase()), context));
-            case FromItem.QuerySource q -> ofSchema(SelectExecutor.describe(q.query(), context, tables), context);
-            default -> ofSchema(SelectExecutor.describe(all(s.source()), context, tables), context);
+            case FromItem.QuerySource q -> ofSchema(SelectExecutor.describe(q.query(), context, tables));
+            default -> ofSchema(SelectExecutor.describe(all(s.source()), context, tables));
         };
-        Answer answer = texts(
-                List.of("name", "type", "default_type", "default_expression", "comment", "codec_expression",
+        List<List<String>> rows = Stream.concat(columns.stream(), withSubcolumns ? columns.stream().flatMap(Described::subcolumns) : Stream.<Described>empty())
+                .map(c -> List.of(c.name(), typeText(c.declaredType(), context), c.kind(), c.expression(), c.comment(), c.codecs(), c.ttl())).toList();
+        Answer answer = texts(List.of("name", "type", "default_type", "default_expression", "comment", "codec_expression",
                         "ttl_expression"),
                 rows);
-        return withSubcolumns ? withZeros(answer) : answer;
+        return withSubcolumns ? withSubcolumnFlag(answer, columns.size()) : answer;
+    }
+
+    /** A row of DESCRIBE. */
+    private record Described(String name, DataType type, DataType declaredType, String kind, String expression, String comment, String codecs, String ttl) {
+        Stream<Described> subcolumns() {
+            return Subcolumn.paths(type).stream().map(path -> {
+                DataType part = Objects.requireNonNull(Subcolumn.find(type, path)).type();
+                return new Described(name + "." + path, part, part, "", "", comment, codecs, ttl);
+            });
+        }
     }
 
     private static Query all(FromItem from) {
@@ -97,7 +112,7 @@ final class Shows {
                 null, List.of(), null, null, null, List.of());
     }
 
-    private List<List<String>> ofTable(QualifiedName name, QueryContext context) {
+    private List<Described> ofTable(QualifiedName name, QueryContext context) {
         String database = name.database() == null ? context.currentDatabase() : name.database();
         if (!tables.databaseExists(database)) {
             throw new UserException(ErrorCode.UNKNOWN_DATABASE, "Database " + database + " does not exist");
@@ -109,15 +124,14 @@ final class Shows {
         if (entry.isPresent() && definition.columns().isEmpty() && entry.get().target().isPresent()) {
             return ofTable(entry.get().target().get(), context);
         }
-        return ofColumns(definition, entry, context);
+        return ofColumns(definition, entry);
     }
 
-    private static List<List<String>> ofColumns(TableDefinition definition, Optional<TableEntry> entry,
-            QueryContext context) {
-        List<List<String>> rows = new ArrayList<>();
+    private static List<Described> ofColumns(TableDefinition definition, Optional<TableEntry> entry) {
+List<Described> rows = new ArrayList<>();
         for (ColumnDefinition c : definition.columns()) {
             boolean isPlain = c.kind() == ColumnDefinition.Kind.PLAIN;
-            rows.add(List.of(c.name(), typeText(c.declaredType(), context), isPlain ? "" : c.kind().name(),
+            rows.add(new Described(c.name(), c.type(), c.declaredType(), isPlain ? "" : c.kind().name(),
                     c.expression() == null ? "" : SqlText.format(c.expression()), c.comment(),
                     entry.flatMap(table -> table.column(c.name())).map(ShownCodecs::listed).orElse(""),
                     entry.flatMap(table -> table.column(c.name()))
@@ -132,10 +146,10 @@ final class Shows {
         return context.setting("print_pretty_type_names").orElse("1").equals("1") ? type.prettyText(0) : type.text();
     }
 
-    private static List<List<String>> ofSchema(Schema schema, QueryContext context) {
+    private static List<Described> ofSchema(Schema schema) {
         return schema.fields()
                 .stream()
-                .map(f -> List.of(f.name(), typeText(f.declaredType(), context), "", "", "", "", ""))
+                .map(f -> new Described(f.name(), f.type(), f.declaredType(), "", "", "", "", ""))
                 .toList();
     }
 
@@ -161,17 +175,19 @@ final class Shows {
         return new Answer(BlockStream.of(schema, List.of(new Block(schema, List.of(result.build()), 1))));
     }
 
-    private static Answer withZeros(Answer texts) {
+    private static Answer withSubcolumnFlag(Answer texts, int firstSubcolumn) {
         List<Field> fields = new ArrayList<>(texts.stream().schema().fields());
         fields.add(new Field("is_subcolumn", NumberType.UINT8));
         Schema schema = new Schema(fields);
-        List<Block> blocks = new ArrayList<>();
-        for (Block block = texts.stream().next(); block != null; block = texts.stream().next()) {
-            var columns = new ArrayList<>(block.columns());
-            columns.add(new ByteColumn(new byte[block.rowCount()], 0, block.rowCount()));
-            blocks.add(new Block(schema, columns, block.rowCount()));
-        }
-        return new Answer(BlockStream.of(schema, blocks));
+        Block block = texts.stream().next();
+if (block == null) {
+return new Answer(BlockStream.of(schema, List.of()));
+}
+        byte[] flags = new byte[block.rowCount()];
+        Arrays.fill(flags, firstSubcolumn, flags.length, (byte) 1);
+        var columns = new ArrayList<>(block.columns());
+        columns.add(new ByteColumn(flags, 0, flags.length));
+        return new Answer(BlockStream.of(schema, List.of(new Block(schema, columns, flags.length))));
     }
 
     static Answer texts(List<String> names, List<List<String>> rows) {

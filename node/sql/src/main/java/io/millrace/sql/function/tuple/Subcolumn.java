@@ -23,6 +23,8 @@ import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleType;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,22 @@ public record Subcolumn(DataType type, Conversion reader) {
     /** @param path names joined by dots; null is returned if the type has no such part */
     public static @Nullable Subcolumn find(DataType type, String path) {
         return find(type, path, 0);
+    }
+
+    /** The paths that {@link #find} knows, in ClickHouse's order. Without those of Dynamic and JSON. */
+    public static List<String> paths(DataType type) {
+        return paths(type, 0).toList();
+    }
+
+    private static Stream<String> paths(DataType type, int arrayDepth) {
+        return switch (mapAsArray(type)) {
+            case NullableType nullable -> Stream.concat(Stream.of("null"), paths(nullable.inner(), arrayDepth));
+            case ArrayType array -> Stream.concat(Stream.of("size" + arrayDepth), paths(array.element(), arrayDepth + 1));
+            case StringType _ -> Stream.of("size");
+            case TupleType tuple -> IntStream.range(0, tuple.elements().size()).boxed()
+                    .flatMap(i -> Stream.concat(Stream.of(tuple.nameAt(i)), paths(tuple.elements().get(i), arrayDepth).map(path -> tuple.nameAt(i) + "." + path)));
+            default -> Stream.empty();
+        };
     }
 
     /** A map as the array that subcolumns and ARRAY JOIN see; any other type as it is. */
