@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param errorCode 0 without an error
  */
-public record QueryEvent(Stage stage, Instant time, QueryFacts query, QueryProgress progress, 
+public record QueryEvent(Stage stage, Instant time, QueryFacts query, QueryProgress progress,
         List<QualifiedName> tables, int errorCode, String error) {
     public QueryEvent {
         tables = List.copyOf(tables);

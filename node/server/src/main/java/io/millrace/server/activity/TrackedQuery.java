@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Reports one statement to {@link Activity}. Owned by the thread that runs the statement. */
 public final class TrackedQuery {
     private static final int MAX_MESSAGE_CHARS = 4096;
-private static final Duration PAUSE = Duration.ofMillis(10);
+    private static final Duration PAUSE = Duration.ofMillis(10);
 
     private final Activity activity;
     private final QueryRequest request;
@@ -61,7 +61,9 @@ private static final Duration PAUSE = Duration.ofMillis(10);
     public void begin(QueryContext context) {
         Activity.RunningQuery query = new Activity.RunningQuery(facts(), context);
         if (query.facts().setting("replace_running_query").equals("1")) {
-            activity.find(request.queryId()).filter(older -> older.facts().user().equals(request.user())).ifPresent(older -> replace(older, query));
+            activity.find(request.queryId())
+                    .filter(older -> older.facts().user().equals(request.user()))
+                    .ifPresent(older -> replace(older, query));
         }
         activity.add(query);
         running = query;
@@ -71,7 +73,8 @@ private static final Duration PAUSE = Duration.ofMillis(10);
         older.context().cancel();
         double waitMs = Double.parseDouble(newer.facts().setting("replace_running_query_max_wait_ms"));
         Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofMillis((int) waitMs));
-        while (activity.find(request.queryId()).filter(older::equals).isPresent() && !deadline.isPassed() && deadline.sleep(PAUSE)) {
+        while (activity.find(request.queryId()).filter(older::equals).isPresent() && !deadline.isPassed()
+                && deadline.sleep(PAUSE)) {
             newer.context().checkRunning();
         }
     }
@@ -109,7 +112,7 @@ private static final Duration PAUSE = Duration.ofMillis(10);
         }
     }
 
-    private void report(QueryFacts facts, QueryProgress progress,  List<QualifiedName> tables,
+    private void report(QueryFacts facts, QueryProgress progress, List<QualifiedName> tables,
             @Nullable Throwable failure) {
         if (failure == null) {
             append(new QueryEvent(QueryEvent.Stage.QUERY_FINISH, Instant.now(), facts, progress, tables, 0,

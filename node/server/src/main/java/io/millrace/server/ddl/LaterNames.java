@@ -175,7 +175,7 @@ final class LaterNames {
             collect(Arrays.asList(column.type(), column.defaultExpression(), column.ttl()), nodes);
         } else if (tree instanceof DdlStatement.IndexDefinition index) {
             nodes.add(index);
-collect(index.expression(), nodes); // nor is its type
+            collect(index.expression(), nodes); // nor is its type
         } else if (tree instanceof TypeName type && STATE_TYPES.contains(type.name().toUpperCase(Locale.ROOT))) {
             nodes.add(type);
             List<TypeName> inner = type.arguments()

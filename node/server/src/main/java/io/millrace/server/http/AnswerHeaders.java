@@ -105,7 +105,8 @@ final class AnswerHeaders {
     }
 
     private static boolean wantsFrames(HttpExchange exchange) {
-        String compress = StatementParameters.reservedOf(UrlEncoding.parse(exchange.target().queryString())).get("compress");
+        String compress = StatementParameters.reservedOf(UrlEncoding.parse(exchange.target().queryString()))
+                .get("compress");
         return "1".equals(compress) || "true".equals(compress);
     }
 

@@ -17,7 +17,7 @@ final class OfferedCredentials {
 
     private static final String USER = "X-ClickHouse-User";
     private static final String KEY = "X-ClickHouse-Key";
-private static final String CHARSET = "UTF-8''";
+    private static final String CHARSET = "UTF-8''";
     private static final String CERTIFICATE = "X-ClickHouse-SSL-Certificate-Auth";
 
     private OfferedCredentials() {}

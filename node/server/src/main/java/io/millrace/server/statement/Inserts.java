@@ -84,7 +84,8 @@ final class Inserts {
             }
         }
         return new QueryResult.Done(new QueryProgress(context.readRows(), context.readBytes(), writer.writtenRows(),
-                writer.writtenBytes(), writer.writtenRows(), writer.writtenBytes(), context.elapsedNs(), context.allowance().peakBytes()));
+                writer.writtenBytes(), writer.writtenRows(), writer.writtenBytes(), context.elapsedNs(),
+                context.allowance().peakBytes()));
     }
 
     private InsertWriter writer(QualifiedName name, Statement.InsertSource source, EffectiveSettings settings,

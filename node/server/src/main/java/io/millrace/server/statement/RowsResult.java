@@ -129,7 +129,8 @@ final class RowsResult implements QueryResult.Rows {
 
     @Override
     public QueryProgress progress() {
-        return new QueryProgress(context.readRows(), context.readBytes(), 0, 0, rows, bytes, context.elapsedNs(), context.allowance().peakBytes());
+        return new QueryProgress(context.readRows(), context.readBytes(), 0, 0, rows, bytes, context.elapsedNs(),
+                context.allowance().peakBytes());
     }
 
     @Override

@@ -88,16 +88,22 @@ final class Shows {
             case FromItem.QuerySource q -> ofSchema(SelectExecutor.describe(q.query(), context, tables));
             default -> ofSchema(SelectExecutor.describe(all(s.source()), context, tables));
         };
-        List<List<String>> rows = Stream.concat(columns.stream(), withSubcolumns ? columns.stream().flatMap(Described::subcolumns) : Stream.<Described>empty())
-                .map(c -> List.of(c.name(), typeText(c.declaredType(), context), c.kind(), c.expression(), c.comment(), c.codecs(), c.ttl())).toList();
-        Answer answer = texts(List.of("name", "type", "default_type", "default_expression", "comment", "codec_expression",
+        List<List<String>> rows = Stream
+                .concat(columns.stream(),
+                        withSubcolumns ? columns.stream().flatMap(Described::subcolumns) : Stream.<Described> empty())
+                .map(c -> List.of(c.name(), typeText(c.declaredType(), context), c.kind(), c.expression(), c.comment(),
+                        c.codecs(), c.ttl()))
+                .toList();
+        Answer answer = texts(
+                List.of("name", "type", "default_type", "default_expression", "comment", "codec_expression",
                         "ttl_expression"),
                 rows);
         return withSubcolumns ? withSubcolumnFlag(answer, columns.size()) : answer;
     }
 
     /** A row of DESCRIBE. */
-    private record Described(String name, DataType type, DataType declaredType, String kind, String expression, String comment, String codecs, String ttl) {
+    private record Described(String name, DataType type, DataType declaredType, String kind, String expression,
+            String comment, String codecs, String ttl) {
         Stream<Described> subcolumns() {
             return Subcolumn.paths(type).stream().map(path -> {
                 DataType part = Objects.requireNonNull(Subcolumn.find(type, path)).type();
@@ -128,7 +134,7 @@ final class Shows {
     }
 
     private static List<Described> ofColumns(TableDefinition definition, Optional<TableEntry> entry) {
-List<Described> rows = new ArrayList<>();
+        List<Described> rows = new ArrayList<>();
         for (ColumnDefinition c : definition.columns()) {
             boolean isPlain = c.kind() == ColumnDefinition.Kind.PLAIN;
             rows.add(new Described(c.name(), c.type(), c.declaredType(), isPlain ? "" : c.kind().name(),
@@ -180,9 +186,9 @@ List<Described> rows = new ArrayList<>();
         fields.add(new Field("is_subcolumn", NumberType.UINT8));
         Schema schema = new Schema(fields);
         Block block = texts.stream().next();
-if (block == null) {
-return new Answer(BlockStream.of(schema, List.of()));
-}
+        if (block == null) {
+            return new Answer(BlockStream.of(schema, List.of()));
+        }
         byte[] flags = new byte[block.rowCount()];
         Arrays.fill(flags, firstSubcolumn, flags.length, (byte) 1);
         var columns = new ArrayList<>(block.columns());

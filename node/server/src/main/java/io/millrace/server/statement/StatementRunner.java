@@ -342,7 +342,8 @@ public final class StatementRunner implements QueryService {
     }
 
     private static QueryResult done(QueryContext context) {
-        return new QueryResult.Done(new QueryProgress(0, 0, 0, 0, 0, 0, context.elapsedNs(), context.allowance().peakBytes()));
+        return new QueryResult.Done(
+                new QueryProgress(0, 0, 0, 0, 0, 0, context.elapsedNs(), context.allowance().peakBytes()));
     }
 
     private void runDdl(DdlStatement statement, QueryRequest request, Map<String, String> settings,

@@ -22,7 +22,8 @@ record TableReplacement(DdlStatement.CreateTable create, Query query) {
     /** Empty if no table is replaced, or if two tables could not have this definition at once. */
     static Optional<TableReplacement> of(DdlStatement statement, Catalog catalog, String database) {
         if (!(statement instanceof DdlStatement.CreateTable create)
-                || !(create.as() instanceof DdlStatement.CreateSource.OfQuery(Query query, boolean withRows)) || !withRows
+                || !(create.as() instanceof DdlStatement.CreateSource.OfQuery(Query query, boolean withRows))
+                || !withRows
                 || create.mode() == DdlStatement.CreateMode.CREATE || create.ifNotExists() || create.uuid() != null) {
             return Optional.empty();
         }

@@ -93,7 +93,8 @@ final class TcpStatement implements ClientLink {
         }
         try {
             output.offerProgress(
-                    new QueryProgress(context.readRows(), context.readBytes(), 0, 0, 0, 0, context.elapsedNs(), context.allowance().peakBytes()));
+                    new QueryProgress(context.readRows(), context.readBytes(), 0, 0, 0, 0, context.elapsedNs(),
+                            context.allowance().peakBytes()));
         } catch (ClientGoneException e) {
             context.cancel();
         }

@@ -17,7 +17,6 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.server.config.ConfigFiles;
 import io.millrace.server.config.ConfigInForce;
-import java.util.concurrent.TimeUnit;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -36,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -93,7 +93,8 @@ final class HttpClientsIT {
 
     private static void assertCopies(String table, int count) {
         assertThat(admin.queryAll("SELECT toString(tuple(*)) FROM " + table)).extracting(row -> row.getString(1))
-                .hasSize(count).containsOnly(ROW);
+                .hasSize(count)
+                .containsOnly(ROW);
     }
 
     @ParameterizedTest
@@ -106,12 +107,17 @@ final class HttpClientsIT {
             assertThat(client.getTableSchema(table).getColumns()).extracting(ClickHouseColumn::getOriginalTypeName)
                     .isEqualTo(TYPES.lines().map(line -> line.replaceFirst(" \\|.*", "")).toList());
             try (QueryResponse rows = client.query("SELECT model.* FROM model, numbers(500) AS n").get();
-                    InsertResponse inserted = client.insert(table, rows.getInputStream(), ClickHouseFormat.RowBinaryWithNamesAndTypes).get()) {
+                    InsertResponse inserted = client
+                            .insert(table, rows.getInputStream(), ClickHouseFormat.RowBinaryWithNamesAndTypes)
+                            .get()) {
                 assertThat(inserted.getWrittenRows()).isEqualTo(500);
             }
             assertCopies(table, 500);
-            GenericRecord row = client.queryAll("SELECT * FROM model WHERE c12 = {text:String}", Map.of("text", "zwölf")).getFirst();
-            assertThat(row.getValues().values()).contains((byte) -128, new BigDecimal("1234567.75"), true, BigInteger.valueOf(-5));
+            GenericRecord row = client
+                    .queryAll("SELECT * FROM model WHERE c12 = {text:String}", Map.of("text", "zwölf"))
+                    .getFirst();
+            assertThat(row.getValues().values()).contains((byte) -128, new BigDecimal("1234567.75"), true,
+                    BigInteger.valueOf(-5));
             assertThatThrownBy(() -> client.query("SELECT * FROM nowhere").get())
                     .isInstanceOfSatisfying(ServerException.class, e -> assertThat(e.getCode()).isEqualTo(60))
                     .hasMessageContaining("UNKNOWN_TABLE");
@@ -162,7 +168,8 @@ final class HttpClientsIT {
             assertThat(meta.getDatabaseMajorVersion()).isEqualTo(26);
             assertThat(column(meta.getSchemas(), "TABLE_SCHEM")).contains("default");
             assertThat(column(meta.getTables(null, "default", "mod%", null), "TABLE_NAME")).containsExactly("model");
-            assertThat(column(meta.getColumns(null, "default", "model", null), "TYPE_NAME")).startsWith("Int8").endsWith("IPv6");
+            assertThat(column(meta.getColumns(null, "default", "model", null), "TYPE_NAME")).startsWith("Int8")
+                    .endsWith("IPv6");
             assertThat(column(meta.getPrimaryKeys(null, "default", "model"), "COLUMN_NAME")).containsExactly("c0");
             assertThat(column(meta.getTableTypes(), "TABLE_TYPE")).contains("TABLE", "VIEW");
             assertThat(column(meta.getTypeInfo(), "TYPE_NAME")).contains("UUID");
@@ -174,14 +181,16 @@ final class HttpClientsIT {
     @Test
     void jdbcCancels() throws Exception {
         try (Connection connection = jdbc(); Statement statement = connection.createStatement()) {
-            FutureTask<Boolean> endless = new FutureTask<>(() -> statement.execute("SELECT sum(number) FROM system.numbers"));
+            FutureTask<Boolean> endless = new FutureTask<>(
+                    () -> statement.execute("SELECT sum(number) FROM system.numbers"));
             Thread.ofVirtual().start(endless);
             Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
             while (admin.queryAll("SELECT 1 FROM system.processes WHERE query LIKE 'SELECT sum%'").isEmpty()) {
                 assertThat(!deadline.isPassed() && deadline.sleep(Duration.ofMillis(20))).isTrue();
             }
             statement.cancel();
-            assertThatThrownBy(() -> endless.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).hasMessageContaining("Code: 394");
+            assertThatThrownBy(() -> endless.get(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                    .hasMessageContaining("Code: 394");
         }
     }
 
@@ -189,7 +198,8 @@ final class HttpClientsIT {
     void nodeClientPassesItsScript() throws Exception {
         assumeTrue(NativeClientsIT.isInstalled("npm"), "Node.js is not installed");
         Path output = dir.resolve("output");
-        boolean isInstalled = succeeds(output, "npm", "install", "--prefix=.", "--prefer-offline", "--ignore-scripts", "--no-audit",
+        boolean isInstalled = succeeds(output, "npm", "install", "--prefix=.", "--prefer-offline", "--ignore-scripts",
+                "--no-audit",
                 "--no-update-notifier", "--fetch-retries=0", NODE_CLIENT);
         assumeTrue(isInstalled, "npm cannot install " + NODE_CLIENT + ": " + Files.readString(output));
         Files.copy(Path.of(HttpClientsIT.class.getResource("client.mjs").toURI()), dir.resolve("client.mjs"));
@@ -198,7 +208,10 @@ final class HttpClientsIT {
     }
 
     private static boolean succeeds(Path output, String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).directory(dir.toFile()).redirectErrorStream(true).redirectOutput(output.toFile()).start();
+        Process process = new ProcessBuilder(command).directory(dir.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
         try {
             return process.waitFor(PATIENCE) && process.exitValue() == 0;
         } finally {

@@ -88,7 +88,7 @@ final class LiteralReader {
         byte[] bytes;
         if (token.startsWith("$")) {
             int markLength = token.indexOf('$', 1) + 1;
-bytes = token.substring(markLength, token.length() - markLength).getBytes(StandardCharsets.ISO_8859_1);
+            bytes = token.substring(markLength, token.length() - markLength).getBytes(StandardCharsets.ISO_8859_1);
         } else if (token.startsWith("'")) {
             bytes = unquoted(token, '\'');
         } else {

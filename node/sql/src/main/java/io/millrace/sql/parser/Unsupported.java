@@ -26,7 +26,7 @@ final class Unsupported {
 
     private static final List<String> CLAUSES = List.of("INTO OUTFILE", "FROM INFILE", "DISTINCT ON", "PROJECTION",
             "TO INNER UUID", "CLONE AS",
-            "PARALLEL WITH",  "TOP", "IF EMPTY", "AT TIME ZONE", "UNIQUE KEY", "STATISTICS");
+            "PARALLEL WITH", "TOP", "IF EMPTY", "AT TIME ZONE", "UNIQUE KEY", "STATISTICS");
 
     /** In tokens: how far before the refused token its clause may begin. */
     private static final int LONGEST_PHRASE = 3;

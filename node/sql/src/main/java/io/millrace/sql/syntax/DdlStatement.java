@@ -44,7 +44,7 @@ public sealed interface DdlStatement extends Statement {
         record OfFunction(Expression.FunctionCall call) implements CreateSource {}
 
         /** {@code AS SELECT}: columns of the result if none are written, and its rows unless EMPTY is written. */
-record OfQuery(Query query, boolean withRows) implements CreateSource {}
+        record OfQuery(Query query, boolean withRows) implements CreateSource {}
     }
 
     record CreateView(boolean orReplace, boolean ifNotExists, QualifiedName name, @Nullable UUID uuid,

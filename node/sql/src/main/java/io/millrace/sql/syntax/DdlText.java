@@ -173,7 +173,7 @@ final class DdlText {
         comment(create.comment());
         if (create.as() instanceof CreateSource.OfQuery query) {
             out.text(query.withRows() ? "" : " EMPTY");
-as(query.query());
+            as(query.query());
         }
     }
 

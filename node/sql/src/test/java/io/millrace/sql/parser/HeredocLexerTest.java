@@ -26,6 +26,7 @@ final class HeredocLexerTest {
     @ParameterizedTest
     @ValueSource(strings = {"$", "$a", "$a$", "$$$", "$a$a$", "$a$ b $A$", "$é$$é$"})
     void refusesWhatIsNotClosed(String text) {
-        assertThatThrownBy(() -> SqlParser.parseExpression(text)).isInstanceOf(UserException.class).hasMessageContaining("Syntax error");
+        assertThatThrownBy(() -> SqlParser.parseExpression(text)).isInstanceOf(UserException.class)
+                .hasMessageContaining("Syntax error");
     }
 }

@@ -42,7 +42,7 @@ final class IndexTypes {
             case "tokenbf_v1" -> text(false, arguments, types);
             case "ngrambf_v1" -> text(true, arguments, types);
             case "text" -> tokenized(arguments, types);
-case "sparse_grams", "hypothesis", "vector_similarity" ->
+            case "sparse_grams", "hypothesis", "vector_similarity" ->
                 throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                         "Index type " + index.typeName() + " is not supported; for text, use tokenbf_v1 or ngrambf_v1");
             default -> throw new UserException(ErrorCode.INCORRECT_QUERY, "Unknown index type " + index.typeName()
@@ -76,12 +76,14 @@ case "sparse_grams", "hypothesis", "vector_similarity" ->
     /** {@code text(tokenizer = name)}. ClickHouse lists the rows of each term; here the terms go into a filter. */
     private static IndexType<?> tokenized(List<String> arguments, List<DataType> types) {
         if (types.size() != 1) {
-            throw new UserException(ErrorCode.INCORRECT_NUMBER_OF_COLUMNS, "text takes one expression, not " + types.size());
+            throw new UserException(ErrorCode.INCORRECT_NUMBER_OF_COLUMNS,
+                    "text takes one expression, not " + types.size());
         }
         refuse(types, type -> !StringType.isStringLike(SummaryColumns.elementType(type)), ErrorCode.BAD_ARGUMENTS,
                 "text needs strings or arrays of strings");
         if (arguments.size() > 1) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Of the arguments " + arguments + " of text, only tokenizer is supported");
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "Of the arguments " + arguments + " of text, only tokenizer is supported");
         }
         Matcher tokenizer = TOKENIZER.matcher(String.join("", arguments));
         String name = tokenizer.matches() ? tokenizer.group(1) : "";
@@ -96,7 +98,8 @@ case "sparse_grams", "hypothesis", "vector_similarity" ->
         if (name.equals("array") && parameter.isEmpty()) {
             return new BloomIndex(List.of(SummaryColumns.elementType(types.getFirst())), TEXT_RATE);
         }
-        throw new UserException(ErrorCode.BAD_ARGUMENTS, "text supports tokenizer = splitByNonAlpha, ngrams(n) or array, not " + arguments);
+        throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                "text supports tokenizer = splitByNonAlpha, ngrams(n) or array, not " + arguments);
     }
 
     private static TextIndex text(boolean hasNgrams, List<String> arguments, List<DataType> types) {

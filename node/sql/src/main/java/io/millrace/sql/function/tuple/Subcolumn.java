@@ -46,10 +46,13 @@ public record Subcolumn(DataType type, Conversion reader) {
     private static Stream<String> paths(DataType type, int arrayDepth) {
         return switch (mapAsArray(type)) {
             case NullableType nullable -> Stream.concat(Stream.of("null"), paths(nullable.inner(), arrayDepth));
-            case ArrayType array -> Stream.concat(Stream.of("size" + arrayDepth), paths(array.element(), arrayDepth + 1));
+            case ArrayType array ->
+                Stream.concat(Stream.of("size" + arrayDepth), paths(array.element(), arrayDepth + 1));
             case StringType _ -> Stream.of("size");
-            case TupleType tuple -> IntStream.range(0, tuple.elements().size()).boxed()
-                    .flatMap(i -> Stream.concat(Stream.of(tuple.nameAt(i)), paths(tuple.elements().get(i), arrayDepth).map(path -> tuple.nameAt(i) + "." + path)));
+            case TupleType tuple -> IntStream.range(0, tuple.elements().size())
+                    .boxed()
+                    .flatMap(i -> Stream.concat(Stream.of(tuple.nameAt(i)),
+                            paths(tuple.elements().get(i), arrayDepth).map(path -> tuple.nameAt(i) + "." + path)));
             default -> Stream.empty();
         };
     }
