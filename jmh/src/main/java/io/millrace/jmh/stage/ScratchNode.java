@@ -37,6 +37,7 @@ import io.millrace.storage.transfer.TransferClient;
 import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.text.FormatSettings;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -73,7 +74,7 @@ final class ScratchNode implements AutoCloseable {
         MergeLimits limits = MergeLimits.ofMachine();
         Merges merges = new Merges(context, limits, MemoryBudget.ofHeap());
         merges.close(); // a microbenchmark measures one thread, on parts that do not change
-        tables = teardown.add(new LiveTables(new TableServices(NAME, "instance", replicas,
+        tables = teardown.add(new LiveTables(new TableServices(NAME, "instance", Path.of("user_files"), replicas,
                 new BlockInserter(context, TIMEOUT), new Macros(Map.of("replica", NAME)),
                 new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()),
                 FormatSettings.defaults(ZoneOffset.UTC), () -> KafkaSection.EMPTY,

@@ -76,6 +76,10 @@ public record NodeConfig(
         users = Map.copyOf(users);
     }
 
+    public Path userFilesPath() {
+        return path.resolve("user_files");
+    }
+
     /** This one, with what {@code next} has of the keys that may change while the node runs: see {@link ConfigInForce}. */
     NodeConfig followedBy(NodeConfig next) {
         return new NodeConfig(

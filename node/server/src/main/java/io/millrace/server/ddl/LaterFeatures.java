@@ -17,6 +17,7 @@ import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
 import io.millrace.sql.syntax.DdlStatement.Engine;
 import io.millrace.sql.syntax.DdlStatement.Storage;
 import io.millrace.sql.syntax.DdlStatement.TableElements;
+import io.millrace.sql.syntax.DictionaryClauses;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement.EntityKind;
@@ -86,8 +87,11 @@ final class LaterFeatures {
     private static Stream<LaterFeature> clauses(DdlStatement statement) {
         return switch (statement) {
             case DdlStatement.CreateDatabase s -> Stream.empty();
-            case DdlStatement.CreateTable s ->
-                s.temporary() ? newest("TEMPORARY") : table(s.definition(), s.storage());
+            case DdlStatement.CreateTable s when s
+                    .as() instanceof DdlStatement.CreateSource.OfDictionary(DictionaryClauses dictionary)
+                    && (dictionary.readsFile() || !dictionary.settings().isEmpty()) ->
+                newest("a dictionary with SOURCE(FILE) or SETTINGS");
+            case DdlStatement.CreateTable s -> s.temporary() ? newest("TEMPORARY") : table(s.definition(), s.storage());
             case DdlStatement.CreateView s -> columns(s.definition().columns().stream());
             case DdlStatement.CreateMaterializedView s ->
                 s.populate() ? fourth("POPULATE")

@@ -298,7 +298,7 @@ final class NodeParts {
     private LiveTables tables(KafkaSetup kafka, ReplicaContext context, Replicas replicas, Ledgers ledgers,
             MergeServices merging,
             Retention retention) {
-        TableServices services = new TableServices(config.nodeName(), instanceId, replicas,
+        TableServices services = new TableServices(config.nodeName(), instanceId, config.userFilesPath(), replicas,
                 new BlockInserter(context, VISIBLE_TIMEOUT), new Macros(config.macros()), ledgers,
                 FormatSettings.defaults(config.zone()).withSchemas(schemas),
                 kafka, kafkaDefaults(),

@@ -206,6 +206,8 @@ final class LevelCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"CREATE TABLE t (a JSON) ENGINE = Log",
+        "CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(FILE(PATH 'a' FORMAT CSV)) LIFETIME(0) LAYOUT(FLAT)",
+        "CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(TABLE t)) LIFETIME(0) LAYOUT(FLAT) SETTINGS(join_use_nulls = 1)",
         "CREATE TABLE t (a UInt8) ENGINE = Kafka('b', 't', 'g', ORC)"})
     void whatLevelFourLacksWaitsForItsUpgrade(String statement) {
         register("n1", FormatLevel.FOURTH);

@@ -17,9 +17,12 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
@@ -311,6 +314,32 @@ final class KafkaPipelinesIT {
             await("SELECT n FROM t ORDER BY n", "1\n2\n10\n20\n30");
             run("DROP TABLE letters_mv");
         }
+    }
+
+    @Test
+    void aDictionaryFollowsItsFileAndNoMessageIsBlamedForABrokenOne() throws Exception {
+        Path file = Files.createDirectories(dir.resolve("data/user_files")).resolve("bands.csv");
+        Files.writeString(file, "one,low\n");
+        broker.createTopic("bands", 1);
+        send("bands", "\t1", "\t2");
+        run("CREATE DICTIONARY d (k UInt8, s String) PRIMARY KEY k SOURCE(FILE(PATH '" + file
+                + "' FORMAT CSV)) LAYOUT(FLAT) LIFETIME(1)",
+                "CREATE TABLE q (k UInt8) ENGINE = Kafka('" + broker.bootstrap() + "', 'bands', 'bands', 'TSV')",
+                "CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY s AS SELECT if(k > 0, dictGet('d', 's', k), '') AS s FROM q WHERE k < 9"
+                        + " SETTINGS materialized_view_error_mode = 'skip'");
+        await("SELECT count() FROM system.kafka_consumers WHERE toString(exceptions.text) LIKE '%bands.csv%'", "1");
+
+        replace(file, "1,low\n2,high\n");
+        await("SELECT s FROM v ORDER BY s", "high\nlow");
+        replace(file, IntStream.range(0, 70_000).mapToObj(k -> k + ",band\n").collect(Collectors.joining()));
+        await("SELECT count() FROM d", "70000");
+        Files.delete(file);
+        assertThat(answer("SYSTEM RELOAD DICTIONARY d")).startsWith("Code: 107.");
+        assertThat(answer("SELECT count() FROM d")).isEqualTo("70000");
+    }
+
+    private static void replace(Path file, String text) throws IOException {
+        Files.move(Files.writeString(dir.resolve("next"), text), file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Each message is a key, a tab and a value. A key alone is a tombstone. */

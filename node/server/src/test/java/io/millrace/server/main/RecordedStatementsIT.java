@@ -44,11 +44,13 @@ final class RecordedStatementsIT {
     private static HttpClient client;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void start() throws Exception {
         Path config = Files.writeString(dir.resolve("config.yaml"),
                 "display_name: n1\npath: " + dir.resolve("data")
                         + "\nhttp_port: 0\ninterserver_http_port: 0\nrpc_port: 0\n");
         node = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
+        Files.createSymbolicLink(dir.resolve("data/user_files"),
+                Path.of(RecordedStatementsIT.class.getResource("user_files").toURI()));
         client = HttpClient.newHttpClient();
     }
 

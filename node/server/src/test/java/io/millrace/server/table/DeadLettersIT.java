@@ -70,6 +70,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -117,7 +118,7 @@ final class DeadLettersIT {
     private final MergeLimits limits = MergeLimits.of(1, 64 << 20);
     private final Merges merges = new Merges(context, limits, MemoryBudget.ofHeap());
     private volatile Catalog catalog = Catalogs.after(DeadLetterTables.STATEMENTS.toArray(String[]::new));
-    private final TableServices services = new TableServices("n1", "process", replicas,
+    private final TableServices services = new TableServices("n1", "process", Path.of("user_files"), replicas,
             new BlockInserter(context, TIMEOUT), new Macros(Map.of("shard", "01", "replica", "n1")),
             new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()),
             FormatSettings.defaults(TableFixture.ZONE), () -> KafkaSection.EMPTY,

@@ -70,6 +70,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -125,7 +126,7 @@ final class LiveTablesTest {
             MergeLimits limits = MergeLimits.ofMachine();
             merges = new Merges(context, limits, MemoryBudget.ofHeap());
             inserter = new BlockInserter(context, TIMEOUT);
-            tables = new LiveTables(new TableServices("n1", "process", replicas, inserter,
+            tables = new LiveTables(new TableServices("n1", "process", Path.of("user_files"), replicas, inserter,
                     new Macros(Map.of("shard", "01", "replica", "n1")),
                     new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()),
                     FormatSettings.defaults(TableFixture.ZONE), () -> kafka,

@@ -8,9 +8,11 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DictionaryClauses;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -41,7 +43,7 @@ final class DictionaryReader {
                 .toList();
         for (DictionaryClauseContext clause : context.dictionaryClause()) {
             String name = upper(clause.anyIdentifier());
-            if (!List.of("SOURCE", "LIFETIME", "LAYOUT").contains(name)) {
+            if (!List.of("SOURCE", "LIFETIME", "LAYOUT", "SETTINGS").contains(name)) {
                 throw SyntaxErrors.notSupported(name + " of a dictionary");
             }
             if (clauses.put(name, clause.dictionaryWord()) != null) {
@@ -69,7 +71,7 @@ final class DictionaryReader {
                         new DdlStatement.Key(key, DdlStatement.KeyForm.PARENTHESES), null, null, List.of(), List.of()),
                 new DdlStatement.CreateSource.OfDictionary(
                         new DictionaryClauses(expressions, injective, clause("SOURCE"),
-                                seconds(seconds.get("MIN")), seconds(seconds.get("MAX")), layout)),
+                                seconds(seconds.get("MIN")), seconds(seconds.get("MAX")), layout, settings())),
                 context.STRING() == null ? null : LiteralReader.text(context.STRING().getText()));
     }
 
@@ -87,6 +89,20 @@ final class DictionaryReader {
         return new DdlStatement.ColumnDefinition(name, TypeReader.read(context.typeName()), null,
                 context.absent == null ? null : DdlStatement.DefaultKind.DEFAULT,
                 context.absent == null ? null : tree.expressions().read(context.absent), null, List.of(), null);
+    }
+
+    private List<Setting> settings() {
+        List<DictionaryWordContext> words = clauses.getOrDefault("SETTINGS", List.of());
+        List<Setting> settings = new ArrayList<>();
+        for (int i = 0; i < words.size(); i += 4) {
+            if (i + 2 >= words.size() || words.get(i).anyIdentifier() == null || words.get(i + 1).EQUALS() == null
+                    || (i + 3 < words.size() && words.get(i + 3).COMMA() == null)
+                    || !(settingValue(words.get(i + 2)) instanceof Literal value)) {
+                throw wrong("write SETTINGS(name = value, …)");
+            }
+            settings.add(new Setting(LiteralReader.identifier(words.get(i).getText()), value));
+        }
+        return settings;
     }
 
     private List<DictionaryWordContext> words(String clause) {
@@ -131,6 +147,11 @@ final class DictionaryReader {
             return Expression.FunctionCall.of(call.anyIdentifier().getText());
         }
         throw wrong("a name, a string or a number is expected instead of " + word.getStart().getText());
+    }
+
+    private static Expression settingValue(DictionaryWordContext word) {
+        return Set.of("TRUE", "FALSE").contains(upper(word)) ? new Literal.BooleanLiteral(upper(word).equals("TRUE"))
+                : value(word);
     }
 
     private static long seconds(@Nullable Expression written) {

@@ -2,6 +2,7 @@ package io.millrace.sql.syntax;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -15,12 +16,17 @@ import java.util.stream.Collectors;
  */
 public record DictionaryClauses(Map<String, Expression> expressions, Set<String> injective, Clause source,
         long minSeconds, long maxSeconds,
-        Clause layout) {
+        Clause layout, List<Setting> settings) {
     public static final String ENGINE = "Dictionary";
 
     public DictionaryClauses {
         expressions = Map.copyOf(expressions);
         injective = Set.copyOf(injective);
+        settings = List.copyOf(settings);
+    }
+
+    public boolean readsFile() {
+        return source.name().equals("FILE");
     }
 
     /** {@code NAME(KEY value …)}; the name and the keys are in upper case. */
@@ -51,6 +57,13 @@ public record DictionaryClauses(Map<String, Expression> expressions, Set<String>
         out.line().text("SOURCE(" + source.text() + ")");
         out.line().text("LIFETIME(MIN " + minSeconds + " MAX " + maxSeconds + ")");
         out.line().text("LAYOUT(" + layout.text() + ")");
+        if (!settings.isEmpty()) {
+            out.line()
+                    .text(settings.stream()
+                            .map(s -> SqlText.identifier(s.name()) + " = "
+                                    + SqlText.format(Objects.requireNonNull(s.value())))
+                            .collect(Collectors.joining(", ", "SETTINGS(", ")")));
+        }
     }
 
     private String attribute(DdlStatement.ColumnDefinition column) {

@@ -10,6 +10,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.values.text.FormatSettings;
+import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.function.Supplier;
 
@@ -22,7 +23,8 @@ import java.util.function.Supplier;
  * @param kafkaDefaults settings of the default profile that Kafka tables read
  * @param maxPartitions table partitions that one block of a Kafka table may touch
  */
-public record TableServices(String node, String processId, Replicas replicas, BlockInserter inserter, Macros macros,
+public record TableServices(String node, String processId, Path userFilesPath, Replicas replicas,
+        BlockInserter inserter, Macros macros,
         Ledgers ledgers, FormatSettings formats, KafkaSetup kafka,
         KafkaTableSettings.SessionDefaults kafkaDefaults,
         long maxPartitions, ZoneId zone, Supplier<QueryContext> contexts, Ticker ticker, Failpoints failpoints,
@@ -30,7 +32,8 @@ public record TableServices(String node, String processId, Replicas replicas, Bl
 
     /** For checking tables against a catalog that is not in force yet. */
     public TableServices under(Catalog catalog) {
-        return new TableServices(node, processId, replicas, inserter, macros, ledgers, formats, kafka.under(catalog),
+        return new TableServices(node, processId, userFilesPath, replicas, inserter, macros, ledgers, formats,
+                kafka.under(catalog),
                 kafkaDefaults, maxPartitions, zone, contexts, ticker, failpoints, meters, merging, retention);
     }
 }

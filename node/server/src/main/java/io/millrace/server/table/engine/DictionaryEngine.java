@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A dictionary: rows of another table, loaded into this node's memory on first use. */
+/** A dictionary: rows of another table or of a file, loaded into this node's memory on first use. */
 final class DictionaryEngine implements SmallEngine {
     private final TableEntry entry;
     private final TableServices services;

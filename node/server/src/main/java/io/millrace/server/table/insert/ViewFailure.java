@@ -3,6 +3,7 @@ package io.millrace.server.table.insert;
 import io.millrace.ingest.block.ErrorPolicy;
 import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.block.Rejection;
+import io.millrace.server.table.small.DictionaryLoadException;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
@@ -40,7 +41,7 @@ record ViewFailure(List<InsertPlan.View> path, Block input, UserException cause)
             ErrorCode.VIOLATED_CONSTRAINT, ErrorCode.ZERO_ARRAY_OR_TUPLE_INDEX);
 
     static boolean isOfValue(UserException e) {
-        return OF_VALUES.contains(e.code());
+        return OF_VALUES.contains(e.code()) && !DictionaryLoadException.isCauseOf(e);
     }
 
     /** That of the nearest view on the path that has one. */
@@ -48,7 +49,7 @@ record ViewFailure(List<InsertPlan.View> path, Block input, UserException cause)
         return path.reversed().stream().flatMap(view -> view.policy().stream()).findFirst().orElse(otherwise);
     }
 
-    /** @throws UserException if the view fails without rows too, as on a dictionary that cannot be loaded */
+    /** @throws UserException if the view fails without rows too, as on a scalar subquery that fails */
     void requireCausedByRows() {
         InsertPlan.View view = path.getLast();
         try {

@@ -1,9 +1,11 @@
 package io.millrace.server.table.small;
 
+import io.millrace.formats.input.InputFormats;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.Definitions;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DictionaryClauses;
@@ -39,6 +41,7 @@ public final class DictionaryDefinition {
     /** They size ClickHouse's tables and change no result. */
     private static final Set<String> LAYOUT_HINTS = Set.of("INITIAL_ARRAY_SIZE", "MAX_ARRAY_SIZE", "PREALLOCATE",
             "SHARDS", "SHARD_LOAD_QUEUE_BACKLOG", "MAX_LOAD_FACTOR");
+    private static final Set<String> FILE_OPTIONS = Set.of("PATH", "FORMAT");
     private static final Set<String> SOURCE_OPTIONS = Set.of("DB", "TABLE", "WHERE", "QUERY", "HOST", "PORT", "USER",
             "PASSWORD");
 
@@ -78,13 +81,31 @@ public final class DictionaryDefinition {
                 columns, List.of(), List.of(), key, null);
     }
 
-    /** Does not look at the source table, which may be created later. */
+    /** Does not look at the source table or file, which may be created later. */
     public void check(Supplier<QueryContext> contexts) {
         require(LAYOUTS.containsKey(layoutName()), "LAYOUT(" + clauses.layout().name() + ")");
         clauses.layout()
                 .options()
                 .keySet()
                 .forEach(name -> require(LAYOUT_HINTS.contains(name), "Layout option " + name));
+        if (clauses.readsFile()) {
+            checkFileSource();
+        } else {
+            checkTableSource();
+        }
+        if (clauses.minSeconds() > clauses.maxSeconds()) {
+            throw error(ErrorCode.BAD_ARGUMENTS, "MIN of LIFETIME must not be greater than MAX");
+        }
+        settings();
+        for (ColumnDefinition column : table.columns()) {
+            if (column.expression() != null) {
+                CompiledExpressions.compile(List.of(column.expression()), List.of(column.type()), new Schema(List.of()),
+                        contexts);
+            }
+        }
+    }
+
+    private void checkTableSource() {
         require(clauses.source().name().equals("CLICKHOUSE"), "SOURCE(" + clauses.source().name() + ")");
         clauses.source()
                 .options()
@@ -98,15 +119,22 @@ public final class DictionaryDefinition {
         }
         require(option("QUERY").isEmpty() || (option("WHERE").isEmpty() && clauses.expressions().isEmpty()),
                 "QUERY together with WHERE or EXPRESSION");
-        if (clauses.minSeconds() > clauses.maxSeconds()) {
-            throw error(ErrorCode.BAD_ARGUMENTS, "MIN of LIFETIME must not be greater than MAX");
-        }
         query();
-        for (ColumnDefinition column : table.columns()) {
-            if (column.expression() != null) {
-                CompiledExpressions.compile(List.of(column.expression()), List.of(column.type()), new Schema(List.of()),
-                        contexts);
-            }
+    }
+
+    private void checkFileSource() {
+        clauses.source()
+                .options()
+                .keySet()
+                .forEach(name -> require(FILE_OPTIONS.contains(name), "Source option " + name));
+        if (FILE_OPTIONS.stream().anyMatch(name -> option(name).isEmpty())) {
+            throw error(ErrorCode.BAD_ARGUMENTS, "SOURCE(FILE) needs PATH and FORMAT");
+        }
+        if (!InputFormats.isKnown(fileFormat())) {
+            throw error(ErrorCode.UNKNOWN_FORMAT, "Unknown format " + fileFormat());
+        }
+        if (!clauses.expressions().isEmpty()) {
+            throw error(ErrorCode.SUPPORT_IS_DISABLED, "An attribute cannot have an EXPRESSION with SOURCE(FILE)");
         }
     }
 
@@ -138,6 +166,27 @@ public final class DictionaryDefinition {
     /** Of source rows with one key; the other layouts keep the first. */
     boolean keepsLastRow() {
         return layoutName().equals("FLAT");
+    }
+
+    /** As {@code system.dictionaries} names the source. */
+    String sourceText() {
+        return clauses.readsFile() ? "File: " + filePath() + ", " + fileFormat()
+                : "ClickHouse: " + sourceDatabase() + "." + sourceTable().orElse("");
+    }
+
+    /** For reading the source. */
+    Map<String, String> settings() {
+        Map<String, String> settings = Settings.texts(clauses.settings());
+        settings.replaceAll(KnownSettings.get()::check);
+        return settings;
+    }
+
+    String filePath() {
+        return option("PATH").orElseThrow();
+    }
+
+    String fileFormat() {
+        return option("FORMAT").orElseThrow();
     }
 
     String sourceDatabase() {

@@ -52,7 +52,7 @@ public final class DictionaryRows implements LookupTable {
     private volatile String lastError = "";
 
     /** @param number of loads that overlap, the one that began last stays */
-    private record Loaded(KeyedRows rows, long number, Instant at) {}
+    private record Loaded(KeyedRows rows, long number, Instant at, Optional<DictionaryFile.Version> file) {}
 
     public DictionaryRows(DictionaryDefinition meaning, TableServices services, TableResolver tables) {
         this.meaning = meaning;
@@ -85,7 +85,7 @@ public final class DictionaryRows implements LookupTable {
         }
         if (!now().isBefore(dueAt) && loading.isEmpty()) {
             try {
-                return load(context);
+                return load(context, old);
             } catch (UserException | RetriableException | UnknownOutcomeException e) {
                 context.checkRunning();
                 dueAt = now().plus(PAUSE_AFTER_FAILURE);
@@ -97,32 +97,48 @@ public final class DictionaryRows implements LookupTable {
 
     /** Reads the source now, with the server's settings and within the caller's limits of memory and time. */
     public KeyedRows load(QueryContext caller) {
+        return load(caller, null);
+    }
+
+    /** @param old stays if it was read from a file that has not changed */
+    private KeyedRows load(QueryContext caller, @Nullable Loaded old) {
         if (!loading.add(Thread.currentThread())) {
             throw new UserException(ErrorCode.INFINITE_LOOP,
                     "The source of dictionary " + definition().fullName() + " uses that dictionary");
         }
         try {
             long number = loadCount.incrementAndGet();
-            Loaded next = new Loaded(
-                    read(services.contexts().get().forTask(meaning.sourceDatabase(), caller.allowance())), number,
-                    now());
+            QueryContext context = services.contexts()
+                    .get()
+                    .forTask(meaning.sourceDatabase(), caller.allowance())
+                    .withSettings(meaning.settings());
+            Loaded next = meaning.clauses().readsFile() ? readFile(context, number, old)
+                    : new Loaded(readTable(context), number, now(), Optional.empty());
             loaded.updateAndGet(other -> other != null && other.number() > number ? other : next);
             DictionaryClauses life = meaning.clauses();
             dueAt = life.maxSeconds() == 0 ? Instant.MAX
-                    : next.at()
+                    : now()
                             .plusSeconds(RandomGenerator.getDefault()
                                     .nextLong(Math.max(1, life.minSeconds()), life.maxSeconds() + 1));
             lastError = "";
             return next.rows();
         } catch (UserException | RetriableException | UnknownOutcomeException e) {
             lastError = String.valueOf(e.getMessage());
-            throw e;
+            throw e instanceof UserException refusal ? DictionaryLoadException.around(refusal, meaning) : e;
         } finally {
             loading.remove(Thread.currentThread());
         }
     }
 
-    private KeyedRows read(QueryContext context) {
+    private Loaded readFile(QueryContext context, long number, @Nullable Loaded old) {
+        DictionaryFile file = new DictionaryFile(meaning, services.userFilesPath());
+        // Taken first, so that a change during the read is seen next time.
+        Optional<DictionaryFile.Version> version = Optional.of(file.version());
+        return old != null && old.file().equals(version) ? old
+                : new Loaded(file.read(services.formats(), context), number, now(), version);
+    }
+
+    private KeyedRows readTable(QueryContext context) {
         meaning.sourceTable()
                 .flatMap(name -> tables.table(meaning.sourceDatabase(), name))
                 .ifPresent(source -> ReplicaCatchUp.await(source, services));
@@ -137,7 +153,7 @@ public final class DictionaryRows implements LookupTable {
                     context.allowance());
             if (context.allowance().isTimeUp()) { // timeout_overflow_mode = 'break' cuts scans short
                 throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
-                        "Timeout exceeded while loading dictionary " + definition().fullName());
+                        "Timeout exceeded");
             }
             return rows;
         }
@@ -150,7 +166,7 @@ public final class DictionaryRows implements LookupTable {
         int keyCount = meaning.keys().size();
         return new DictionaryStatus(meaning.type(), fields.subList(0, keyCount),
                 fields.subList(keyCount, fields.size()),
-                "ClickHouse: " + meaning.sourceDatabase() + "." + meaning.sourceTable().orElse(""), meaning.clauses(),
+                meaning.sourceText(), meaning.clauses(),
                 rows.map(Block::rowCount).orElse(0),
                 rows.map(Block::sizeBytes).orElse(0L), last.map(Loaded::at), lastError);
     }

@@ -20,6 +20,7 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.number.NumberType;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -37,7 +38,8 @@ public final class TableFixture implements TableResolver {
     public static final Supplier<QueryContext> CONTEXTS = () -> QueryContext.builder().serverZone(ZONE).build();
 
     /** Enough for engines that are not opened. */
-    private static final TableServices SERVICES = new TableServices("n1", "process", null, null, new Macros(Map.of()),
+    private static final TableServices SERVICES = new TableServices("n1", "process", Path.of("user_files"), null, null,
+            new Macros(Map.of()),
             null, null, null,
             new KafkaTableSettings.SessionDefaults(false, Duration.ofSeconds(1), Duration.ofSeconds(1), 1000, 1000),
             100, ZONE, CONTEXTS, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE, null, null);

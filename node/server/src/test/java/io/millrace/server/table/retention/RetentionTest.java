@@ -58,6 +58,7 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.type.Block;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -106,7 +107,7 @@ final class RetentionTest {
     private volatile Catalog catalog = Catalog.EMPTY;
     private final Retention retention = new Retention(context, merges, new CurrentCatalog(log, fence, () -> catalog));
     private final LiveTables tables = new LiveTables(
-            new TableServices("n1", "process", replicas, new BlockInserter(context, TIMEOUT),
+            new TableServices("n1", "process", Path.of("user_files"), replicas, new BlockInserter(context, TIMEOUT),
                     new Macros(Map.of("shard", "01", "replica", "n1")), null, null, () -> KafkaSection.EMPTY, null, 100,
                     TableFixture.ZONE, TableFixture.CONTEXTS, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
                     MergeServices.of(merges, limits, new ClusterLevel(znodes, members), Meters.NONE), retention));
