@@ -53,9 +53,9 @@ public record SecurePorts(OptionalInt https, OptionalInt transfer, Optional<Stri
                 && root.child(port + "_port").isPresent();
     }
 
-    /** Whether the node shows a certificate to those who connect to it. */
+    /** Whether the node needs a server certificate to start. The native protocol does not count. */
     public boolean isAny() {
-        return https.isPresent() || transfer.isPresent() || isRpcSecure || tcp.secure().isPresent();
+        return https.isPresent() || transfer.isPresent() || isRpcSecure;
     }
 
     static OptionalInt port(ConfigNode root, String key) {

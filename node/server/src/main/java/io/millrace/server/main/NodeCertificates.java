@@ -11,6 +11,7 @@ import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.SecurePorts;
+import io.millrace.server.config.TcpPorts;
 import io.millrace.server.http.HttpsPort;
 import io.millrace.server.rpc.CurrentSslContext;
 import java.time.Duration;
@@ -21,12 +22,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The certificates that this node shows, as far as its configuration needs any: read at the start, again when their files change,
  * and when the configuration is read again. Any thread.
  */
 final class NodeCertificates implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
     private static final Duration PAUSE = Duration.ofSeconds(10);
     private static final String RECIPE = ". docs/security.md shows how to make certificates";
 
@@ -66,8 +70,7 @@ final class NodeCertificates implements AutoCloseable {
         boolean isShownToOthers = isBetweenNodes
                 || config.zooKeeper() != null && config.zooKeeper().isSecure() && client.certificate() != null;
         NodeCertificates certificates = new NodeCertificates(
-                // Whether a client has to show a certificate is said port by port. One that is shown has to be good.
-                config.securePorts().isAny() ? Optional.of(read(server.withCheck(Check.STRICT))) : Optional.empty(),
+                readServer(server, config.securePorts()),
                 isShownToOthers ? Optional.of(read(client)) : Optional.empty(), threads);
         inForce.follow(next -> certificates.readAgain());
         meters.gauges("millrace_certificate_end_seconds",
@@ -77,6 +80,22 @@ final class NodeCertificates implements AutoCloseable {
                     certificates.client.flatMap(TlsFiles::certificateEnd).ifPresent(end -> tell(to, end, "client"));
                 });
         return certificates;
+    }
+
+    private static Optional<TlsFiles> readServer(TlsSettings server, SecurePorts ports) {
+        if (!ports.isAny() && (ports.tcp().secure().isEmpty() || server.certificate() == null)) {
+            return Optional.empty();
+        }
+        try {
+            // Whether a client has to show a certificate is said port by port. One that is shown has to be good.
+            return Optional.of(read(server.withCheck(Check.STRICT)));
+        } catch (ConfigException e) {
+            if (ports.isAny()) {
+                throw e;
+            }
+            LOG.error("The certificate for {} cannot be used: {}", TcpPorts.SECURE_KEY, e.getMessage());
+            return Optional.empty();
+        }
     }
 
     private static void tell(Meters.Reader to, Instant end, String side) {

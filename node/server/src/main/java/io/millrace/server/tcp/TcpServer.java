@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TcpServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TcpServer.class);
+    private static final String STAYS_CLOSED = "A port of the native protocol stays closed. {}";
     private static final int IO_THREADS = 2;
     private static final Duration KILL_GRACE = Duration.ofSeconds(5);
 
@@ -60,8 +61,9 @@ public final class TcpServer implements AutoCloseable {
     }
 
     /**
-     * @param tls the node's certificate; there is one if the configuration has a port with TLS
-     * @throws ConfigException when a port that the configuration names cannot be bound
+     * A port that cannot be opened is logged and stays closed.
+     *
+     * @param tls the node's certificate, if it has one that can be used
      */
     public static TcpServer start(TcpServices services, Optional<TlsFiles> tls, Meters meters) {
         TcpServer server = new TcpServer(services);
@@ -69,9 +71,8 @@ public final class TcpServer implements AutoCloseable {
                 server.conversations::size);
         TcpPorts wanted = services.config().get().securePorts().tcp();
         try {
-            wanted.secure()
-                    .ifPresent(port -> server.bind("tcp_secure", TcpPorts.SECURE_KEY, port,
-                            Optional.of(tls.orElseThrow())));
+            wanted.problems().forEach(problem -> LOG.error(STAYS_CLOSED, problem));
+            wanted.secure().ifPresent(port -> server.bindSecure(port, tls));
             wanted.plain().ifPresent(port -> server.bindPlain(port, wanted.isPlainNamed()));
         } catch (RuntimeException e) {
             server.close();
@@ -85,9 +86,22 @@ public final class TcpServer implements AutoCloseable {
             bind("tcp", TcpPorts.PLAIN_KEY, port, Optional.empty());
         } catch (ConfigException e) {
             if (isNamed) {
-                throw e;
+                LOG.error(STAYS_CLOSED, e.getMessage());
+            } else {
+                LOG.info(STAYS_CLOSED, e.getMessage());
             }
-            LOG.info("The node runs without the native protocol. {}", e.getMessage());
+        }
+    }
+
+    private void bindSecure(int port, Optional<TlsFiles> tls) {
+        if (tls.isEmpty()) {
+            LOG.error(STAYS_CLOSED, TcpPorts.SECURE_KEY + " needs a certificate in openSSL.server");
+            return;
+        }
+        try {
+            bind("tcp_secure", TcpPorts.SECURE_KEY, port, tls);
+        } catch (ConfigException e) {
+            LOG.error(STAYS_CLOSED, e.getMessage());
         }
     }
 

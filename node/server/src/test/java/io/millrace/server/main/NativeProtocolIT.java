@@ -1,13 +1,12 @@
 package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.server.access.Authentication;
-import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.ConfigFiles;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.NodeConfig;
@@ -222,13 +221,26 @@ final class NativeProtocolIT {
     }
 
     @Test
-    void aTakenPortStopsTheStartOnlyIfTheConfigurationNamesIt() throws IOException {
+    void aTakenPortStaysClosed() throws IOException {
         // If something else has port 9000, both go without it.
         try (TcpServer _ = server("{display_name: a}"); TcpServer second = server("{display_name: b}")) {
             assertThat(second.ports()).isEmpty();
         }
-        assertThatThrownBy(() -> server("{tcp_port: " + node.httpPort() + "}")).isInstanceOf(ConfigException.class)
-                .hasMessageContaining("is taken by another process. Set tcp_port");
+        try (TcpServer named = server("{tcp_port: " + node.httpPort() + "}")) {
+            assertThat(named.ports()).isEmpty();
+        }
+    }
+
+    @Test
+    void aMissingCertificateClosesOnlyTheSecurePort() throws Exception {
+        String yaml = "{tcp_port: 0, tcp_port_secure: 0, openSSL: {server: {certificateFile: no.crt, privateKeyFile: no.key}}}";
+        Path file = Files.writeString(dir.resolve("secure.yaml"), yaml);
+        try (NodeCertificates certificates = NodeCertificates.load(new ConfigInForce(() -> ConfigFiles.load(file)),
+                Threads.PLATFORM, Meters.NONE);
+                TcpServer server = server(yaml)) {
+            assertThat(certificates.server()).isEmpty();
+            assertThat(server.ports()).containsOnlyKeys("tcp");
+        }
     }
 
     private static TcpServer server(String yaml) throws IOException {
