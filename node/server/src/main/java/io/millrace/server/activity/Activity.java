@@ -37,7 +37,8 @@ public final class Activity {
     public static Activity of(Supplier<NodeConfig> config) {
         return new Activity(
                 name -> Optional.ofNullable(config.get().users().get(name))
-                        .filter(user -> !user.isReadOnly())
+                        .filter(user -> !user.isReadOnly()
+                                && config.get().profile().getOrDefault("readonly", "0").equals("0"))
                         .isPresent(),
                 Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 64));
     }

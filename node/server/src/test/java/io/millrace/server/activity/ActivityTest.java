@@ -2,6 +2,9 @@ package io.millrace.server.activity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.server.config.ConfigFiles;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.NodeConfigParser;
 import io.millrace.server.query.QueryProgress;
 import io.millrace.server.query.QueryRequest;
 import io.millrace.server.query.Session;
@@ -9,13 +12,17 @@ import io.millrace.sql.parser.SqlWords;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class ActivityTest {
     private final Activity activity = new Activity("admin"::equals, 20_000);
@@ -49,6 +56,18 @@ final class ActivityTest {
         assertThat(texts("admin")).containsExactly("SELECT a", "SELECT b");
         assertThat(activity.errors("admin")).extracting(e -> e.count() + e.message()).containsExactly("2no b");
         assertThat(activity.errors("reader")).extracting(e -> e.count() + e.message()).containsExactly("2");
+    }
+
+    @Test
+    void aReadOnlyDefaultProfileHidesOthersStatements(@TempDir Path dir) throws IOException {
+        NodeConfig config = NodeConfigParser.parse(ConfigFiles.load(Files.writeString(dir.resolve("config.yaml"),
+                "{display_name: n, profiles: {default: {readonly: 1}}, users: {a: {password: a}, b: {password: b}}}")));
+        Activity ofNode = Activity.of(() -> config);
+        ofNode.track(new QueryRequest("id", new Session("default"), "a", InputStream.nullInputStream(), Map.of(),
+                Map.of(), false))
+                .end(QueryProgress.NONE, null);
+        assertThat(ofNode.log("a")).isNotEmpty();
+        assertThat(ofNode.log("b")).isEmpty();
     }
 
     @Test
