@@ -10,6 +10,7 @@ import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.GroupingNode;
 import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
@@ -145,6 +146,7 @@ final class GroupingStep {
         if (!clause.withTotals()) {
             return;
         }
+        KnownSettings.get().check("totals_mode", scope.analyzer().setting("totals_mode"));
         if (keys.isEmpty() && scope.aggregates().isEmpty()) {
             throw ExpressionBinder.notSupported("WITH TOTALS without aggregation");
         }

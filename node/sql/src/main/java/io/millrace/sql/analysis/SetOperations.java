@@ -11,6 +11,7 @@ import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.SetFilterNode;
 import io.millrace.sql.plan.UnionNode;
+import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.syntax.Query;
 import io.millrace.values.cast.Supertype;
 import io.millrace.values.error.ErrorCode;
@@ -78,7 +79,7 @@ record SetOperations(Analyzer analyzer, Query.Union union) {
             return written;
         }
         String setting = mode.operation().name().toLowerCase(Locale.ROOT) + "_default_mode";
-        return switch (analyzer.setting(setting)) {
+        return switch (KnownSettings.get().check(setting, analyzer.setting(setting))) {
             case "ALL" -> false;
             case "DISTINCT" -> true;
             default -> throw new UserException(ErrorCode.EXPECTED_ALL_OR_DISTINCT,

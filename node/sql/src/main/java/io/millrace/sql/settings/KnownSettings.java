@@ -14,12 +14,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** All settings by name, read once. Immutable. */
 public final class KnownSettings {
     private static final KnownSettings INSTANCE = load();
+    /** Views of format level 4 may have any text for these. They must keep working. */
+    private static final Set<String> ONCE_ANY_TEXT = Set.of("totals_mode", "join_default_strictness",
+            "except_default_mode", "intersect_default_mode");
 
     private final Map<String, KnownSetting> byName;
     private final Map<String, String> defaults;
@@ -72,7 +76,13 @@ public final class KnownSettings {
     /** A value in its one spelling, whether or not it is supported; that of an unknown setting as it is. @throws UserException when it is malformed */
     public String spelled(String name, String value) {
         KnownSetting setting = byName.get(name);
-        return setting == null ? value : setting.type().canonical(name, value);
+        if (setting == null) {
+            return value;
+        }
+        if (ONCE_ANY_TEXT.contains(name) && setting.type() instanceof SettingType.OneOf(List<String> words)) {
+            return words.stream().filter(value::equalsIgnoreCase).findFirst().orElse(value);
+        }
+        return setting.type().canonical(name, value);
     }
 
     /** @throws UserException UNKNOWN_SETTING (115) with the nearest names */
