@@ -1,6 +1,7 @@
 package io.millrace.sql.analysis.from;
 
 import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.input.InputFormats;
 import io.millrace.sql.analysis.binding.ExpressionBinder;
 import io.millrace.sql.analysis.scope.Analyzer;
@@ -64,8 +65,12 @@ record StructuredTables(ExpressionBinder binder, Expression.FunctionCall call) {
         Schema schema = schema(1);
         StringColumn data = string(2);
         BlockBuilder rows = new BlockBuilder(schema, 0);
-        InputFormats.decoder(format, schema, formatSettings())
-                .decode(data.bytes(), data.startAt(0), data.endAt(0) - data.startAt(0), rows);
+        try {
+            InputFormats.decoder(format, schema, formatSettings())
+                    .decode(data.bytes(), data.startAt(0), data.endAt(0) - data.startAt(0), rows);
+        } catch (DecoderUnavailableException e) {
+            throw e.toUser("the data of format()");
+        }
         binder.scope().analyzer().hold(rows.sizeBytes());
         return new InlineValues.Constants(call.name(), rows.build());
     }
