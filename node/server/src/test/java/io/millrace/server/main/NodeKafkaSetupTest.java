@@ -57,4 +57,23 @@ final class NodeKafkaSetupTest {
         assertThat(consumer("plain, kafka_autodetect_client_rack = 'AWS_ZONE_ID'")).containsEntry("client.rack",
                 "zone-b");
     }
+
+    private static Map<String, String> formatSettings(String type, String format) {
+        NodeConfig config = NodeConfigParser.parse(ConfigFiles.empty());
+        Catalog catalog = Catalogs.after("CREATE TABLE q (n " + type + ") ENGINE = Kafka('localhost:1', 't', 'g', '"
+                + format
+                + "') SETTINGS input_format_try_infer_dates = 'yes', output_format_orc_compression_block_size = '1M'");
+        return KafkaDefinition
+                .of(Catalogs.table(catalog, "q"), new Macros(Map.of()), new NodeKafkaSetup(() -> config, () -> catalog),
+                        KafkaTableSettings.SessionDefaults.CLICKHOUSE)
+                .formatSettings();
+    }
+
+    @Test
+    void settingsThatLevel4IgnoredCountOnlyForNewerTypesAndFormats() {
+        assertThat(formatSettings("UInt8", "CSV")).doesNotContainKeys("input_format_try_infer_dates",
+                "output_format_orc_compression_block_size");
+        assertThat(formatSettings("Array(JSON)", "CSV")).containsKey("input_format_try_infer_dates");
+        assertThat(formatSettings("UInt8", "ORC")).containsKey("output_format_orc_compression_block_size");
+    }
 }

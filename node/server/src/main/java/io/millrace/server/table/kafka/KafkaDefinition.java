@@ -15,6 +15,7 @@ import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.dynamic.SchemalessType;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,10 @@ import java.util.stream.Stream;
 public final class KafkaDefinition {
     /** Their braces are not macros: patterns and templates. */
     private static final Pattern VERBATIM = Pattern.compile("format_(regexp|template|custom).*");
+    /** The settings of ORC, CapnProto, JSON and Dynamic. */
+    private static final Pattern ONCE_IGNORED = Pattern
+            .compile("(.*format_(orc|capn_proto)|type_json_skip)_.*|input_format_try_infer_date.*"
+                    + "|.*_(json_as_string|dynamic_and_json_serialization|dynamic_use_inference)");
 
     private KafkaDefinition() {}
 
@@ -65,19 +70,33 @@ public final class KafkaDefinition {
                             SecretText.shown(name, Settings.text(value)).equals(Settings.text(value))
                                     ? setting(name, value, table, macros)
                                     : SettingValue.string(Settings.text(value))));
-            return KafkaTableSettings.parse(List.of(), named, session);
+            return parse(table, List.of(), named, session);
         }
         for (Setting setting : table.storage().settings()) {
             if (setting.value() != null) {
                 named.put(setting.name(), setting(setting.name(), setting.value(), table, macros));
             }
         }
-        return KafkaTableSettings.parse(table.engine()
+        return parse(table, table.engine()
                 .orElseThrow()
                 .argumentList()
                 .stream()
                 .map(argument -> value(argument, table, macros))
                 .toList(), named, session);
+    }
+
+    /** A table of format level 4 must open whatever values it has for the settings that were ignored then. */
+    private static KafkaTableSettings parse(TableEntry table, List<SettingValue> arguments,
+            Map<String, SettingValue> named,
+            KafkaTableSettings.SessionDefaults session) {
+        Map<String, SettingValue> safe = new LinkedHashMap<>(named);
+        safe.entrySet()
+                .removeIf(e -> ONCE_IGNORED.matcher(e.getKey()).matches()
+                        && !e.getValue().text().matches("0|1|true|false"));
+        KafkaTableSettings settings = KafkaTableSettings.parse(arguments, safe, session);
+        boolean needsAll = settings.format().matches("(?i)ORC|CapnProto")
+                || table.columns().stream().anyMatch(column -> SchemalessType.isIn(column.type()));
+        return needsAll ? KafkaTableSettings.parse(arguments, named, session) : settings;
     }
 
     private static SettingValue setting(String name, Expression value, TableEntry table, Macros macros) {
