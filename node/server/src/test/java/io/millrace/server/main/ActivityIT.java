@@ -141,7 +141,8 @@ final class ActivityIT {
     @Test
     void listsOnlyTableFunctionsThatExist() {
         assertThat(ask("SELECT name FROM system.table_functions").lines()).isNotEmpty()
-                .allSatisfy(name -> assertThat(ask("SELECT * FROM " + name + (name.equals("view") ? "(SELECT 1)" : "()") + " LIMIT 1"))
+                .allSatisfy(name -> assertThat(
+                        ask("SELECT * FROM " + name + (name.equals("view") ? "(SELECT 1)" : "()") + " LIMIT 1"))
                         .doesNotContain("Unknown table function"));
     }
 
