@@ -9,7 +9,8 @@ record QuerySummary(long readRows, long readBytes, long writtenRows, long result
 
     /** @param isFinal whether the header was sent after the last row */
     static QuerySummary parse(String header, boolean isFinal) {
-        return new QuerySummary(value(header, "read_rows"), value(header, "read_bytes"), value(header, "written_rows"),
+        return new QuerySummary(isFinal ? value(header, "read_rows") : -1, value(header, "read_bytes"),
+                value(header, "written_rows"),
                 isFinal ? value(header, "result_rows") : -1);
     }
 
@@ -30,12 +31,15 @@ record QuerySummary(long readRows, long readBytes, long writtenRows, long result
         }
         line.append(String.format(Locale.ROOT, "Elapsed: %.3f sec.", elapsedSeconds));
         if (readRows >= 1000 && elapsedSeconds > 0) {
-            line.append(String.format(Locale.ROOT, " Processed %s rows, %sB (%s rows/s., %sB/s.)",
-                    quantity((double) readRows, true), quantity((double) readBytes, false),
-                    quantity(readRows / elapsedSeconds, true),
-                    quantity(readBytes / elapsedSeconds, false)));
+            line.append(" Processed ").append(throughput(readRows, readBytes, elapsedSeconds));
         }
         return line.toString();
+    }
+
+    static String throughput(long rows, long bytes, double seconds) {
+        return String.format(Locale.ROOT, "%s rows, %sB (%s rows/s., %sB/s.)", quantity((double) rows, true),
+                quantity((double) bytes, false),
+                quantity(rows / seconds, true), quantity(bytes / seconds, false));
     }
 
     private static String rows(long count) {

@@ -20,7 +20,8 @@ final class QuerySummaryTest {
     void claimsNoRowCountThatIsNotFinal() {
         String header = "{\"read_rows\":\"5\",\"read_bytes\":\"50\",\"written_rows\":\"0\",\"result_rows\":\"5\"}";
         assertThat(QuerySummary.parse(header, true)).isEqualTo(new QuerySummary(5, 50, 0, 5));
-        assertThat(QuerySummary.parse(header, false).describe(true, 1)).isEqualTo("Elapsed: 1.000 sec.");
+        assertThat(QuerySummary.parse(header.replace("5", "5000"), false).describe(true, 1))
+                .isEqualTo("Elapsed: 1.000 sec.");
         assertThat(QuerySummary.parse("", true).describe(true, 1)).isEqualTo("Elapsed: 1.000 sec.");
     }
 
