@@ -16,9 +16,11 @@ import java.net.http.HttpClient;
 import java.net.http.HttpClient.Version;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -28,8 +30,9 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** Statements to one server, in one session. One thread runs statements; any thread may {@link #cancel}. */
-final class SqlConnection implements AutoCloseable {
+final class SqlConnection implements NodeLookup, AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
     /** How long a cancelled statement may hold the session before the next one gives up. */
     private static final Duration LOCKED_PATIENCE = Duration.ofSeconds(10);
     private static final Duration LOCKED_PAUSE = Duration.ofMillis(100);
@@ -59,8 +62,8 @@ final class SqlConnection implements AutoCloseable {
         this.http = builder.build();
     }
 
-    /** What one statement answered. */
-    record Outcome(boolean hasRows, QuerySummary summary) {}
+    /** What one statement answered, and how long it took. */
+    record Outcome(boolean hasRows, QuerySummary summary, double elapsedSeconds) {}
 
     /**
      * Runs one statement and writes its rows.
@@ -68,17 +71,19 @@ final class SqlConnection implements AutoCloseable {
      * @param body makes the statement's bytes; called again when the statement has to be sent again
      * @throws ClientFailure with the server's text, or a sentence about the connection
      */
-    Outcome execute(Body body, String format, OutputStream out) throws ClientFailure, InterruptedException {
+    Outcome execute(Body body, String queryId, String format, OutputStream out)
+            throws ClientFailure, InterruptedException {
         cancelled = false;
+        long startNs = System.nanoTime();
         Deadline deadline = Deadline.after(Ticker.SYSTEM, LOCKED_PATIENCE);
         while (true) {
-            HttpResponse<InputStream> response = open(body, format);
+            HttpResponse<InputStream> response = open(body, queryId, format);
             try (InputStream answer = response.body()) {
                 if (response.statusCode() == 200) {
                     sessionKnown = true;
-                    return copy(response, answer, out);
+                    return copy(response, answer, out, startNs);
                 }
-                String code = response.headers().firstValue("X-ClickHouse-Exception-Code").orElse("");
+                String code = errorCode(response);
                 if (code.equals(SESSION_IS_LOCKED) && !cancelled
                         && Retry.every(LOCKED_PAUSE).pauseInterruptibly(deadline)) {
                     continue;
@@ -111,12 +116,9 @@ final class SqlConnection implements AutoCloseable {
         BodyPublisher publisher();
     }
 
-    private HttpResponse<InputStream> open(Body body, String format) throws ClientFailure, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(uri(format))
-                .header("X-ClickHouse-User", options.user())
-                .header("X-ClickHouse-Key", password)
-                .POST(body.publisher())
-                .build();
+    private HttpResponse<InputStream> open(Body body, String queryId, String format)
+            throws ClientFailure, InterruptedException {
+        HttpRequest request = request(uri(queryId, format)).POST(body.publisher()).build();
         CompletableFuture<HttpResponse<InputStream>> future = http.sendAsync(request, headers -> new AnswerStream());
         running = future;
         try {
@@ -140,14 +142,64 @@ final class SqlConnection implements AutoCloseable {
         }
     }
 
-    private URI uri(String format) {
-        StringBuilder query = new StringBuilder();
-        add(query, "default_format", format);
+    @Override
+    public List<List<String>> rows(String query) throws ClientFailure, InterruptedException {
+        return text(lookUp(query, false)).lines().map(line -> List.of(line.split("\t", -1))).toList();
+    }
+
+    /** The database in which the next statement will run. */
+    String currentDatabase() throws ClientFailure, InterruptedException {
+        String query = "SELECT currentDatabase()";
+        HttpResponse<String> answer = lookUp(query, sessionKnown);
+        return text(errorCode(answer).equals(SESSION_NOT_FOUND) ? lookUp(query, false) : answer).stripTrailing();
+    }
+
+    private HttpResponse<String> lookUp(String query, boolean inSession) throws ClientFailure, InterruptedException {
+        StringBuilder parameters = new StringBuilder("default_format=TabSeparatedRaw&log_queries=0");
+        if (inSession) {
+            addSession(parameters);
+        }
+        try {
+            return http.send(
+                    request(URI.create(server() + "/?" + parameters)).timeout(LOOKUP_TIMEOUT)
+                            .POST(BodyPublishers.ofString(query))
+                            .build(),
+                    HttpResponse.BodyHandlers.ofString(StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new ClientFailure("No answer from " + server() + ".", e);
+        }
+    }
+
+    private static String text(HttpResponse<String> answer) throws ClientFailure {
+        if (answer.statusCode() != 200) {
+            throw new ClientFailure(answer.body().stripTrailing());
+        }
+        return answer.body();
+    }
+
+    private static String errorCode(HttpResponse<?> answer) {
+        return answer.headers().firstValue("X-ClickHouse-Exception-Code").orElse("");
+    }
+
+    private HttpRequest.Builder request(URI uri) {
+        return HttpRequest.newBuilder(uri)
+                .header("X-ClickHouse-User", options.user())
+                .header("X-ClickHouse-Key", password);
+    }
+
+    private void addSession(StringBuilder query) {
         add(query, "session_id", sessionId);
         add(query, "session_timeout", "3600");
         if (sessionKnown) {
             add(query, "session_check", "1");
         }
+    }
+
+    private URI uri(String queryId, String format) {
+        StringBuilder query = new StringBuilder();
+        add(query, "default_format", format);
+        add(query, "query_id", queryId);
+        addSession(query);
         for (Map.Entry<String, String> parameter : options.parameters().entrySet()) {
             add(query, parameter.getKey(), parameter.getValue());
         }
@@ -166,7 +218,8 @@ final class SqlConnection implements AutoCloseable {
                 .append(URLEncoder.encode(value, StandardCharsets.UTF_8));
     }
 
-    private Outcome copy(HttpResponse<InputStream> answer, InputStream in, OutputStream out) throws ClientFailure {
+    private Outcome copy(HttpResponse<InputStream> answer, InputStream in, OutputStream out, long startNs)
+            throws ClientFailure {
         boolean isFinal = answer.headers().firstValue("Transfer-Encoding").isEmpty();
         String tag = answer.headers().firstValue("X-ClickHouse-Exception-Tag").orElse("");
         ExceptionTail tail = new ExceptionTail(new Target(out), tag);
@@ -193,7 +246,8 @@ final class SqlConnection implements AutoCloseable {
         }
         QuerySummary summary = QuerySummary
                 .parse(answer.headers().firstValue("X-ClickHouse-Summary").orElse(""), isFinal);
-        return new Outcome(answer.headers().firstValue("X-ClickHouse-Format").isPresent(), summary);
+        return new Outcome(answer.headers().firstValue("X-ClickHouse-Format").isPresent(), summary,
+                (System.nanoTime() - startNs) / 1e9);
     }
 
     private static int read(InputStream in, byte[] buffer) throws IOException {
@@ -201,7 +255,7 @@ final class SqlConnection implements AutoCloseable {
     }
 
     /** Keeps failures of our own output apart from those of the connection. */
-    private static final class Target extends OutputStream {
+    private static final class Target extends ResultSink {
         private final OutputStream out;
 
         Target(OutputStream out) {
@@ -209,14 +263,11 @@ final class SqlConnection implements AutoCloseable {
         }
 
         @Override
-        public void write(int b) {
-            write(new byte[] {(byte) b}, 0, 1);
-        }
-
-        @Override
         public void write(byte[] source, int from, int count) {
             try {
-                out.write(source, from, count);
+                if (count > 0) {
+                    out.write(source, from, count);
+                }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -22,24 +22,32 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the command line asks for.
  *
- * @param statement the text to run, or null
- * @param file a script's path, {@code -} for standard input, or null
+ * @param statements the texts to run, in order
+ * @param files the paths of scripts, {@code -} for standard input
  * @param format for results without a FORMAT clause, or null for the default
  * @param parameters URL parameters as they are sent: settings by name, query parameters as {@code param_x}
  */
 record SqlOptions(String host, int port, String user, PasswordSource password, TlsOptions tls,
-        @Nullable String database, @Nullable String format, @Nullable String statement, @Nullable String file,
+        @Nullable String database, @Nullable String format, List<String> statements, List<String> files,
         Map<String, String> parameters,
-        boolean help) {
+        ClientSwitches switches, boolean help) {
     private static final Set<String> VALUED = Set.of("host", "port", "user", "password", "password-file",
-            "ca-certificate", "database", "format", "query", "file");
+            "ca-certificate", "database", "format", "query", "file", "queries-file", "output-format", "pager",
+            "progress", "history_file", "query_id");
     private static final Set<String> FLAGS = Set.of("ask-password", "secure", "accept-invalid-certificate",
-            "multiquery",
-            "help");
-    private static final Map<String, String> SHORT = Map.of("-h", "--host", "-u", "--user", "-d", "--database", "-q",
-            "--query", "-n", "--multiquery", "-f", "--format", "-?", "--help");
+            "multiquery", "multiline", "no-secure", "vertical", "time", "echo", "ignore-error", "stacktrace",
+            "disable_suggestion", "version", "help");
+    private static final Map<String, String> SHORT = Map.ofEntries(Map.entry("-h", "--host"), Map.entry("-u", "--user"),
+            Map.entry("-d", "--database"), Map.entry("-q", "--query"), Map.entry("-n", "--multiquery"),
+            Map.entry("-m", "--multiline"), Map.entry("-mn", "--multiquery"), Map.entry("-nm", "--multiquery"),
+            Map.entry("-f", "--format"), Map.entry("-s", "--secure"), Map.entry("-E", "--vertical"),
+            Map.entry("-t", "--time"), Map.entry("-A", "--disable_suggestion"), Map.entry("-V", "--version"),
+            Map.entry("-?", "--help"));
+    private static final Map<String, String> SYNONYMS = Map.of("queries-file", "file", "output-format", "format");
 
     SqlOptions {
+        statements = List.copyOf(statements);
+        files = List.copyOf(files);
         parameters = Map.copyOf(parameters);
     }
 
@@ -49,35 +57,46 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
         Map<String, String> parameters = new LinkedHashMap<>();
         CommandLine line = new OptionParser(FLAGS, VALUED).aliases(SHORT)
                 .alsoValued(SqlOptions::isSetting)
-                .optionalValues("password")
+                .optionalValues("password", "progress")
                 .freeText()
                 .flagValues()
                 .whenUnknown(SqlOptions::unknown)
                 .parse(arguments.toArray(String[]::new));
+        List<String> files = new ArrayList<>();
         for (CommandLine.Option option : line.options()) {
-            String name = option.name().equals("password") && option.value().isEmpty() ? "ask-password" : option.name();
-            if (isSetting(name)) {
+            String name = option.name().equals("password") && option.value().isEmpty() ? "ask-password"
+                    : SYNONYMS.getOrDefault(option.name(), option.name());
+            if (name.equals("file")) {
+                files.add(option.text());
+            } else if (isSetting(name)) {
                 parameters.put(name, checked(name, option.text()));
             } else {
                 values.put(name, option.text());
             }
         }
         List<String> statements = new ArrayList<>(line.words());
-        if (values.containsKey("query")) {
-            statements.add(values.get("query"));
-        }
-        if (statements.size() > 1) {
+        statements.addAll(line.all("query"));
+        if (statements.size() > 1 && !line.words().isEmpty()) {
             throw new UsageException("There are " + statements.size()
                     + " statements; put a statement in one pair of quotes, and several in one text with ; between them");
         }
-        if (!statements.isEmpty() && values.containsKey("file")) {
+        if (!statements.isEmpty() && !files.isEmpty()) {
             throw new UsageException("There are a statement and a --file; give one of them");
+        }
+        if (ClientSwitches.isOn(values, "no-secure")) {
+            line.demandAbsent("contradicts --no-secure; give one of them", "secure");
+        }
+        if (ClientSwitches.isOn(values, "vertical")) {
+            values.put("format", "Vertical");
+        }
+        if (ClientSwitches.isOn(values, "stacktrace")) {
+            parameters.put("stacktrace", "1");
         }
         return new SqlOptions(values.getOrDefault("host", "127.0.0.1"),
                 port(values.getOrDefault("port", values.containsKey("secure") ? "8443" : "8123")),
                 values.getOrDefault("user", Credentials.DEFAULT_USER), password(values), tls(values),
                 values.get("database"), values.get("format"),
-                statements.isEmpty() ? null : statements.getFirst(), values.get("file"), parameters,
+                statements, files, parameters, ClientSwitches.of(values),
                 values.containsKey("help"));
     }
 
@@ -141,6 +160,6 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
     @Override
     public String toString() {
         return "SqlOptions[host=" + host + ", port=" + port + ", user=" + user + ", database=" + database + ", format="
-                + format + ", file=" + file + "]";
+                + format + ", files=" + files + "]";
     }
 }

@@ -2,11 +2,13 @@ package io.millrace.server.cli;
 
 import io.millrace.sql.parser.SqlScript;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.PrintStream;
 import java.io.PrintWriter;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import org.jline.reader.Candidate;
 import org.jline.reader.EOFError;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
@@ -14,41 +16,71 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.ParsedLine;
 import org.jline.reader.Parser;
 import org.jline.reader.UserInterruptException;
-import org.jline.reader.impl.DefaultParser;
 import org.jline.terminal.Terminal;
 import org.jline.terminal.Terminal.Signal;
 
 /** The interactive session: one thread reads, runs and prints; Ctrl-C cancels from the terminal's signal thread. */
 final class SqlShell {
-    private static final String PRETTY = "PrettyCompact";
-    private static final String VERTICAL = "Vertical";
     private static final String CONTINUATION = ":-] ";
 
     private final SqlOptions options;
     private final SqlConnection connection;
     private final Terminal terminal;
     private final LineReader reader;
+    private final ResultPrinter printer;
+    private final NameCompletion completion;
 
     /** @param history kept across sessions */
     SqlShell(SqlOptions options, SqlConnection connection, Terminal terminal, Path history) {
         this.options = options;
         this.connection = connection;
         this.terminal = terminal;
+        this.printer = new ResultPrinter(options, connection, terminal.output(),
+                new PrintStream(terminal.output(), false, StandardCharsets.UTF_8),
+                true, options.switches().progress().orElse(!terminal.getType().startsWith(Terminal.TYPE_DUMB)));
+        this.completion = new NameCompletion(connection);
         this.reader = LineReaderBuilder.builder()
                 .terminal(terminal)
                 .appName("millrace")
                 .parser(new StatementParser())
-                .variable(LineReader.HISTORY_FILE, history)
+                .completer(this::complete)
+                .history(new PrivateHistory())
+                .variable(LineReader.DISABLE_COMPLETION, !options.switches().completes())
+                .option(LineReader.Option.CASE_INSENSITIVE, true)
                 .variable(LineReader.SECONDARY_PROMPT_PATTERN, CONTINUATION)
                 .option(LineReader.Option.DISABLE_EVENT_EXPANSION, true)
                 .option(LineReader.Option.HISTORY_IGNORE_SPACE, false)
                 .build();
+        try {
+            PrivateHistory.prepare(history);
+            if (!Files.exists(history) || Files.isRegularFile(history)) { // trimming a long history replaces the file
+                reader.setVariable(LineReader.HISTORY_FILE, history);
+            }
+        } catch (IOException e) {
+            terminal.writer()
+                    .println("The history is not saved: cannot write " + history
+                            + ". Choose another file with --history_file.");
+        }
+    }
+
+    private void complete(LineReader editor, ParsedLine line, List<Candidate> candidates) {
+        try {
+            for (String name : completion.candidates(new TypedWord(line.line(), line.cursor()),
+                    connection.currentDatabase())) {
+                // No space is added: a dot, a comma or a bracket may follow.
+                candidates.add(new Candidate(name, name, null, null, null, null, false));
+            }
+        } catch (ClientFailure e) {
+            editor.printAbove("Cannot complete: " + e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     int run() throws InterruptedException {
         PrintWriter text = terminal.writer();
         text.println("Connected to " + options.host() + ":" + options.port() + " as user " + options.user()
-                + ". End a statement with ; (or \\G for vertical output). Ctrl-C cancels, exit quits.");
+                + ". End a statement with ; (or \\G for vertical output). Tab completes, Ctrl-C cancels, exit quits.");
         while (true) {
             String input;
             try {
@@ -78,17 +110,14 @@ final class SqlShell {
     private boolean runOne(String statement, boolean vertical) throws InterruptedException {
         PrintWriter text = terminal.writer();
         Terminal.SignalHandler before = terminal.handle(Signal.INT, signal -> connection.cancel());
-        long startNs = System.nanoTime();
+        completion.forget();
         try {
-            OutputStream out = terminal.output();
             text.println();
             text.flush();
-            String format = vertical ? VERTICAL : options.format() == null ? PRETTY : options.format();
-            SqlConnection.Outcome outcome = connection.execute(
-                    () -> BodyPublishers.ofString(statement, StandardCharsets.UTF_8), format, out);
-            double seconds = (System.nanoTime() - startNs) / 1e9;
-            text.println(outcome.hasRows() ? "" : "Ok.\n");
-            text.println(outcome.summary().describe(outcome.hasRows(), seconds));
+            printer.run(statement, vertical, null).ifPresentOrElse(outcome -> {
+                text.println(outcome.hasRows() ? "" : "Ok.\n");
+                text.println(outcome.summary().describe(outcome.hasRows(), outcome.elapsedSeconds()));
+            }, () -> text.println("The pager was closed before the end of the result."));
             return true;
         } catch (ClientFailure e) {
             text.println(e.getMessage());
@@ -106,15 +135,13 @@ final class SqlShell {
 
     /** Enter ends a line, and a statement only when it is complete. */
     private static final class StatementParser implements Parser {
-        private final DefaultParser words = new DefaultParser().quoteChars(new char[0]).escapeChars(new char[0]);
-
         @Override
         public ParsedLine parse(String line, int cursor, ParseContext context) {
             if (context == ParseContext.ACCEPT_LINE && !TypedStatement.isComplete(line)
                     && !TypedStatement.isExit(line)) {
                 throw new EOFError(-1, -1, "the statement has no end yet");
             }
-            return words.parse(line, cursor, context);
+            return new TypedWord(line, cursor);
         }
     }
 

@@ -10,8 +10,8 @@ import java.util.zip.GZIPOutputStream;
 import net.jpountz.lz4.LZ4FrameOutputStream;
 import net.jpountz.lz4.LZ4FrameOutputStream.BLOCKSIZE;
 
-/** HTTP compression of an answer, in the server's order of preference. */
-enum ResponseCompression {
+/** Compression of an HTTP answer or of a result file, in the server's order of preference. */
+public enum ResponseCompression {
     ZSTD("zstd"), LZ4("lz4"), GZIP("gzip"), DEFLATE("deflate"), NONE("identity");
 
     private static final int BUFFER_BYTES = 1 << 16;
@@ -42,7 +42,7 @@ enum ResponseCompression {
     }
 
     /** @param zlibLevel 1 to 9, for gzip and deflate */
-    OutputStream open(OutputStream out, int zlibLevel) throws IOException {
+    public OutputStream open(OutputStream out, int zlibLevel) throws IOException {
         return switch (this) {
             case ZSTD -> new ZstdOutputStream(out);
             case LZ4 -> new LZ4FrameOutputStream(out, BLOCKSIZE.SIZE_256KB);

@@ -112,6 +112,39 @@ final class SqlClientIT {
     }
 
     @Test
+    void aRefusedStatementLeavesItsOutfileAsItWas(@TempDir Path dir) {
+        Path file = dir.resolve("a.tsv");
+        assertThat(run("SELECT 1 INTO OUTFILE '" + file + "'")).isZero();
+        failsAfter(0);
+        assertThat(run("SELECT 2 INTO OUTFILE '" + file + "' TRUNCATE")).isEqualTo(1);
+        assertThat(file).hasContent("SELECT 1");
+        assertThat(out.size()).isZero();
+    }
+
+    @Test
+    void leavingThePagerOrClosingTheOutputEndsAnEndlessResult(@TempDir Path dir) {
+        failsAfter(Integer.MAX_VALUE - 1);
+        assertThat(run("--pager", "head -c 3 > '" + dir.resolve("seen") + "'", "SELECT")).isZero();
+        assertThat(dir.resolve("seen")).hasContent("xxx");
+        assertThat(run("--pager", "exit 127", "SELECT")).isEqualTo(1);
+        PrintStream closed = new PrintStream(out, false, StandardCharsets.UTF_8);
+        closed.close();
+        assertThat(SqlClient.run(new String[] {"--port=" + fixture.server.port(), "SELECT"},
+                InputStream.nullInputStream(), closed, new PrintStream(err, true, StandardCharsets.UTF_8)))
+                .isEqualTo(1);
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("cannot be started", "standard output is closed");
+    }
+
+    @Test
+    void echoesTimesAndGoesOnAfterAFailureWhenAsked() {
+        assertThat(run("--echo", "-t", "--ignore-error", "--query_id=mine", "-q", "A INTO OUTFILE", "-q", "B"))
+                .isEqualTo(1);
+        assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("A INTO OUTFILE\nB\nB\n");
+        assertThat(err.toString(StandardCharsets.UTF_8)).matches("Code: 62.*\\R\\d+\\.\\d{3}\\R");
+        assertThat(fixture.queries.asked.remove().request().queryId()).isEqualTo("mine");
+    }
+
+    @Test
     void aFailureAfterManyRowsIsTold() {
         failsAfter(40);
         assertThat(run("SELECT")).isEqualTo(1);

@@ -16,7 +16,7 @@ final class SqlOptionsTest {
         assertThat(options.host()).isEqualTo("127.0.0.1");
         assertThat(options.port()).isEqualTo(8123);
         assertThat(options.user()).isEqualTo("default");
-        assertThat(options.statement()).isNull();
+        assertThat(options.statements()).isEmpty();
     }
 
     @Test
@@ -27,7 +27,20 @@ final class SqlOptionsTest {
         assertThat(options.port()).isEqualTo(9);
         assertThat(options.user()).isEqualTo("me");
         assertThat(options.format()).isEqualTo("CSV");
-        assertThat(options.statement()).isEqualTo("SELECT 1");
+        assertThat(options.statements()).containsExactly("SELECT 1");
+    }
+
+    @Test
+    void takesTheFlagsOfClickHouseClient() {
+        SqlOptions options = SqlOptions.parse(List.of("-mn", "--progress", "-s", "-E", "-A", "--echo=0", "--stacktrace",
+                "--queries-file=a", "--file", "b"));
+        assertThat(options.port()).isEqualTo(8443);
+        assertThat(options.format()).isEqualTo("Vertical");
+        assertThat(options.files()).containsExactly("a", "b");
+        assertThat(options.parameters()).isEqualTo(Map.of("stacktrace", "1"));
+        assertThat(options.switches().progress()).hasValue(true);
+        assertThat(options.switches().completes()).isFalse();
+        assertThat(options.switches().echoes()).isFalse();
     }
 
     @Test
@@ -42,6 +55,8 @@ final class SqlOptionsTest {
         refused("--port is 'x', but must be from 1 to 65535", "--port", "x");
         refused("--port is '65536'", "--port=65536");
         refused("Unknown option --max_blok_size; did you mean --max_block_size", "--max_blok_size=1");
+        refused("--progress is 'maybe'", "--progress=maybe");
+        refused("--secure contradicts --no-secure", "-s", "--no-secure");
         refused("Unknown option -x", "-x");
         refused("There are 2 statements", "SELECT", "1");
         refused("a statement and a --file", "SELECT 1", "--file=a");

@@ -17,7 +17,8 @@ final class PlainEncodings implements OutputEncodings {
     @Override
     public OutputEncoding open(String format, Schema schema, EffectiveSettings settings, long clientRevision) {
         return switch (format) {
-            case "TabSeparated", "TSV" -> new Lines("TabSeparated", "text/tab-separated-values; charset=UTF-8");
+            case "TabSeparated", "TSV", "TabSeparatedRaw" ->
+                new Lines("TabSeparated", "text/tab-separated-values; charset=UTF-8");
             case "CSV" -> new Lines("CSV", "text/csv; charset=UTF-8; header=absent");
             default -> throw new UserException(ErrorCode.UNKNOWN_FORMAT, "Unknown format " + format);
         };

@@ -1,0 +1,147 @@
+package io.millrace.server.cli;
+
+import io.millrace.server.http.ResponseCompression;
+import io.millrace.sql.parser.OutfileClause;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The file of INTO OUTFILE. It is opened at the first byte, so a statement that is refused changes nothing. */
+final class ResultFile extends ResultSink {
+    private static final int DEFAULT_LEVEL = 3;
+    private static final Map<String, ResponseCompression> METHODS = Map.of("gz", ResponseCompression.GZIP, "gzip",
+            ResponseCompression.GZIP,
+            "deflate", ResponseCompression.DEFLATE, "zst", ResponseCompression.ZSTD, "zstd", ResponseCompression.ZSTD,
+            "lz4", ResponseCompression.LZ4);
+    private static final Set<String> UNSUPPORTED_METHODS = Set.of("br", "brotli", "xz", "lzma", "bz2", "snappy");
+    private static final Map<String, String> FORMATS = Map.ofEntries(Map.entry("csv", "CSV"),
+            Map.entry("tsv", "TabSeparated"),
+            Map.entry("json", "JSON"), Map.entry("jsonl", "JSONEachRow"), Map.entry("ndjson", "JSONEachRow"),
+            Map.entry("parquet", "Parquet"),
+            Map.entry("orc", "ORC"), Map.entry("arrow", "Arrow"), Map.entry("avro", "Avro"),
+            Map.entry("native", "Native"),
+            Map.entry("bin", "RowBinary"), Map.entry("md", "Markdown"), Map.entry("xml", "XML"));
+
+    private final OutfileClause clause;
+    private final OutputStream screen;
+    private final Path path;
+    private final ResponseCompression compression;
+    private @Nullable OutputStream file;
+
+    /**
+     * @param screen gets a copy under AND STDOUT
+     * @throws UserException if the clause cannot be obeyed
+     */
+    ResultFile(OutfileClause clause, OutputStream screen) {
+        this.clause = clause;
+        this.screen = screen;
+        this.compression = compression(clause);
+        this.path = checkedPath(clause);
+        if (compression != ResponseCompression.NONE && clause.ifExists() == OutfileClause.IfExists.APPEND) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Cannot APPEND to the compressed file " + path);
+        }
+        clause.level().ifPresent(this::checkLevel);
+    }
+
+    private void checkLevel(int level) {
+        if (compression != ResponseCompression.GZIP && compression != ResponseCompression.DEFLATE) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "LEVEL is supported only for gzip and deflate");
+        }
+        if (level < 1 || level > 9) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "LEVEL is " + level + ", but must be from 1 to 9");
+        }
+    }
+
+    private static Path checkedPath(OutfileClause clause) {
+        Path path;
+        try {
+            path = Path.of(clause.path()).toAbsolutePath();
+        } catch (InvalidPathException e) {
+            throw new UserException(ErrorCode.CANNOT_OPEN_FILE, "Cannot write the file: " + e.getMessage(), e);
+        }
+        Path folder = path.getParent();
+        if (folder == null || Files.isDirectory(path)) {
+            throw new UserException(ErrorCode.CANNOT_OPEN_FILE, "Cannot write " + path + ": it is a directory");
+        }
+        if (!Files.isDirectory(folder)) {
+            throw new UserException(ErrorCode.FILE_DOESNT_EXIST,
+                    "Cannot write " + path + ": its directory does not exist");
+        }
+        boolean exists = Files.exists(path);
+        if (exists && clause.ifExists() == OutfileClause.IfExists.FAIL) {
+            throw new UserException(ErrorCode.FILE_ALREADY_EXISTS,
+                    "File " + path + " exists. Add APPEND or TRUNCATE after its name");
+        }
+        if (!Files.isWritable(exists ? path : folder)) {
+            throw new UserException(ErrorCode.CANNOT_OPEN_FILE, "Cannot write " + path + ": permission denied");
+        }
+        return path;
+    }
+
+    private static ResponseCompression compression(OutfileClause clause) {
+        boolean isByName = clause.compression().equals("auto");
+        String method = isByName ? extension(clause.path()) : clause.compression();
+        if (isByName ? UNSUPPORTED_METHODS.contains(method) : !METHODS.containsKey(method) && !method.equals("none")) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "Compression method '" + method + "' is not supported. Use gzip, deflate, zstd, lz4 or none");
+        }
+        return METHODS.getOrDefault(method, ResponseCompression.NONE);
+    }
+
+    private static String extension(String name) {
+        int dot = name.lastIndexOf('.');
+        return dot < 0 ? "" : name.substring(dot + 1).toLowerCase(Locale.ROOT);
+    }
+
+    /** The format that the name asks for: CSV for {@code a.csv.gz}. */
+    Optional<String> format() {
+        String name = clause.path();
+        String plain = METHODS.containsKey(extension(name)) ? name.substring(0, name.lastIndexOf('.')) : name;
+        return Optional.ofNullable(FORMATS.get(extension(plain)));
+    }
+
+    @Override
+    public void write(byte[] bytes, int from, int count) throws IOException {
+        open().write(bytes, from, count);
+        if (clause.alsoStdout()) {
+            screen.write(bytes, from, count);
+        }
+    }
+
+    /** Call this after success: an empty result makes a file too. */
+    void finish() throws IOException {
+        open().flush();
+    }
+
+    private OutputStream open() throws IOException {
+        if (file == null) {
+            StandardOpenOption mode = switch (clause.ifExists()) {
+                case FAIL -> StandardOpenOption.CREATE_NEW;
+                case APPEND -> StandardOpenOption.APPEND;
+                case TRUNCATE -> StandardOpenOption.TRUNCATE_EXISTING;
+            };
+            file = compression.open(
+                    new BufferedOutputStream(Files.newOutputStream(path, StandardOpenOption.CREATE, mode)),
+                    clause.level().orElse(DEFAULT_LEVEL));
+        }
+        return file;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (file != null) {
+            file.close();
+        }
+    }
+}

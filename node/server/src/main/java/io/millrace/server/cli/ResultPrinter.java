@@ -1,0 +1,103 @@
+package io.millrace.server.cli;
+
+import io.millrace.sql.parser.OutfileClause;
+import io.millrace.sql.syntax.SecretText;
+import io.millrace.values.error.UserException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.io.SequenceInputStream;
+import java.io.UncheckedIOException;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.charset.StandardCharsets;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a statement and sends its result to the screen, the pager or a file. Used by one thread. */
+final class ResultPrinter {
+    private final SqlOptions options;
+    private final SqlConnection connection;
+    private final OutputStream out;
+    private final PrintStream err;
+    private final boolean isTerminal;
+    private final boolean showsProgress;
+
+    ResultPrinter(SqlOptions options, SqlConnection connection, OutputStream out, PrintStream err, boolean isTerminal,
+            boolean showsProgress) {
+        this.options = options;
+        this.connection = connection;
+        this.out = out;
+        this.err = err;
+        this.isTerminal = isTerminal;
+        this.showsProgress = showsProgress;
+    }
+
+    /**
+     * @param data the rows of an INSERT, if they are not in the statement
+     * @return empty if the user left the pager early, which cancels the statement
+     */
+    Optional<SqlConnection.Outcome> run(String statement, boolean isVertical, @Nullable InputStream data)
+            throws ClientFailure, InterruptedException {
+        String queryId = options.switches().queryId().orElseGet(() -> UUID.randomUUID().toString());
+        String pager = options.switches().pager();
+        String format = isVertical ? "Vertical" : options.format();
+        try (ProgressLine progress = new ProgressLine(err);
+                ResultScreen screen = new ResultScreen(out, pager,
+                        isTerminal || !pager.isEmpty() ? progress::close : progress::clear)) {
+            if (options.switches().echoes()) {
+                out.write((SecretText.hide(statement) + "\n").getBytes(StandardCharsets.UTF_8));
+                out.flush();
+            }
+            if (showsProgress) {
+                progress.follow(connection, queryId);
+            }
+            Optional<OutfileClause> clause = OutfileClause.find(statement);
+            if (clause.isPresent()) {
+                return Optional
+                        .of(save(clause.get(), queryId, Objects.requireNonNullElse(format, "TabSeparated"), screen));
+            }
+            return show(body(statement, data), queryId,
+                    Objects.requireNonNullElse(format, isTerminal ? "PrettyCompact" : "TabSeparated"), screen);
+        } catch (UserException e) {
+            throw new ClientFailure(e.describe(), e);
+        } catch (IOException e) {
+            throw new ClientFailure("Cannot write the result: " + e.getMessage(), e);
+        }
+    }
+
+    private Optional<SqlConnection.Outcome> show(SqlConnection.Body body, String queryId, String format,
+            ResultScreen screen) throws ClientFailure, InterruptedException, IOException {
+        try {
+            return Optional.of(connection.execute(body, queryId, format, screen));
+        } catch (UncheckedIOException e) {
+            if (screen.hasPagerQuit()) {
+                return Optional.empty();
+            }
+            throw e.getCause();
+        }
+    }
+
+    private SqlConnection.Outcome save(OutfileClause clause, String queryId, String format, ResultScreen screen)
+            throws ClientFailure, InterruptedException, IOException {
+        try (ResultFile file = new ResultFile(clause, screen)) {
+            SqlConnection.Outcome outcome = connection.execute(body(clause.statement(), null), queryId,
+                    file.format().orElse(format), file);
+            file.finish();
+            return outcome;
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private static SqlConnection.Body body(String statement, @Nullable InputStream data) {
+        if (data == null) {
+            return () -> BodyPublishers.ofString(statement, StandardCharsets.UTF_8);
+        }
+        byte[] head = (statement + "\n").getBytes(StandardCharsets.UTF_8);
+        return () -> BodyPublishers.ofInputStream(() -> new SequenceInputStream(new ByteArrayInputStream(head), data));
+    }
+}
