@@ -4,6 +4,7 @@ import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.server.collection.CollectionArguments;
 import io.millrace.server.collection.NamedCollection;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.UserFunctions;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Collections;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param collections those made by SQL
  */
 public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int formatLevel,
-        List<DroppedTable> dropped, Map<String, NamedCollection> collections) {
+        List<DroppedTable> dropped, Map<String, NamedCollection> collections, UserFunctions functions) {
     /** The database that is there from the start and cannot be dropped away for good. */
     public static final String DEFAULT_DATABASE = "default";
 
@@ -41,7 +42,7 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
     }
 
     public Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int formatLevel) {
-        this(databases, ddlIndex, formatLevel, List.of(), Map.of());
+        this(databases, ddlIndex, formatLevel, List.of(), Map.of(), UserFunctions.NONE);
     }
 
     public Optional<DatabaseEntry> database(String name) {
@@ -96,13 +97,13 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
     Catalog with(DatabaseEntry database) {
         Map<String, DatabaseEntry> more = new TreeMap<>(databases);
         more.put(database.name(), database);
-        return new Catalog(more, ddlIndex, formatLevel, dropped, collections);
+        return new Catalog(more, ddlIndex, formatLevel, dropped, collections, functions);
     }
 
     Catalog withoutDatabase(String name) {
         Map<String, DatabaseEntry> fewer = new TreeMap<>(databases);
         fewer.remove(name);
-        return new Catalog(fewer, ddlIndex, formatLevel, dropped, collections);
+        return new Catalog(fewer, ddlIndex, formatLevel, dropped, collections, functions);
     }
 
     Catalog with(TableEntry table) {
@@ -115,16 +116,16 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
 
     /** This catalog as of a later entry of the DDL log. */
     public Catalog at(long index) {
-        return new Catalog(databases, index, formatLevel, dropped, collections);
+        return new Catalog(databases, index, formatLevel, dropped, collections, functions);
     }
 
     /** The same, known to lack nothing that this level can read. */
     Catalog of(int level) {
-        return new Catalog(databases, ddlIndex, level, dropped, collections);
+        return new Catalog(databases, ddlIndex, level, dropped, collections, functions);
     }
 
     public Catalog withDropped(List<DroppedTable> tables) {
-        return new Catalog(databases, ddlIndex, formatLevel, tables, collections);
+        return new Catalog(databases, ddlIndex, formatLevel, tables, collections, functions);
     }
 
     /** The entry that ATTACH or UNDROP has made this one of; empty for a new table. */
@@ -140,7 +141,11 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
     Catalog withCollection(String name, @Nullable NamedCollection collection) {
         Map<String, NamedCollection> next = new TreeMap<>(collections);
         next.compute(name, (_, _) -> collection);
-        return new Catalog(databases, ddlIndex, formatLevel, dropped, next);
+        return new Catalog(databases, ddlIndex, formatLevel, dropped, next, functions);
+    }
+
+    Catalog with(UserFunctions next) {
+        return new Catalog(databases, ddlIndex, formatLevel, dropped, collections, next);
     }
 
     /** The tables that use a named collection, detached ones too. */

@@ -6,8 +6,10 @@ import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.server.collection.NamedCollection;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.UserFunctions;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
 import java.nio.charset.StandardCharsets;
@@ -29,15 +31,20 @@ import org.jspecify.annotations.Nullable;
  *
  * Format 2 adds {@code "typeChanges"} to a table, and the lists {@code "dropped"} and {@code "collections"} (CREATE statements).
  * It is written only when needed. Format 3 is the same, but leaves out the tables of a base catalog.
+ * Format 4 is format 2 with the list {@code "functions"} (CREATE statements), which format 3 may have too.
  */
 public final class CatalogCodec {
     private static final int FORMAT = 1;
     private static final int SECOND_FORMAT = 2;
     private static final int ADDITIONS_FORMAT = 3;
+    private static final int FUNCTIONS_FORMAT = 4;
 
     private CatalogCodec() {}
 
     public static byte[] encode(Catalog catalog) {
+        if (!catalog.functions().byName().isEmpty()) {
+            return encode(catalog, FUNCTIONS_FORMAT, _ -> true);
+        }
         return encode(catalog, needsSecondFormat(catalog) ? SECOND_FORMAT : FORMAT, _ -> true);
     }
 
@@ -61,6 +68,11 @@ public final class CatalogCodec {
         if (!catalog.collections().isEmpty()) {
             root = root.withStrings("collections",
                     catalog.collections().values().stream().map(NamedCollection::statement).toList());
+        }
+        UserFunctions functions = catalog.functions();
+        if (!functions.byName().isEmpty()) {
+            root = root.withStrings("functions",
+                    functions.byName().keySet().stream().map(functions::createStatement).toList());
         }
         List<Fields> dropped = catalog.dropped()
                 .stream()
@@ -100,9 +112,11 @@ public final class CatalogCodec {
             Catalog before = Catalog.EMPTY;
             if (base != null && root.longValue("format") == ADDITIONS_FORMAT) {
                 before = decode(base);
-            } else if (root.longValue("format") != FORMAT && root.longValue("format") != SECOND_FORMAT) {
+            } else if (root.longValue("format") != FORMAT && root.longValue("format") != SECOND_FORMAT
+                    && root.longValue("format") != FUNCTIONS_FORMAT) {
                 throw new CorruptionException(
-                        "format " + root.longValue("format") + ", expected " + FORMAT + " or " + SECOND_FORMAT);
+                        "format " + root.longValue("format") + ", expected " + FORMAT + ", " + SECOND_FORMAT + " or "
+                                + FUNCTIONS_FORMAT);
             }
             Map<String, DatabaseEntry> databases = new TreeMap<>();
             for (Fields database : root.objects("databases")) {
@@ -121,7 +135,8 @@ public final class CatalogCodec {
                             .map(table -> new DroppedTable(decodeOrKeep(table), table.longValue("keptUntilMs")))
                             .toList();
             return new Catalog(databases, root.longValue("ddlIndex"),
-                    (int) root.longValue("formatLevel", FormatLevel.FIRST), dropped, collections(root));
+                    (int) root.longValue("formatLevel", FormatLevel.FIRST), dropped, collections(root),
+                    functions(root));
         } catch (CorruptionException e) {
             throw new CorruptionException("stored catalog cannot be read: " + e.getMessage(), e);
         } catch (UserException | IllegalArgumentException | IllegalStateException e) {
@@ -181,6 +196,17 @@ public final class CatalogCodec {
         return !catalog.collections().isEmpty() || !catalog.dropped().isEmpty() || catalog.tables()
                 .flatMap(table -> table.columns().stream())
                 .anyMatch(column -> !column.typeChanges().isEmpty());
+    }
+
+    private static UserFunctions functions(Fields root) {
+        Map<String, Expression.Lambda> functions = new TreeMap<>();
+        for (String text : root.has("functions") ? root.strings("functions") : List.<String> of()) {
+            if (!(SqlParser.parse(text).statement() instanceof DdlStatement.CreateFunction create)) {
+                throw new CorruptionException("not a function: " + SecretText.hide(text));
+            }
+            functions.put(create.name(), create.lambda());
+        }
+        return new UserFunctions(functions);
     }
 
     private static Map<String, NamedCollection> collections(Fields root) {

@@ -2,6 +2,7 @@ package io.millrace.server.catalog;
 
 import io.millrace.server.catalog.CatalogStep.Effect;
 import io.millrace.server.collection.NamedCollection;
+import io.millrace.sql.execution.FunctionCatalog;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
@@ -38,6 +39,8 @@ public final class CatalogMachine {
             case DdlStatement.Undrop s -> DroppedTables.undrop(catalog, s.name(), s.uuid());
             case DdlStatement.Optimize s -> throw unsupported("OPTIMIZE");
             case DdlStatement.DeleteFrom s -> throw unsupported("DELETE FROM");
+            case DdlStatement.CreateFunction s -> createFunction(catalog, s);
+            case DdlStatement.DropFunction s -> dropFunction(catalog, s);
             case DdlStatement.CreateNamedCollection s -> createCollection(catalog, s);
             case DdlStatement.AlterNamedCollection s -> alterCollection(catalog, s);
             case DdlStatement.DropNamedCollection s -> dropCollection(catalog, s);
@@ -49,6 +52,7 @@ public final class CatalogMachine {
      * stored.
      */
     public static CatalogStep propose(Catalog catalog, DdlStatement statement) {
+        protectBuiltInFunctions(catalog, statement);
         CatalogStep step = apply(catalog, statement);
         for (Effect effect : step.effects()) {
             switch (effect) {
@@ -238,6 +242,36 @@ public final class CatalogMachine {
         }
         AlterRules.checkResult(before, after);
         return new CatalogStep(catalog.with(after), List.of(new Effect.Altered(before, after)));
+    }
+
+    /** Not a part of {@link #apply}, because releases have different built-in functions. */
+    private static void protectBuiltInFunctions(Catalog catalog, DdlStatement statement) {
+        if (statement instanceof DdlStatement.CreateFunction s && FunctionCatalog.has(s.name())) {
+            throw new UserException(ErrorCode.FUNCTION_ALREADY_EXISTS,
+                    "Function " + s.name() + " is built in; choose another name");
+        }
+        if (statement instanceof DdlStatement.DropFunction s && !catalog.functions().byName().containsKey(s.name())
+                && FunctionCatalog.has(s.name())) {
+            throw new UserException(ErrorCode.CANNOT_DROP_FUNCTION,
+                    "Function " + s.name() + " is built in and cannot be dropped");
+        }
+    }
+
+    private static CatalogStep createFunction(Catalog catalog, DdlStatement.CreateFunction s) {
+        if (s.orReplace() || !catalog.functions().byName().containsKey(s.name())) {
+            return new CatalogStep(catalog.with(catalog.functions().with(s.name(), s.lambda())), List.of());
+        }
+        if (s.ifNotExists()) {
+            return unchanged(catalog);
+        }
+        throw new UserException(ErrorCode.FUNCTION_ALREADY_EXISTS, "Function " + s.name() + " already exists");
+    }
+
+    private static CatalogStep dropFunction(Catalog catalog, DdlStatement.DropFunction s) {
+        if (!s.ifExists() && !catalog.functions().byName().containsKey(s.name())) {
+            throw new UserException(ErrorCode.UNKNOWN_FUNCTION, "Function " + s.name() + " does not exist");
+        }
+        return new CatalogStep(catalog.with(catalog.functions().with(s.name(), null)), List.of());
     }
 
     private static CatalogStep createCollection(Catalog catalog, DdlStatement.CreateNamedCollection s) {

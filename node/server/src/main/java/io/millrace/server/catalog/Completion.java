@@ -67,6 +67,8 @@ public final class Completion {
             case DdlStatement.AlterTable s -> alter(s);
             case DdlStatement.DeleteFrom s ->
                 new DdlStatement.DeleteFrom(full(s.name()), null, s.partition(), s.where());
+            case DdlStatement.CreateFunction s -> s;
+            case DdlStatement.DropFunction s -> s;
             case DdlStatement.CreateNamedCollection s -> s;
             case DdlStatement.AlterNamedCollection s -> s;
             case DdlStatement.DropNamedCollection s -> s;

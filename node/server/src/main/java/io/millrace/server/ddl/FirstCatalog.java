@@ -54,6 +54,6 @@ public final class FirstCatalog {
                     + " data directory, so that it copies everything from the other nodes");
         }
         return new Catalog(stored.databases(), stored.ddlIndex(), FormatLevel.SECOND, stored.dropped(),
-                stored.collections());
+                stored.collections(), stored.functions());
     }
 }

@@ -107,6 +107,8 @@ final class LaterFeatures {
             case DdlStatement.Exchange s -> fourth("EXCHANGE TABLES");
             case DdlStatement.Optimize s -> fourth("OPTIMIZE");
             case DdlStatement.DeleteFrom s -> fourth("DELETE FROM");
+            case DdlStatement.CreateFunction s -> newest("CREATE FUNCTION");
+            case DdlStatement.DropFunction s -> newest("DROP FUNCTION");
             case DdlStatement.CreateNamedCollection s -> fourth("CREATE NAMED COLLECTION");
             case DdlStatement.AlterNamedCollection s -> fourth("ALTER NAMED COLLECTION");
             case DdlStatement.DropNamedCollection s -> fourth("DROP NAMED COLLECTION");

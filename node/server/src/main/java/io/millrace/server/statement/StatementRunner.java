@@ -213,6 +213,7 @@ public final class StatementRunner implements QueryService {
                 .parameters(request.parameters())
                 .temporaryTables(TemporaryStatements.visibleTo(request))
                 .macros(config.get().macros())
+                .userFunctions(catalog.catalog().functions())
                 .allowance(allowance)
                 .readOnly(isReadOnly)
                 .build();
@@ -242,7 +243,9 @@ public final class StatementRunner implements QueryService {
         EffectiveSettings effective = new EffectiveSettings(settings);
         @Nullable
         String format = parsed.format();
-        return switch (parsed.statement()) {
+        Statement statement = parsed.statement() instanceof DdlStatement s ? context.userFunctions().expand(s)
+                : parsed.statement();
+        return switch (statement) {
             case Statement.SelectStatement s -> select(s.query(), format, effective, context);
             case Statement.Insert s -> inserts.run(s, text, request.link(), effective, context);
             case Statement.Use s -> {

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 final class DialectTables {
     private DialectTables() {}
 
-    static List<RowTable> all() {
-        return List.of(typeFamilies(), FunctionTable.of(), formats(),
+    static List<RowTable> all(NodeFacts node) {
+        return List.of(typeFamilies(), FunctionTable.of(node), formats(),
                 new RowTable("table_functions", "name String\ndescription String\nallow_readonly UInt8",
                         (sink, _) -> TableFunctionNames.ALL.forEach(name -> sink.row(name, "", true))),
                 new RowTable("aggregate_function_combinators", "name String\nis_internal UInt8",

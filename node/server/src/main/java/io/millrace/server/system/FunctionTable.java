@@ -1,12 +1,13 @@
 package io.millrace.server.system;
 
 import io.millrace.sql.execution.FunctionCatalog;
+import io.millrace.sql.table.UserFunctions;
 
 /** {@code system.functions}. The columns with ClickHouse's documentation are empty. */
 final class FunctionTable {
     private FunctionTable() {}
 
-    static RowTable of() {
+    static RowTable of(NodeFacts node) {
         return new RowTable("functions", """
                 name String
                 is_aggregate UInt8
@@ -29,6 +30,11 @@ final class FunctionTable {
                 sink.row(f.name(), f.isAggregate(), f.isAnyCase(), f.isAlias() ? f.mainName() : "", "", "System", "",
                         "", "", "", "", "", "", f.isAlias() ? "" : f.category(),
                         f.isAggregate() ? null : f.isDeterministic(), f.isAggregate() ? null : f.takesLambda());
+            }
+            UserFunctions created = node.catalog().functions();
+            for (String name : created.byName().keySet()) {
+                sink.row(name, false, false, "", created.createStatement(name), "SQLUserDefined", "", "", "", "", "",
+                        "", "", "", null, null);
             }
         });
     }

@@ -48,7 +48,7 @@ public final class SystemTables {
                         MergeTreeSettingTable.of("merge_tree_settings", node),
                         MergeTreeSettingTable.of("replicated_merge_tree_settings", node)));
         tables.addAll(ActivityTables.of(node, activity, history));
-        tables.addAll(DialectTables.all());
+        tables.addAll(DialectTables.all(node));
         tables.addAll(InformationSchema.views());
         Stream.of("numbers", "zeros").forEach(name -> tables.add(BuiltInTables.system(DATABASE, name).orElseThrow()));
         tables.sort(Comparator.comparing(table -> table.definition().fullName()));

@@ -205,7 +205,7 @@ final class LevelCheckTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"CREATE TABLE t (a JSON) ENGINE = Log",
+    @ValueSource(strings = {"CREATE TABLE t (a JSON) ENGINE = Log", "CREATE FUNCTION f AS x -> x", "DROP FUNCTION f",
         "CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(FILE(PATH 'a' FORMAT CSV)) LIFETIME(0) LAYOUT(FLAT)",
         "CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(TABLE t)) LIFETIME(0) LAYOUT(FLAT) SETTINGS(join_use_nulls = 1)",
         "CREATE TABLE t (a UInt8) ENGINE = Kafka('b', 't', 'g', ORC)"})

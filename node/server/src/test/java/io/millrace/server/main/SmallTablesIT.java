@@ -64,6 +64,7 @@ final class SmallTablesIT {
             try (NodeServer second = start("n2", "a", zooKeeper)) {
                 run(first, "CREATE TABLE m" + MAP, "CREATE TABLE j AS m ENGINE = Join(ANY, LEFT, k)",
                         "CREATE MATERIALIZED VIEW v TO j AS SELECT * FROM m", "INSERT INTO m VALUES (1, 1)");
+                run(first, "CREATE FUNCTION earlier AS x -> x + 1");
                 run(second, "INSERT INTO m VALUES (1, 2), (2, 2)", "SYSTEM SYNC REPLICA j");
                 HttpResponse<String> state = send(first, "SELECT v FROM m WHERE k = 1");
                 assertThat(state.body()).isEqualTo("2\n");
@@ -75,9 +76,11 @@ final class SmallTablesIT {
                 assertThat(ask(second, "SELECT joinGet(j, 'v', 1)")).isEqualTo("0");
             }
             run(first, "DROP TABLE m SYNC", "CREATE TABLE m" + MAP, "INSERT INTO m VALUES (3, 3)",
-                    "CREATE TABLE twin" + MAP);
+                    "CREATE TABLE twin" + MAP, "CREATE FUNCTION later AS x -> earlier(x) * 2");
             try (NodeServer late = start("n2", "a", zooKeeper)) {
                 run(late, "SYSTEM SYNC REPLICA j");
+                assertThat(ask(late, "SELECT later(2)")).as("one function was stored, one is from the log")
+                        .isEqualTo("6");
                 assertThat(ask(late, "SELECT * FROM twin")).as("the late DROP leaves newer rows").isEqualTo("3\t3");
                 assertThat(ask(late, "SELECT v FROM j ORDER BY k")).isEqualTo("2\n3");
             }

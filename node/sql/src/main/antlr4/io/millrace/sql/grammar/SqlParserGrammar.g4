@@ -30,6 +30,8 @@ statement
     | createDictionary # createDictionaryStatement
     | createView # createViewStatement
     | createMaterializedView # createMaterializedViewStatement
+    | CREATE (OR REPLACE FUNCTION | FUNCTION ifNotExists?) identifier onCluster? AS expression # createFunction
+    | DROP FUNCTION ifExists? identifier onCluster? # dropFunction
     | createNamedCollection # createNamedCollectionStatement
     | DROP NAMED COLLECTION ifExists? identifier onCluster? # dropNamedCollection
     | ALTER NAMED COLLECTION ifExists? identifier onCluster?

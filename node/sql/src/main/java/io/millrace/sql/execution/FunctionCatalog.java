@@ -69,6 +69,13 @@ public final class FunctionCatalog {
         return List.copyOf(byName.values());
     }
 
+    /** Also true for an aggregate function with combinators. */
+    public static boolean has(String name) {
+        return AggregateRegistry.builtIn().canonicalName(name) != null || name.equalsIgnoreCase("exists")
+                || all().stream()
+                        .anyMatch(f -> f.isAnyCase() ? f.name().equalsIgnoreCase(name) : f.name().equals(name));
+    }
+
     private static Listed scalar(String name) {
         FunctionRegistry registry = BuiltInFunctions.registry();
         FunctionDefinition function = registry.find(name);

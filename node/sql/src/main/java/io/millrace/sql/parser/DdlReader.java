@@ -9,6 +9,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.CollectionKeyContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateDatabaseContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateDatabaseStatementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateDictionaryStatementContext;
+import io.millrace.sql.grammar.SqlParserGrammar.CreateFunctionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateIndexContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateMaterializedViewContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CreateMaterializedViewStatementContext;
@@ -21,6 +22,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.CreateViewStatementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DeleteFromContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DetachContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropContext;
+import io.millrace.sql.grammar.SqlParserGrammar.DropFunctionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropIndexContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DropNamedCollectionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.EntityKindContext;
@@ -42,6 +44,7 @@ import io.millrace.sql.syntax.DdlStatement.PartitionChoice;
 import io.millrace.sql.syntax.DdlStatement.RenamePair;
 import io.millrace.sql.syntax.DdlStatement.Storage;
 import io.millrace.sql.syntax.DdlStatement.TableElements;
+import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.Statement;
@@ -49,6 +52,7 @@ import io.millrace.sql.syntax.Statement.EntityKind;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.antlr.v4.runtime.tree.TerminalNode;
@@ -81,6 +85,7 @@ final class DdlReader {
             case CreateViewStatementContext create -> createView(create.createView());
             case CreateMaterializedViewStatementContext create ->
                 createMaterializedView(create.createMaterializedView());
+            case CreateFunctionContext create -> createFunction(create);
             case CreateNamedCollectionStatementContext create -> createNamedCollection(create.createNamedCollection());
             case AlterTableContext alter -> new DdlStatement.AlterTable(tree.name(alter.qualifiedName()),
                     cluster(alter.onCluster()), alter.alterItem().stream().map(alterations::read).toList());
@@ -100,6 +105,8 @@ final class DdlReader {
                     TreeReader.identifier(alter.identifier()), cluster(alter.onCluster()),
                     entries(alter.collectionEntry()), alter.deletedKeys() == null ? List.of()
                             : alter.deletedKeys().collectionKey().stream().map(DdlReader::key).toList());
+            case DropFunctionContext drop -> new DdlStatement.DropFunction(drop.ifExists() != null,
+                    TreeReader.identifier(drop.identifier()), cluster(drop.onCluster()));
             case DropNamedCollectionContext drop -> new DdlStatement.DropNamedCollection(drop.ifExists() != null,
                     TreeReader.identifier(drop.identifier()), cluster(drop.onCluster()));
             case DropContext drop -> new DdlStatement.Drop(kind(drop.entityKind()), drop.TEMPORARY() != null,
@@ -218,6 +225,17 @@ final class DdlReader {
                 definitions.elements(context.tableElements()), storage, !context.POPULATE().isEmpty(),
                 tree.queries().union(context.selectUnion()),
                 definitions.comment(context.storageClause(), context.STRING()));
+    }
+
+    private DdlStatement createFunction(CreateFunctionContext context) {
+        String name = TreeReader.identifier(context.identifier());
+        if (!(tree.expressions().read(context.expression()) instanceof Expression.Lambda lambda)
+                || Set.copyOf(lambda.parameters()).size() < lambda.parameters().size()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Function " + name + " must be a lambda with distinct parameters, such as (x, y) -> x + y");
+        }
+        return new DdlStatement.CreateFunction(context.REPLACE() != null, context.ifNotExists() != null, name,
+                cluster(context.onCluster()), lambda);
     }
 
     private DdlStatement createNamedCollection(CreateNamedCollectionContext context) {

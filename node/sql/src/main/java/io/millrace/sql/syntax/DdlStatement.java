@@ -60,6 +60,11 @@ public sealed interface DdlStatement extends Statement {
             @Nullable String cluster, @Nullable QualifiedName target, TableElements definition, Storage storage,
             boolean populate, Query query, @Nullable String comment) implements DdlStatement {}
 
+    record CreateFunction(boolean orReplace, boolean ifNotExists, String name, @Nullable String cluster,
+            Expression.Lambda lambda) implements DdlStatement {}
+
+    record DropFunction(boolean ifExists, String name, @Nullable String cluster) implements DdlStatement {}
+
     record CreateNamedCollection(boolean ifNotExists, String name, @Nullable String cluster,
             List<CollectionEntry> entries) implements DdlStatement {
         public CreateNamedCollection {

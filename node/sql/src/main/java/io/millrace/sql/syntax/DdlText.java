@@ -33,6 +33,16 @@ final class DdlText {
             case DdlStatement.CreateTable create -> createTable(create);
             case DdlStatement.CreateView create -> createView(create);
             case DdlStatement.CreateMaterializedView create -> createMaterializedView(create);
+            case DdlStatement.CreateFunction create -> {
+                out.text(create.orReplace() ? "CREATE OR REPLACE FUNCTION " : "CREATE FUNCTION ");
+                out.text((create.ifNotExists() ? "IF NOT EXISTS " : "") + SqlText.identifier(create.name()));
+                cluster(create.cluster());
+                out.text(" AS " + SqlText.format(create.lambda()));
+            }
+            case DdlStatement.DropFunction drop -> {
+                out.text("DROP FUNCTION " + (drop.ifExists() ? "IF EXISTS " : "") + SqlText.identifier(drop.name()));
+                cluster(drop.cluster());
+            }
             case DdlStatement.CreateNamedCollection create -> createNamedCollection(create);
             case DdlStatement.AlterNamedCollection alter -> {
                 out.text("ALTER NAMED COLLECTION ")

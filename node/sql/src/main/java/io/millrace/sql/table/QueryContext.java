@@ -76,6 +76,10 @@ public final class QueryContext implements FunctionContext {
         return Optional.ofNullable(name.database() == null ? made.temporaryTables.get(name.name()) : null);
     }
 
+    public UserFunctions userFunctions() {
+        return made.userFunctions;
+    }
+
     /** Memory and time of the query. */
     public Allowance allowance() {
         return made.allowance;
@@ -200,6 +204,7 @@ public final class QueryContext implements FunctionContext {
         private Map<String, String> parameters = Map.of();
         private Map<String, String> macros = Map.of();
         private Map<String, TableSource> temporaryTables = Map.of();
+        private UserFunctions userFunctions = UserFunctions.NONE;
         private Allowance allowance = Allowance.unlimited();
 
         private Builder() {}
@@ -256,6 +261,11 @@ public final class QueryContext implements FunctionContext {
 
         public Builder temporaryTables(Map<String, TableSource> value) {
             this.temporaryTables = Map.copyOf(value);
+            return this;
+        }
+
+        public Builder userFunctions(UserFunctions value) {
+            this.userFunctions = value;
             return this;
         }
 

@@ -7,6 +7,7 @@ import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.sql.syntax.Expression.Lambda;
+import io.millrace.sql.table.UserFunctions;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ final class NamedLambdas {
                 throw new UserException(ErrorCode.UNSUPPORTED_METHOD,
                         "Recursive lambda " + call.name() + ". In scope " + scope.line());
             }
-            return null;
+            return userFunction(call);
         }
         if (lambda.parameters().size() != call.arguments().size()) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Lambda " + QueryLine.of(lambda) + " AS " + call.name()
@@ -58,6 +59,17 @@ final class NamedLambdas {
         } finally {
             scope.analyzer().leave(before);
         }
+    }
+
+    /** A lambda of WITH hides one of CREATE FUNCTION. */
+    private @Nullable Bound userFunction(FunctionCall call) {
+        UserFunctions functions = scope.analyzer().context().userFunctions();
+        if (!functions.isUsedBy(call)) {
+            return null;
+        }
+        scope.analyzer().context().checkRunning();
+        Expression expanded = functions.expand(call, name -> find(name) != null);
+        return expanded.equals(call) ? null : binder.bind(expanded);
     }
 
     /** The call with a lambda in the place of its name. */
