@@ -9,9 +9,14 @@ import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.SettingValue;
 import io.millrace.values.text.FormatSettings;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import javax.management.JMException;
+import javax.management.ObjectName;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -26,7 +31,7 @@ final class TroublesIT extends BrokerFixture {
         guardedPort = EmbeddedBroker.freePort();
         guarded = new EmbeddedBroker(Map.of("listener.security.protocol.map",
                 "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,GUARDED:SASL_PLAINTEXT", "inter.broker.listener.name",
-                "PLAINTEXT", "sasl.enabled.mechanisms", "PLAIN", "listener.name.guarded.plain.sasl.jaas.config",
+                "PLAINTEXT", "connections.max.reauth.ms", "1500", "sasl.enabled.mechanisms", "PLAIN", "listener.name.guarded.plain.sasl.jaas.config",
                 "org.apache.kafka.common.security.plain.PlainLoginModule required user_ann=\"right\";"), "GUARDED",
                 guardedPort);
     }
@@ -60,12 +65,48 @@ final class TroublesIT extends BrokerFixture {
     }
 
     @Test
-    void aRefusedPasswordIsTold() throws Exception {
-        KafkaTableConsumer table = node.table("queue", "localhost:" + guardedPort, topic, group,
+    void aRefusedPasswordIsToldWhileTheRightOneReadsAndLogsInAgain() throws Exception {
+        guarded.createTopic(topic, 1);
+        KafkaTableConsumer right = tableWithPassword("right");
+        right.start();
+        produceGuarded();
+        await(() -> store.rowCount() == 1);
+        assertThat(Thread.getAllStackTraces().keySet()).as("threads of Kafka's own group member")
+                .noneMatch(thread -> thread.getName().endsWith("| " + group + "right"));
+        KafkaTableConsumer wrong = tableWithPassword("wrong");
+        awaitReason(wrong, "Authentication failed");
+        await(() -> renewedLogins() >= 2); // heartbeats and fetches
+        produceGuarded();
+        await(() -> store.rowCount() == 2);
+        assertThat(assigned(wrong)).isZero();
+        assertThat(exceptions(right)).doesNotContain("Authentication");
+    }
+
+    private KafkaTableConsumer tableWithPassword(String password) {
+        return node.table(password, "localhost:" + guardedPort, topic, group + password,
                 Map.of("kafka_security_protocol", "sasl_plaintext", "kafka_sasl_mechanism", "PLAIN",
-                        "kafka_sasl_username", "ann", "kafka_sasl_password", "wrong", "kafka_flush_interval_ms", "200"),
-                Map.of());
-        awaitReason(table, "Authentication failed");
+                        "kafka_sasl_username", "ann", "kafka_sasl_password", password, "kafka_flush_interval_ms", "200"),
+                Map.of("heartbeat_interval_ms", "300"));
+    }
+
+    private void produceGuarded() throws Exception {
+        try (var producer = guarded.producer(Map.of())) {
+            producer.send(new ProducerRecord<>(topic, "k", "{\"id\":1}".getBytes(StandardCharsets.UTF_8))).get();
+        }
+    }
+
+    private static double renewedLogins() {
+        var beans = ManagementFactory.getPlatformMBeanServer();
+        try {
+            double count = 0;
+            for (var name : beans.queryNames(
+                    new ObjectName("kafka.server:type=socket-server-metrics,listener=GUARDED,networkProcessor=*"), null)) {
+                count += (double) beans.getAttribute(name, "successful-reauthentication-total");
+            }
+            return count;
+        } catch (JMException e) {
+            throw new AssertionError(e);
+        }
     }
 
     @Test
