@@ -76,6 +76,11 @@ public final class GroupMember {
         mailbox.setPolling(isPolling);
     }
 
+    /** Whether the broker was neither the leader nor an in-sync replica at the last refresh of the metadata. */
+    public boolean isOutOfSync(TopicPartition partition, int brokerId) {
+        return loop.isOutOfSync(partition, brokerId);
+    }
+
     public boolean hasNews() {
         return mailbox.hasNews();
     }

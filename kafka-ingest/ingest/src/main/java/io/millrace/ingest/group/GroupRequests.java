@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -38,6 +40,8 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.DescribeGroupsRequest;
+import org.apache.kafka.common.requests.DescribeGroupsResponse;
 import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.FindCoordinatorResponse;
 import org.apache.kafka.common.requests.HeartbeatRequest;
@@ -137,6 +141,18 @@ final class GroupRequests {
         check(answer.error());
     }
 
+    /** The topic partitions of all members; none during a rebalance. */
+    Set<TopicPartition> assignedInGroup() {
+        var answer = (DescribeGroupsResponse) ask(Lane.QUESTIONS,
+                new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(List.of(group))), quick);
+        var described = answer.data().groups().getFirst();
+        check(Errors.forCode(described.errorCode()));
+        return described.members().stream().map(member -> ByteBuffer.wrap(member.memberAssignment()))
+                .filter(ByteBuffer::hasRemaining)
+                .flatMap(bytes -> ConsumerProtocol.deserializeAssignment(bytes).partitions().stream())
+                .collect(Collectors.toSet());
+    }
+
     void leave(String memberId, Duration timeout) {
         var answer = (LeaveGroupResponse) ask(Lane.COMMITS, new LeaveGroupRequest.Builder(group,
                 List.of(new MemberIdentity().setMemberId(memberId).setGroupInstanceId(instanceId))), timeout);
@@ -218,7 +234,8 @@ final class GroupRequests {
 
     private void check(Errors error) {
         if (error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE) {
-            coordinator = null;
+ coordinator = null;
+ brokers.preferAnother();
         } else if (error == Errors.GROUP_AUTHORIZATION_FAILED) {
             throw GroupAuthorizationException.forGroupId(group);
         }

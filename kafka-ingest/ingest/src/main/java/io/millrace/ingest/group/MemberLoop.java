@@ -30,7 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps one member in its group; see the package. Owned by the member's thread, but for {@link #generation}. */
+/** Keeps one member in its group; see the package. Owned by the member's thread, but for {@link #generation} and {@link #isOutOfSync}. */
 final class MemberLoop {
     private static final Logger LOG = LoggerFactory.getLogger(MemberLoop.class);
     private static final long MISSING_TOPIC_NS = TimeUnit.SECONDS.toNanos(1);
@@ -46,6 +46,8 @@ final class MemberLoop {
     private final Set<TopicPartition> owned = new HashSet<>();
     private volatile Generation generation = Generation.NONE;
     private boolean mustJoin = true;
+    /** A member that returns under its name gets its old assignment, even if the topics have grown since. */
+    private boolean mayHaveOldAssignment;
     private boolean knowsTopics;
     private long refreshedNs;
     private long nextHeartbeatNs;
@@ -73,6 +75,10 @@ final class MemberLoop {
 
     Generation generation() {
         return generation;
+    }
+
+    boolean isOutOfSync(TopicPartition partition, int brokerId) {
+        return topics.isOutOfSync(partition, brokerId);
     }
 
     /**
@@ -123,6 +129,19 @@ final class MemberLoop {
             mustJoin = true;
         }
         planHeartbeat();
+        if (mayHaveOldAssignment && !mustJoin) {
+            mayHaveOldAssignment = false;
+            mustJoin = !isEverythingAssigned();
+        }
+    }
+
+    private boolean isEverythingAssigned() {
+        try {
+            return owned.containsAll(topics.partitions()) || requests.assignedInGroup().containsAll(topics.partitions());
+        } catch (ApiException e) {
+            LOG.debug("the group's assignment is not known, so it is made again", e);
+            return false;
+        }
     }
 
     /** All members beat at the same moments, which costs far less than waking for each. */
@@ -149,6 +168,7 @@ final class MemberLoop {
     }
 
     private void join() {
+ mayHaveOldAssignment = generation.memberId().isEmpty();
         JoinGroupResponseData joined = requests.join(generation.memberId(),
                 assignors.offer(topics.wanted(), owned, generation));
         if (joined.errorCode() == Errors.MEMBER_ID_REQUIRED.code()) {

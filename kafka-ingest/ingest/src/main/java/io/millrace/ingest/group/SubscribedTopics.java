@@ -11,11 +11,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.common.Cluster;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidTopicException;
 import org.apache.kafka.common.requests.MetadataRequest;
 
-/** The topics that a member wants, and those that it assigns as the leader. Owned by the member's thread. */
+/** The topics that a member wants, and those that it assigns as the leader. Owned by the member's thread, but for {@link #isOutOfSync}. */
 final class SubscribedTopics {
     private final GroupRequests requests;
     private final Predicate<String> isWanted;
@@ -26,6 +27,8 @@ final class SubscribedTopics {
     private Map<String, Integer> led = Map.of();
     private Set<String> forbidden = Set.of();
     private boolean hasMissing;
+    /** Of the wanted topics, at the last answer. */
+    private volatile Map<TopicPartition, PartitionInfo> partitions = Map.of();
 
     SubscribedTopics(GroupRequests requests, Collection<String> listed, boolean mayCreate) {
         this.requests = requests;
@@ -43,6 +46,16 @@ final class SubscribedTopics {
         return isWanted.test(partition.topic());
     }
 
+    Set<TopicPartition> partitions() {
+        return partitions.keySet();
+    }
+
+    boolean isOutOfSync(TopicPartition partition, int brokerId) {
+        PartitionInfo known = partitions.get(partition);
+        return known != null && Stream.concat(Stream.ofNullable(known.leader()), Stream.of(known.inSyncReplicas()))
+                .noneMatch(replica -> replica.id() == brokerId);
+    }
+
     boolean hasMissing() {
         return hasMissing;
     }
@@ -56,13 +69,13 @@ final class SubscribedTopics {
         Cluster cluster = describe(led.keySet());
         Set<String> before = wanted;
         if (hasPattern) {
-            wanted = cluster.topics()
-                    .stream()
-                    .filter(isWanted)
-                    .filter(topic -> !cluster.internalTopics().contains(topic))
-                    .collect(Collectors.toSet());
+            wanted = matching(cluster);
         }
         return !wanted.equals(before) || !led.equals(partitionCounts(cluster, led.keySet()));
+    }
+
+    private Set<String> matching(Cluster cluster) {
+        return cluster.topics().stream().filter(isWanted).filter(topic -> !cluster.internalTopics().contains(topic)).collect(Collectors.toSet());
     }
 
     /** Returns what the leader assigns, and watches it from now on. */
@@ -84,6 +97,8 @@ final class SubscribedTopics {
         if (!Collections.disjoint(cluster.invalidTopics(), wanted)) {
             throw new InvalidTopicException(cluster.invalidTopics());
         }
+        partitions = (hasPattern ? matching(cluster) : wanted).stream().flatMap(topic -> cluster.partitionsForTopic(topic).stream())
+ .collect(Collectors.toMap(each -> new TopicPartition(each.topic(), each.partition()), each -> each));
         forbidden = cluster.unauthorizedTopics();
         hasMissing = !hasPattern && !cluster.topics().containsAll(topics);
         return cluster;

@@ -8,6 +8,7 @@
  * A member joins at its start, when a heartbeat says so, and when its topics change. With an eager assignor it first revokes all its
  * topic partitions. The leader assigns, and watches the partition counts from then on. A member that has to give something up revokes it
  * and joins once more. It never joins before its consumer has handled all earlier changes; heartbeats go on meanwhile.
+ * A member that returns under its name causes no rebalance, unless it finds a topic partition without an owner at its first heartbeat.
  *
  * <h2>Guarantees</h2>
  * None that exactly-once rests on. The group only spreads the work; the ledgers fence a member that is wrong about what it owns.

@@ -67,6 +67,12 @@ public final class KnownBrokers {
         }
     }
 
+    /** Call it when an answer may be out of date. A broker that is cut off from its cluster repeats such an answer for ever. */
+    public synchronized void preferAnother() {
+        putLast(best());
+        candidates.stream().filter(broker -> broker.id() >= 0).findFirst().ifPresent(candidates::addFirst);
+    }
+
     private synchronized Node best() {
         return candidates.getFirst();
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.InvalidMetadataException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.RetriableException;
@@ -40,6 +41,9 @@ final class OffsetLookup {
                 return ask(partitions, timeMs, once);
             } catch (RetriableException e) {
                 leaders.clear();
+ if (e instanceof InvalidMetadataException) {
+ brokers.preferAnother();
+ }
                 throw e;
             }
         });

@@ -2,9 +2,12 @@ package io.millrace.ingest.source;
 
 import io.millrace.ingest.fetch.Alarm;
 import io.millrace.ingest.fetch.BrokerFetcher;
+import io.millrace.ingest.fetch.LogEnd;
 import io.millrace.ingest.fetch.Lookout;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Decides when an idle consumer closes its own connections, and when it works again. Owned by the consumer's thread. */
@@ -17,6 +20,9 @@ final class Rest {
     private final Lookout lookout;
     private final WakeTurns turns;
     private final Runnable onChange;
+    /** A replica that is cut off from its cluster reports neither messages nor errors, so no alarm would go off. */
+    private final Predicate<LogEnd> isOutOfSync;
+    private List<LogEnd> watched = List.of();
     private long notBeforeNs = System.nanoTime();
     private long firstMessageNs;
     private long lastMessageNs = System.nanoTime() - LONG_NS;
@@ -24,11 +30,12 @@ final class Rest {
     private boolean isResting = true;
     private OptionalLong turnNs = OptionalLong.empty();
 
-    Rest(BrokerFetcher fetcher, Lookout lookout, WakeTurns turns, Runnable onChange) {
+    Rest(BrokerFetcher fetcher, Lookout lookout, WakeTurns turns, Runnable onChange, Predicate<LogEnd> isOutOfSync) {
         this.fetcher = fetcher;
         this.lookout = lookout;
         this.turns = turns;
         this.onChange = onChange;
+ this.isOutOfSync = isOutOfSync;
         endIfDue(true);
     }
 
@@ -39,7 +46,10 @@ final class Rest {
     /** Call it when there is nothing to take. The fetcher goes on until the lookout has taken over, so no message is noticed late. */
     void beginIfDue() {
         if (alarm == null && System.nanoTime() - notBeforeNs >= 0) {
-            alarm = fetcher.ends().map(logs -> lookout.watch(logs, onChange)).orElse(null);
+            fetcher.ends().filter(logs -> logs.stream().noneMatch(isOutOfSync)).ifPresent(logs -> {
+ watched = logs;
+ alarm = lookout.watch(logs, onChange);
+ });
         }
         if (alarm != null && alarm.isOver()) {
             end();
@@ -51,7 +61,7 @@ final class Rest {
 
     /** Ends the rest if there is work, and its turn has come. */
     void endIfDue(boolean hasOtherWork) {
-        if (turnNs.isEmpty() && (hasOtherWork || (alarm != null && alarm.isOver()))) {
+        if (turnNs.isEmpty() && (hasOtherWork || (alarm != null && alarm.isOver()) || watched.stream().anyMatch(isOutOfSync))) {
             turnNs = OptionalLong.of(turns.take(System.nanoTime()));
         }
         if (turnInNs() <= 0) {

@@ -56,7 +56,8 @@ final class SharingRecordSource implements RecordSource {
         this.brokers = new KnownBrokers(shared.link(), config, config.getString(ConsumerConfig.CLIENT_ID_CONFIG));
         this.fetcher = new BrokerFetcher(config);
         this.offsets = new OffsetLookup(brokers, isolation);
-        this.rest = new Rest(fetcher, shared.lookout(isolation), shared.turns(), this::ring);
+        this.rest = new Rest(fetcher, shared.lookout(isolation), shared.turns(), this::ring,
+ log -> member().isOutOfSync(log.partition(), log.broker().id()));
     }
 
     @Override

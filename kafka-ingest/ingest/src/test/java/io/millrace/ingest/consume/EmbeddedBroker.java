@@ -15,11 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import kafka.server.KafkaConfig;
 import kafka.server.KafkaRaftServer;
+import kafka.server.SharedServer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -31,6 +33,10 @@ import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.image.MetadataDelta;
+import org.apache.kafka.image.MetadataImage;
+import org.apache.kafka.image.loader.LoaderManifest;
+import org.apache.kafka.image.publisher.MetadataPublisher;
 import org.apache.kafka.metadata.storage.Formatter;
 
 /** A real broker in this JVM, with its data under {@code target}. */
@@ -39,7 +45,10 @@ public final class EmbeddedBroker implements AutoCloseable {
 
     private final Properties properties = new Properties();
     private final String bootstrap;
-    private KafkaRaftServer server;
+    private final String clusterId;
+    private final int controllerPort;
+    private final CompletableFuture<Void> stopping = new CompletableFuture<>();
+ private KafkaRaftServer server;
 
     public EmbeddedBroker(Map<String, String> overrides) throws Exception {
         this(overrides, "", 0);
@@ -47,22 +56,42 @@ public final class EmbeddedBroker implements AutoCloseable {
 
     /** With one more listener, unless its name is empty. */
     EmbeddedBroker(Map<String, String> overrides, String listener, int listenerPort) throws Exception {
-        Path directory = Files.createTempDirectory(Files.createDirectories(Path.of("target", "brokers")), "broker");
         int port = freePort();
-        int controllerPort = freePort();
+        this.controllerPort = freePort();
+        this.clusterId = Uuid.randomUuid().toString();
         this.bootstrap = "localhost:" + port;
         properties.putAll(Map.of("node.id", "1", "process.roles", "broker,controller", "controller.quorum.voters",
                 "1@localhost:" + controllerPort, "listeners",
                 "PLAINTEXT://localhost:" + port + ",CONTROLLER://localhost:" + controllerPort
                         + (listener.isEmpty() ? "" : "," + listener + "://localhost:" + listenerPort),
-                "controller.listener.names", "CONTROLLER", "log.dirs", directory.toString()));
+                "controller.listener.names", "CONTROLLER"));
         properties.putAll(Map.of("offsets.topic.replication.factor", "1", "offsets.topic.num.partitions", "1",
                 "transaction.state.log.replication.factor", "1", "transaction.state.log.min.isr", "1",
                 "transaction.state.log.num.partitions", "1", "group.initial.rebalance.delay.ms", "0",
                 "log.cleaner.enable", "false", "auto.create.topics.enable", "false"));
         properties.putAll(overrides);
-        new Formatter().setClusterId(Uuid.randomUuid().toString())
-                .setNodeId(1)
+        formatAndStart(1);
+    }
+
+    /** Joins the cluster of {@code first}. It stops without handing over what it leads. */
+    EmbeddedBroker(EmbeddedBroker first, int id, int controllerPort) throws Exception {
+        this.bootstrap = "localhost:" + freePort();
+        this.controllerPort = controllerPort;
+        this.clusterId = first.clusterId;
+        properties.putAll(first.properties);
+        properties.putAll(Map.of("node.id", String.valueOf(id), "process.roles", "broker", "listeners", "PLAINTEXT://" + bootstrap,
+                "controller.quorum.voters", "1@localhost:" + controllerPort, "controlled.shutdown.enable", "false"));
+        formatAndStart(id);
+    }
+
+    int controllerPort() {
+        return controllerPort;
+    }
+
+    private void formatAndStart(int id) throws Exception {
+        Path directory = Files.createTempDirectory(Files.createDirectories(Path.of("target", "brokers")), "broker");
+        properties.setProperty("log.dirs", directory.toString());
+        new Formatter().setClusterId(clusterId).setNodeId(id)
                 .addDirectory(directory.toString())
                 .setControllerListenerName("CONTROLLER")
                 .setMetadataLogDirectory(directory.toString())
@@ -76,7 +105,25 @@ public final class EmbeddedBroker implements AutoCloseable {
         server.startup();
     }
 
+    /** From now on the broker learns of no change in its cluster. */
+    void freezeMetadata() throws ReflectiveOperationException {
+        var shared = KafkaRaftServer.class.getDeclaredField("sharedServer");
+        shared.setAccessible(true);
+        ((SharedServer) shared.get(server)).loader().installPublishers(List.of(new MetadataPublisher() {
+ @Override
+ public String name() {
+ return "freeze";
+ }
+
+ @Override
+ public void onMetadataUpdate(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
+ stopping.join();
+ }
+ })).join();
+    }
+
     void stop() {
+ stopping.complete(null);
         server.shutdown();
         server.awaitShutdown();
     }

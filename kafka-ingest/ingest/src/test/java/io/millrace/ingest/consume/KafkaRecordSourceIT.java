@@ -337,6 +337,18 @@ final class KafkaRecordSourceIT extends RecordSourceContract {
         until(() -> !bystander.source.isResting(), bystander);
     }
 
+    @Test
+    void partitionsThatWereAddedDuringARestartAreAssigned() throws Exception {
+        createTopic(1);
+        Client before = new Client("m");
+        until(() -> before.owned.size() == 1, before);
+        before.source.close(TIMEOUT, Departure.RETURN);
+        growTopic(2);
+        produce(1, "a");
+        Client after = new Client("m");
+        until(() -> after.read.contains("1@0=a"), after);
+    }
+
     /** Earlier releases have such members. Each kind leads the group once. */
     @Test
     void sharesAGroupWithKafkasOwnConsumer() throws Exception {

@@ -37,7 +37,11 @@ final class OldBroker implements AutoCloseable {
     }
 
     void startBefore(EmbeddedBroker broker) {
-        brokerPort = Integer.parseInt(broker.bootstrap().substring(broker.bootstrap().indexOf(':') + 1));
+        startBefore(Integer.parseInt(broker.bootstrap().substring(broker.bootstrap().indexOf(':') + 1)));
+    }
+
+    void startBefore(int targetPort) {
+        brokerPort = targetPort;
         Thread.ofVirtual().start(this::accept);
     }
 

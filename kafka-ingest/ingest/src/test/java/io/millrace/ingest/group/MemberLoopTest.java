@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
@@ -21,8 +22,13 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
+import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroupMember;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -30,6 +36,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.DescribeGroupsResponse;
 import org.apache.kafka.common.requests.FindCoordinatorResponse;
 import org.apache.kafka.common.requests.HeartbeatResponse;
 import org.apache.kafka.common.requests.JoinGroupResponse;
@@ -41,6 +48,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One member, stepped by the test, and a coordinator that answers with chosen errors. */
@@ -50,11 +58,14 @@ final class MemberLoopTest implements Ticker, ConsumerRebalanceListener {
             "key.deserializer", ByteArrayDeserializer.class, "value.deserializer", ByteArrayDeserializer.class));
     private final MemberMailbox mailbox = new MemberMailbox(this, () -> {});
     private final MemberLoop loop = new MemberLoop(
-            new GroupRequests(new KnownBrokers((_, _, _, request, _) -> answer(request), config, "c"), config), mailbox,
+            new GroupRequests(new KnownBrokers((broker, _, _, request, _) -> answer(broker, request), config, "c"), config), mailbox,
             config, List.of("t"), this);
     private final Map<ApiKeys, Errors> nextErrors = new EnumMap<>(ApiKeys.class);
     private final List<String> events = new ArrayList<>();
     private String assignedTopic = "t";
+    private final List<Node> askedForCoordinator = new ArrayList<>();
+    private int partitionCount = 1;
+    private List<Integer> inSync = List.of(1, 2);
     private long nowNs;
 
     @BeforeEach
@@ -108,6 +119,54 @@ final class MemberLoopTest implements Ticker, ConsumerRebalanceListener {
                 .noneMatch(event -> event.startsWith("assigned"));
     }
 
+    @Test
+    void asksAnotherBrokerWhenTheCoordinatorWasWrong() {
+        askedForCoordinator.clear();
+        for (int i = 0; i < 5; i++) {
+            nextErrors.put(ApiKeys.HEARTBEAT, Errors.NOT_COORDINATOR);
+            assertThatThrownBy(loop::doWork).isInstanceOf(RetriableException.class);
+        }
+        assertThat(askedForCoordinator).extracting(Node::id).containsOnly(1, 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, NONE, 0", "3, NONE, 1", "2, GROUP_AUTHORIZATION_FAILED, 1"})
+    void aNewMemberJoinsOnceMoreUnlessAllPartitionsHaveOwners(int partitions, Errors error, int joins) {
+        partitionCount = partitions;
+        if (error != Errors.NONE) {
+            nextErrors.put(ApiKeys.DESCRIBE_GROUPS, error);
+        }
+        nextErrors.put(ApiKeys.HEARTBEAT, Errors.UNKNOWN_MEMBER_ID);
+ refreshMetadata();
+        events.clear();
+        for (int i = 0; i < 3; i++) {
+            sleep(Duration.ofSeconds(3));
+            run();
+        }
+        assertThat(events).containsOnlyOnce("DescribeGroups").filteredOn("JoinGroup"::equals).hasSize(joins);
+    }
+
+    @Test
+    void learnsOfAReplicaThatFellOutOfSync() {
+        TopicPartition partition = new TopicPartition("t", 0);
+        assertThat(loop.isOutOfSync(partition, 2)).isFalse();
+        inSync = List.of();
+        refreshMetadata();
+        assertThat(loop.isOutOfSync(partition, 2)).isTrue();
+        assertThat(loop.isOutOfSync(partition, 1)).as("the leader").isFalse();
+    }
+
+    private void refreshMetadata() {
+        sleep(Duration.ofMinutes(5));
+        mailbox.setPolling(true);
+        run();
+    }
+
+    private byte[] assignment(int partition) {
+        return Utils.toArray(ConsumerProtocol.serializeAssignment(
+                new ConsumerPartitionAssignor.Assignment(List.of(new TopicPartition(assignedTopic, partition)))));
+    }
+
     private void run() {
         for (int i = 0; i < 5; i++) {
             loop.doWork();
@@ -115,8 +174,11 @@ final class MemberLoopTest implements Ticker, ConsumerRebalanceListener {
         }
     }
 
-    private AbstractResponse answer(AbstractRequest.Builder<?> request) {
+    private AbstractResponse answer(Node broker, AbstractRequest.Builder<?> request) {
         ApiKeys api = request.apiKey();
+        if (api == ApiKeys.FIND_COORDINATOR) {
+            askedForCoordinator.add(broker);
+        }
         if (api != ApiKeys.METADATA) {
             events.add(api.name);
         }
@@ -132,15 +194,18 @@ final class MemberLoopTest implements Ticker, ConsumerRebalanceListener {
                 data.apiKeys().add(ApiVersionsResponse.toApiVersion(ApiKeys.FETCH));
                 yield new ApiVersionsResponse(data);
             }
-            case METADATA -> MetadataResponse.prepareResponse(true, 0, List.of(new Node(1, "broker", 1)), "cluster", 1,
-                    List.of(), 0);
+            case METADATA -> MetadataResponse.prepareResponse(true, 0, List.of(new Node(1, "broker", 1), new Node(2, "broker", 2)), "cluster", 1,
+ List.of(new MetadataResponseTopic().setName("t").setPartitions(IntStream.range(0, partitionCount)
+ .mapToObj(i -> new MetadataResponsePartition().setPartitionIndex(i).setLeaderId(1).setIsrNodes(inSync)).toList())), 0);
+            case DESCRIBE_GROUPS -> new DescribeGroupsResponse(new DescribeGroupsResponseData().setGroups(List.of(
+ new DescribedGroup().setMembers(List.of(new DescribedGroupMember().setMemberAssignment(assignment(0)),
+ new DescribedGroupMember().setMemberAssignment(assignment(1)), new DescribedGroupMember())))));
             case JOIN_GROUP -> new JoinGroupResponse(new JoinGroupResponseData().setGenerationId(1)
                     .setMemberId("m")
                     .setLeader("other")
                     .setProtocolName("range"), api.latestVersion());
             case SYNC_GROUP -> new SyncGroupResponse(
-                    new SyncGroupResponseData().setAssignment(Utils.toArray(ConsumerProtocol.serializeAssignment(
-                            new ConsumerPartitionAssignor.Assignment(List.of(new TopicPartition(assignedTopic, 0)))))));
+                    new SyncGroupResponseData().setAssignment(assignment(0)));
             case HEARTBEAT -> new HeartbeatResponse(new HeartbeatResponseData());
             case OFFSET_COMMIT -> new OffsetCommitResponse(new OffsetCommitResponseData());
             default -> throw new AssertionError(api);
