@@ -147,7 +147,9 @@ final class GroupRequests {
                 new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(List.of(group))), quick);
         var described = answer.data().groups().getFirst();
         check(Errors.forCode(described.errorCode()));
-        return described.members().stream().map(member -> ByteBuffer.wrap(member.memberAssignment()))
+        return described.members()
+                .stream()
+                .map(member -> ByteBuffer.wrap(member.memberAssignment()))
                 .filter(ByteBuffer::hasRemaining)
                 .flatMap(bytes -> ConsumerProtocol.deserializeAssignment(bytes).partitions().stream())
                 .collect(Collectors.toSet());
@@ -234,8 +236,8 @@ final class GroupRequests {
 
     private void check(Errors error) {
         if (error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE) {
- coordinator = null;
- brokers.preferAnother();
+            coordinator = null;
+            brokers.preferAnother();
         } else if (error == Errors.GROUP_AUTHORIZATION_FAILED) {
             throw GroupAuthorizationException.forGroupId(group);
         }

@@ -137,7 +137,8 @@ final class MemberLoop {
 
     private boolean isEverythingAssigned() {
         try {
-            return owned.containsAll(topics.partitions()) || requests.assignedInGroup().containsAll(topics.partitions());
+            return owned.containsAll(topics.partitions())
+                    || requests.assignedInGroup().containsAll(topics.partitions());
         } catch (ApiException e) {
             LOG.debug("the group's assignment is not known, so it is made again", e);
             return false;
@@ -168,7 +169,7 @@ final class MemberLoop {
     }
 
     private void join() {
- mayHaveOldAssignment = generation.memberId().isEmpty();
+        mayHaveOldAssignment = generation.memberId().isEmpty();
         JoinGroupResponseData joined = requests.join(generation.memberId(),
                 assignors.offer(topics.wanted(), owned, generation));
         if (joined.errorCode() == Errors.MEMBER_ID_REQUIRED.code()) {

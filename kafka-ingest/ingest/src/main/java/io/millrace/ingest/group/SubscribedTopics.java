@@ -75,7 +75,11 @@ final class SubscribedTopics {
     }
 
     private Set<String> matching(Cluster cluster) {
-        return cluster.topics().stream().filter(isWanted).filter(topic -> !cluster.internalTopics().contains(topic)).collect(Collectors.toSet());
+        return cluster.topics()
+                .stream()
+                .filter(isWanted)
+                .filter(topic -> !cluster.internalTopics().contains(topic))
+                .collect(Collectors.toSet());
     }
 
     /** Returns what the leader assigns, and watches it from now on. */
@@ -97,8 +101,9 @@ final class SubscribedTopics {
         if (!Collections.disjoint(cluster.invalidTopics(), wanted)) {
             throw new InvalidTopicException(cluster.invalidTopics());
         }
-        partitions = (hasPattern ? matching(cluster) : wanted).stream().flatMap(topic -> cluster.partitionsForTopic(topic).stream())
- .collect(Collectors.toMap(each -> new TopicPartition(each.topic(), each.partition()), each -> each));
+        partitions = (hasPattern ? matching(cluster) : wanted).stream()
+                .flatMap(topic -> cluster.partitionsForTopic(topic).stream())
+                .collect(Collectors.toMap(each -> new TopicPartition(each.topic(), each.partition()), each -> each));
         forbidden = cluster.unauthorizedTopics();
         hasMissing = !hasPattern && !cluster.topics().containsAll(topics);
         return cluster;

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.errors.InvalidMetadataException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidMetadataException;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
@@ -41,9 +41,9 @@ final class OffsetLookup {
                 return ask(partitions, timeMs, once);
             } catch (RetriableException e) {
                 leaders.clear();
- if (e instanceof InvalidMetadataException) {
- brokers.preferAnother();
- }
+                if (e instanceof InvalidMetadataException) {
+                    brokers.preferAnother();
+                }
                 throw e;
             }
         });

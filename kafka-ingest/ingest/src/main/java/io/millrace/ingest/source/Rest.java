@@ -35,7 +35,7 @@ final class Rest {
         this.lookout = lookout;
         this.turns = turns;
         this.onChange = onChange;
- this.isOutOfSync = isOutOfSync;
+        this.isOutOfSync = isOutOfSync;
         endIfDue(true);
     }
 
@@ -47,9 +47,9 @@ final class Rest {
     void beginIfDue() {
         if (alarm == null && System.nanoTime() - notBeforeNs >= 0) {
             fetcher.ends().filter(logs -> logs.stream().noneMatch(isOutOfSync)).ifPresent(logs -> {
- watched = logs;
- alarm = lookout.watch(logs, onChange);
- });
+                watched = logs;
+                alarm = lookout.watch(logs, onChange);
+            });
         }
         if (alarm != null && alarm.isOver()) {
             end();
@@ -61,7 +61,8 @@ final class Rest {
 
     /** Ends the rest if there is work, and its turn has come. */
     void endIfDue(boolean hasOtherWork) {
-        if (turnNs.isEmpty() && (hasOtherWork || (alarm != null && alarm.isOver()) || watched.stream().anyMatch(isOutOfSync))) {
+        if (turnNs.isEmpty()
+                && (hasOtherWork || (alarm != null && alarm.isOver()) || watched.stream().anyMatch(isOutOfSync))) {
             turnNs = OptionalLong.of(turns.take(System.nanoTime()));
         }
         if (turnInNs() <= 0) {

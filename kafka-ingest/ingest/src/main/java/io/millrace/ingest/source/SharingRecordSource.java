@@ -57,7 +57,7 @@ final class SharingRecordSource implements RecordSource {
         this.fetcher = new BrokerFetcher(config);
         this.offsets = new OffsetLookup(brokers, isolation);
         this.rest = new Rest(fetcher, shared.lookout(isolation), shared.turns(), this::ring,
- log -> member().isOutOfSync(log.partition(), log.broker().id()));
+                log -> member().isOutOfSync(log.partition(), log.broker().id()));
     }
 
     @Override

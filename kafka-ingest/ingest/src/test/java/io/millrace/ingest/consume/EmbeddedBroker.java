@@ -48,7 +48,7 @@ public final class EmbeddedBroker implements AutoCloseable {
     private final String clusterId;
     private final int controllerPort;
     private final CompletableFuture<Void> stopping = new CompletableFuture<>();
- private KafkaRaftServer server;
+    private KafkaRaftServer server;
 
     public EmbeddedBroker(Map<String, String> overrides) throws Exception {
         this(overrides, "", 0);
@@ -79,7 +79,8 @@ public final class EmbeddedBroker implements AutoCloseable {
         this.controllerPort = controllerPort;
         this.clusterId = first.clusterId;
         properties.putAll(first.properties);
-        properties.putAll(Map.of("node.id", String.valueOf(id), "process.roles", "broker", "listeners", "PLAINTEXT://" + bootstrap,
+        properties.putAll(Map.of("node.id", String.valueOf(id), "process.roles", "broker", "listeners",
+                "PLAINTEXT://" + bootstrap,
                 "controller.quorum.voters", "1@localhost:" + controllerPort, "controlled.shutdown.enable", "false"));
         formatAndStart(id);
     }
@@ -91,7 +92,8 @@ public final class EmbeddedBroker implements AutoCloseable {
     private void formatAndStart(int id) throws Exception {
         Path directory = Files.createTempDirectory(Files.createDirectories(Path.of("target", "brokers")), "broker");
         properties.setProperty("log.dirs", directory.toString());
-        new Formatter().setClusterId(clusterId).setNodeId(id)
+        new Formatter().setClusterId(clusterId)
+                .setNodeId(id)
                 .addDirectory(directory.toString())
                 .setControllerListenerName("CONTROLLER")
                 .setMetadataLogDirectory(directory.toString())
@@ -110,20 +112,20 @@ public final class EmbeddedBroker implements AutoCloseable {
         var shared = KafkaRaftServer.class.getDeclaredField("sharedServer");
         shared.setAccessible(true);
         ((SharedServer) shared.get(server)).loader().installPublishers(List.of(new MetadataPublisher() {
- @Override
- public String name() {
- return "freeze";
- }
+            @Override
+            public String name() {
+                return "freeze";
+            }
 
- @Override
- public void onMetadataUpdate(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
- stopping.join();
- }
- })).join();
+            @Override
+            public void onMetadataUpdate(MetadataDelta delta, MetadataImage image, LoaderManifest manifest) {
+                stopping.join();
+            }
+        })).join();
     }
 
     void stop() {
- stopping.complete(null);
+        stopping.complete(null);
         server.shutdown();
         server.awaitShutdown();
     }

@@ -31,7 +31,8 @@ final class TroublesIT extends BrokerFixture {
         guardedPort = EmbeddedBroker.freePort();
         guarded = new EmbeddedBroker(Map.of("listener.security.protocol.map",
                 "PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,GUARDED:SASL_PLAINTEXT", "inter.broker.listener.name",
-                "PLAINTEXT", "connections.max.reauth.ms", "1500", "sasl.enabled.mechanisms", "PLAIN", "listener.name.guarded.plain.sasl.jaas.config",
+                "PLAINTEXT", "connections.max.reauth.ms", "1500", "sasl.enabled.mechanisms", "PLAIN",
+                "listener.name.guarded.plain.sasl.jaas.config",
                 "org.apache.kafka.common.security.plain.PlainLoginModule required user_ann=\"right\";"), "GUARDED",
                 guardedPort);
     }
@@ -85,7 +86,8 @@ final class TroublesIT extends BrokerFixture {
     private KafkaTableConsumer tableWithPassword(String password) {
         return node.table(password, "localhost:" + guardedPort, topic, group + password,
                 Map.of("kafka_security_protocol", "sasl_plaintext", "kafka_sasl_mechanism", "PLAIN",
-                        "kafka_sasl_username", "ann", "kafka_sasl_password", password, "kafka_flush_interval_ms", "200"),
+                        "kafka_sasl_username", "ann", "kafka_sasl_password", password, "kafka_flush_interval_ms",
+                        "200"),
                 Map.of("heartbeat_interval_ms", "300"));
     }
 
@@ -100,7 +102,8 @@ final class TroublesIT extends BrokerFixture {
         try {
             double count = 0;
             for (var name : beans.queryNames(
-                    new ObjectName("kafka.server:type=socket-server-metrics,listener=GUARDED,networkProcessor=*"), null)) {
+                    new ObjectName("kafka.server:type=socket-server-metrics,listener=GUARDED,networkProcessor=*"),
+                    null)) {
                 count += (double) beans.getAttribute(name, "successful-reauthentication-total");
             }
             return count;

@@ -26,14 +26,18 @@ final class TwoBrokersIT extends BrokerFixture {
                 create(admin, "__consumer_offsets", Map.of(0, List.of(2, 1)));
                 create(admin, topic, Map.of(0, List.of(1, 2), 1, List.of(2, 1)));
                 table = restingTable(second);
-                assertThat(admin.describeConsumerGroups(List.of(group)).all().get().get(group).coordinator().id()).isEqualTo(2);
+                assertThat(admin.describeConsumerGroups(List.of(group)).all().get().get(group).coordinator().id())
+                        .isEqualTo(2);
             }
             var rebalanced = table.status().getFirst().lastRebalanceTime();
             readsOn();
             assertThat(table.status().getFirst().lastRebalanceTime()).isEqualTo(rebalanced);
             table.close();
-            assertThat(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata().get()
-                    .get(new TopicPartition(topic, 1)).offset()).isEqualTo(2);
+            assertThat(admin.listConsumerGroupOffsets(group)
+                    .partitionsToOffsetAndMetadata()
+                    .get()
+                    .get(new TopicPartition(topic, 1))
+                    .offset()).isEqualTo(2);
             assertThat(admin.describeConsumerGroups(List.of(group)).all().get().get(group).members()).isEmpty();
         }
     }
@@ -46,7 +50,7 @@ final class TwoBrokersIT extends BrokerFixture {
             try (relay) { // without it, the controller misses the second broker
                 create(admin, topic, Map.of(0, List.of(1, 3), 1, List.of(3, 1)));
                 restingTable(broker);
- second.freezeMetadata();
+                second.freezeMetadata();
             }
             readsOn();
         }
@@ -62,7 +66,10 @@ final class TwoBrokersIT extends BrokerFixture {
                 Map.of("metadata_max_age_ms", "500", "heartbeat_interval_ms", "500"));
         table.start();
         await(() -> store.rowCount() == 2);
-        await(() -> Thread.getAllStackTraces().keySet().stream().noneMatch(each -> each.getName().endsWith(".queue-0")));
+        await(() -> Thread.getAllStackTraces()
+                .keySet()
+                .stream()
+                .noneMatch(each -> each.getName().endsWith(".queue-0")));
         return table;
     }
 

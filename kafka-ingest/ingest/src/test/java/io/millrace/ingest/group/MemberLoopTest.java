@@ -58,7 +58,9 @@ final class MemberLoopTest implements Ticker, ConsumerRebalanceListener {
             "key.deserializer", ByteArrayDeserializer.class, "value.deserializer", ByteArrayDeserializer.class));
     private final MemberMailbox mailbox = new MemberMailbox(this, () -> {});
     private final MemberLoop loop = new MemberLoop(
-            new GroupRequests(new KnownBrokers((broker, _, _, request, _) -> answer(broker, request), config, "c"), config), mailbox,
+            new GroupRequests(new KnownBrokers((broker, _, _, request, _) -> answer(broker, request), config, "c"),
+                    config),
+            mailbox,
             config, List.of("t"), this);
     private final Map<ApiKeys, Errors> nextErrors = new EnumMap<>(ApiKeys.class);
     private final List<String> events = new ArrayList<>();
@@ -137,7 +139,7 @@ final class MemberLoopTest implements Ticker, ConsumerRebalanceListener {
             nextErrors.put(ApiKeys.DESCRIBE_GROUPS, error);
         }
         nextErrors.put(ApiKeys.HEARTBEAT, Errors.UNKNOWN_MEMBER_ID);
- refreshMetadata();
+        refreshMetadata();
         events.clear();
         for (int i = 0; i < 3; i++) {
             sleep(Duration.ofSeconds(3));
@@ -194,12 +196,20 @@ final class MemberLoopTest implements Ticker, ConsumerRebalanceListener {
                 data.apiKeys().add(ApiVersionsResponse.toApiVersion(ApiKeys.FETCH));
                 yield new ApiVersionsResponse(data);
             }
-            case METADATA -> MetadataResponse.prepareResponse(true, 0, List.of(new Node(1, "broker", 1), new Node(2, "broker", 2)), "cluster", 1,
- List.of(new MetadataResponseTopic().setName("t").setPartitions(IntStream.range(0, partitionCount)
- .mapToObj(i -> new MetadataResponsePartition().setPartitionIndex(i).setLeaderId(1).setIsrNodes(inSync)).toList())), 0);
+            case METADATA -> MetadataResponse.prepareResponse(true, 0,
+                    List.of(new Node(1, "broker", 1), new Node(2, "broker", 2)), "cluster", 1,
+                    List.of(new MetadataResponseTopic().setName("t")
+                            .setPartitions(IntStream.range(0, partitionCount)
+                                    .mapToObj(i -> new MetadataResponsePartition().setPartitionIndex(i)
+                                            .setLeaderId(1)
+                                            .setIsrNodes(inSync))
+                                    .toList())),
+                    0);
             case DESCRIBE_GROUPS -> new DescribeGroupsResponse(new DescribeGroupsResponseData().setGroups(List.of(
- new DescribedGroup().setMembers(List.of(new DescribedGroupMember().setMemberAssignment(assignment(0)),
- new DescribedGroupMember().setMemberAssignment(assignment(1)), new DescribedGroupMember())))));
+                    new DescribedGroup()
+                            .setMembers(List.of(new DescribedGroupMember().setMemberAssignment(assignment(0)),
+                                    new DescribedGroupMember().setMemberAssignment(assignment(1)),
+                                    new DescribedGroupMember())))));
             case JOIN_GROUP -> new JoinGroupResponse(new JoinGroupResponseData().setGenerationId(1)
                     .setMemberId("m")
                     .setLeader("other")
