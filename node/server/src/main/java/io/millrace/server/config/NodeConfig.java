@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param nodeName unique in the cluster; also the replica's name
  * @param path the data directory
  * @param formatSchemaPath the directory of schema files
+ * @param userFilesPath the directory of the files that dictionaries read
  * @param listenHost address that all faces bind
  * @param advertisedHost host that other nodes reach this one by
  * @param httpPort ClickHouse's HTTP interface; 0 takes a free one
@@ -45,6 +46,7 @@ public record NodeConfig(
         String nodeName,
         Path path,
         Path formatSchemaPath,
+        Path userFilesPath,
         String listenHost,
         String advertisedHost,
         int httpPort,
@@ -76,16 +78,13 @@ public record NodeConfig(
         users = Map.copyOf(users);
     }
 
-    public Path userFilesPath() {
-        return path.resolve("user_files");
-    }
-
     /** This one, with what {@code next} has of the keys that may change while the node runs: see {@link ConfigInForce}. */
     NodeConfig followedBy(NodeConfig next) {
         return new NodeConfig(
                 nodeName,
                 path,
                 formatSchemaPath,
+                userFilesPath,
                 listenHost,
                 advertisedHost,
                 httpPort,

@@ -55,6 +55,7 @@ public final class NodeConfigParser {
             "test",
             "timezone",
             "user_directories",
+            "user_files_path",
             "users",
             "users_config",
             "zookeeper");
@@ -75,11 +76,8 @@ public final class NodeConfigParser {
         return new NodeConfig(
                 name,
                 path,
-                root.value("format_schema_path")
-                        .map(Path::of)
-                        .orElse(path.resolve("format_schemas"))
-                        .toAbsolutePath()
-                        .normalize(),
+                directory(root, "format_schema_path", path.resolve("format_schemas")),
+                directory(root, "user_files_path", path.resolve("user_files")),
                 listenHost,
                 root.value("interserver_http_host").orElseGet(() -> advertised(listenHost)),
                 port(root, "http_port", 8123),
@@ -105,6 +103,10 @@ public final class NodeConfigParser {
                 PrometheusSection.parse(root),
                 MergeSection.parse(root),
                 test(root));
+    }
+
+    private static Path directory(ConfigNode root, String key, Path otherwise) {
+        return root.value(key).map(Path::of).orElse(otherwise).toAbsolutePath().normalize();
     }
 
     private static String nodeName(ConfigNode root, Map<String, String> macros) {

@@ -47,10 +47,9 @@ final class RecordedStatementsIT {
     static void start() throws Exception {
         Path config = Files.writeString(dir.resolve("config.yaml"),
                 "display_name: n1\npath: " + dir.resolve("data")
+                        + "\nuser_files_path: " + Path.of(RecordedStatementsIT.class.getResource("user_files").toURI())
                         + "\nhttp_port: 0\ninterserver_http_port: 0\nrpc_port: 0\n");
         node = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
-        Files.createSymbolicLink(dir.resolve("data/user_files"),
-                Path.of(RecordedStatementsIT.class.getResource("user_files").toURI()));
         client = HttpClient.newHttpClient();
     }
 
