@@ -61,6 +61,9 @@ final class TableRules {
         if (storage.sampleBy() != null && !kind.has(TableKind.Feature.PARTS)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Engine " + engine.name() + " doesn't support SAMPLE BY");
         }
+        if (kind.has(TableKind.Feature.PARTS)) { // an unknown storage policy is reported before its volumes
+            Settings.texts(storage.settings()).forEach(MergeTreeSettings::check);
+        }
         TtlClauses.check(storage.ttl(), kind, s.name());
         for (DdlStatement.ColumnDefinition column : s.definition().columns()) {
             boolean isComputed = column.defaultKind() != null && column.defaultKind() != DdlStatement.DefaultKind.ALIAS;
@@ -77,7 +80,6 @@ final class TableRules {
                         "You must provide an ORDER BY or PRIMARY KEY expression in the table definition. If you don't want this"
                                 + " table to be sorted, use ORDER BY tuple()");
             }
-            Settings.texts(storage.settings()).forEach(MergeTreeSettings::check);
         } else if (kind.has(TableKind.Feature.PRIMARY_KEY)) {
             if (storage.orderBy() != null || storage.partitionBy() != null) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS,
