@@ -1,18 +1,10 @@
 package io.millrace.clustertests.tutorial;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /** Reads a topic of GitHub events with nothing but the Kafka client and a JSON parser, and adds up what a query must give. */
 final class TopicSums {
@@ -21,7 +13,6 @@ final class TopicSums {
             SELECT event_type, count(), sum(number), sum(comment_id), sum(review_comments), sum(length(title)), sum(length(labels)),
                    min(created_at), max(created_at)
             FROM github GROUP BY event_type ORDER BY toString(event_type)""";
-    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private TopicSums() {}
 
@@ -54,30 +45,10 @@ final class TopicSums {
     }
 
     /** The rows that {@link #QUERY} must give. */
-    static List<List<String>> of(String bootstrap, String topic, int partitions) throws IOException {
-        ObjectMapper json = new ObjectMapper();
+    static List<List<String>> of(String bootstrap, String topic) throws Exception {
         Map<String, Sums> byType = new TreeMap<>();
-        List<TopicPartition> assigned = new ArrayList<>();
-        for (int i = 0; i < partitions; i++) {
-            assigned.add(new TopicPartition(topic, i));
-        }
-        try (KafkaConsumer<byte[], byte[]> consumer = new KafkaConsumer<>(
-                Map.of(ConsumerConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap),
-                new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
-            consumer.assign(assigned);
-            consumer.seekToBeginning(assigned);
-            Map<TopicPartition, Long> ends = consumer.endOffsets(assigned);
-            long deadlineNs = System.nanoTime() + TIMEOUT.toNanos();
-            while (assigned.stream().anyMatch(partition -> consumer.position(partition) < ends.get(partition))) {
-                if (System.nanoTime() > deadlineNs) {
-                    throw new IOException("topic " + topic + " was not read within " + TIMEOUT.toSeconds() + " s");
-                }
-                for (ConsumerRecord<byte[], byte[]> message : consumer.poll(Duration.ofSeconds(1))) {
-                    JsonNode event = json.readTree(message.value());
-                    byType.computeIfAbsent(event.get("event_type").asText(), type -> new Sums()).add(event);
-                }
-            }
-        }
+        TopicEvents.read(bootstrap, topic, Map.of(),
+                event -> byType.computeIfAbsent(event.get("event_type").asText(), _ -> new Sums()).add(event));
         List<List<String>> rows = new ArrayList<>();
         byType.forEach((type, sums) -> rows.add(sums.row(type)));
         return rows;

@@ -2,6 +2,7 @@ package io.millrace.clustertests.tutorial;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.clustertests.fault.FailpointClient;
 import io.millrace.clustertests.oracle.IdenticalReplicas;
 import io.millrace.clustertests.oracle.Ownership;
 import io.millrace.clustertests.process.Await;
@@ -29,9 +30,14 @@ class TutorialIT {
     private static final Duration PRODUCE_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration INGEST_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration QUIET = Duration.ofSeconds(3);
+    /** The long form, {@code -Dtutorial.kills=true}, kills nodes while rows go to {@code github_out}. */
+    private static final boolean HAS_KILLS = Boolean.getBoolean("tutorial.kills");
+    private static final int KILLED_STATUS = 137;
+    private static final int SESSION_MS = 10_000;
 
     @RegisterExtension
-    static final ClusterFixture FIXTURE = ClusterFixture.started(Cluster.Spec.of("tutorial", 3));
+    static final ClusterFixture FIXTURE = ClusterFixture.started(new Cluster.Spec("tutorial", 3, SESSION_MS, SESSION_MS,
+            new Cluster.Faulty(false, 1, 0, HAS_KILLS ? "test: {failpoints: true}" : "")));
 
     private final Cluster cluster = FIXTURE.cluster();
     private final List<Node> nodes = cluster.nodes();
@@ -56,14 +62,19 @@ class TutorialIT {
         // rows written to Kafka come back
         assertThat(sql.run(script.get("insert into github_queue"))).isEmpty();
         awaitCount("github", EVENTS + WRITTEN_BACK);
-        List<List<String>> expected = TopicSums.of(cluster.bootstrap(), "github", PARTITIONS);
+        List<List<String>> expected = TopicSums.of(cluster.bootstrap(), "github");
         for (Node node : nodes) {
             assertThat(node.sql("KafkaEngine").rows(TopicSums.QUERY)).as("sums on %s", node)
                     .containsExactlyInAnyOrderElementsOf(expected);
         }
 
         stoppedAndRestarted(sql, script);
+        OutboundHalf outbound = OutboundHalf.create(cluster, sql, script);
         metadataAdded(sql, script);
+        outbound.assertEachEventOnce(MORE_EVENTS);
+        if (HAS_KILLS) {
+            killedWhileWritingToKafka(outbound);
+        }
         System.out.println("tutorial: " + IdenticalReplicas.check(nodes, "KafkaEngine", "github")
                 + " part files are the same on all nodes");
     }
@@ -98,6 +109,28 @@ class TutorialIT {
         assertThat(sql.run(script.get("select metadata")).lines()).hasSize(10)
                 .allSatisfy(row -> assertThat(row.split("\t", -1)).hasSize(5));
         awaitOneToOne("KafkaEngine", "github_queue", PARTITIONS);
+    }
+
+    /** Kills after a block's commit, inside a Kafka transaction, and after the transaction's commit. */
+    private void killedWhileWritingToKafka(OutboundHalf outbound) throws Exception {
+        int beforeView = EVENTS + MORE_EVENTS;
+        int produced = beforeView + MORE_EVENTS;
+        for (String failpoint : List.of("commit.3.after", "outbox.3.after", "outbox.4.after")) {
+            Node victim = failpoint.startsWith("outbox") ? outbound.awaitSender()
+                    : Ownership.of(nodes, "KafkaEngine", "github_queue").get(0).getFirst();
+            try (FailpointClient client = new FailpointClient(victim.ports().rpc())) {
+                client.arm(failpoint + "=halt");
+            }
+            produceGithub(produced, MORE_EVENTS);
+            produced += MORE_EVENTS;
+            assertThat(victim.process().awaitExit(INGEST_TIMEOUT)).as("status of %s", victim).isEqualTo(KILLED_STATUS);
+            victim.process().start();
+            victim.awaitReady(Cluster.START_TIMEOUT);
+            awaitCount("github", produced + WRITTEN_BACK);
+            outbound.assertEachEventOnce(produced - beforeView);
+            System.out.println("tutorial: " + victim + " was killed at " + failpoint + "; github_out has "
+                    + (produced - beforeView) + " events once");
+        }
     }
 
     @Test
