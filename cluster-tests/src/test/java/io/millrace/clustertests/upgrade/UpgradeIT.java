@@ -41,6 +41,7 @@ class UpgradeIT {
     private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(5);
     private static final int LEVEL_WITH_CODECS = 2;
     private static final int LEVEL_WITH_MERGES = 3;
+    private static final int LEVEL_WITH_MUTATIONS = 4;
     private static final Pattern LEVEL = Pattern.compile("format level (\\d+)\\)");
     private static final List<String> THIRD_LEVEL = List.of(
             "CREATE TABLE addresses (ip IPv4) ENGINE = MergeTree ORDER BY ip",
@@ -54,6 +55,9 @@ class UpgradeIT {
             "ALTER TABLE changed DETACH PARTITION 3",
             "ALTER TABLE changed MODIFY COLUMN b UInt64",
             "INSERT INTO changed SETTINGS insert_quorum = 2 VALUES (4, 40)");
+    private static final List<String> FIFTH_LEVEL = List.of(
+            "CREATE TABLE documents (id UInt8, body JSON) ENGINE = MergeTree ORDER BY id",
+            "CREATE VIEW running AS SELECT a, sum(b) OVER (ORDER BY a) AS total FROM changed");
     /** So many that the upgraded node is the executor of some. */
     private static final int OLD_PARTITIONS = 12;
     /** Enough for a merge to be due at once. */
@@ -110,7 +114,7 @@ class UpgradeIT {
 
     /** The upgraded node tells it when it refuses a statement. */
     private int olderLevel() {
-        String message = refuse(FOURTH_LEVEL.getFirst());
+        String message = refuse(FIFTH_LEVEL.getFirst());
         Matcher level = LEVEL.matcher(message);
         assertThat(level.find()).as(message).isTrue();
         return Integer.parseInt(level.group(1));
@@ -144,6 +148,20 @@ class UpgradeIT {
         }
         awaitRows("SELECT count() FROM compressed WHERE toString(a) = b AND a = c AND b = d",
                 List.of(List.of("20000")));
+    }
+
+    private void refuseAbove(int level) {
+        if (level < LEVEL_WITH_MUTATIONS) {
+            FOURTH_LEVEL.forEach(this::refuse);
+        }
+        FIFTH_LEVEL.forEach(this::refuse);
+    }
+
+    private void useFifthLevel() throws Exception {
+        accept(FIFTH_LEVEL);
+        run(cluster.nodes().getLast(), "INSERT INTO documents VALUES (1, '{\"user\": {\"name\": \"Ann\"}}')");
+        awaitRows("SELECT id, body.user.name FROM documents", List.of(List.of("1", "Ann")));
+        awaitRows("SELECT a, total FROM running ORDER BY a", List.of(List.of("1", "11"), List.of("4", "51")));
     }
 
     private void useFourthLevel() throws Exception {
@@ -221,7 +239,11 @@ class UpgradeIT {
             makeTables("mixed");
             int olderLevel = olderLevel();
             boolean olderMerges = olderLevel >= LEVEL_WITH_MERGES;
-            FOURTH_LEVEL.forEach(this::refuse);
+            boolean olderMutates = olderLevel >= LEVEL_WITH_MUTATIONS;
+            refuseAbove(olderLevel);
+            if (olderMutates) {
+                useFourthLevel();
+            }
             if (olderLevel >= LEVEL_WITH_CODECS) {
                 shareCompressedParts(olderMerges);
             }
@@ -237,7 +259,7 @@ class UpgradeIT {
             restart(0, newer, "is upgraded again");
             // a stopped node counts too: it may come back with the older release
             cluster.nodes().getLast().process().stop(STOP_TIMEOUT);
-            FOURTH_LEVEL.forEach(this::refuse);
+            refuseAbove(olderLevel);
             if (!olderMerges) {
                 demandNoMerges(List.of(cluster.nodes().getFirst()));
             }
@@ -246,7 +268,10 @@ class UpgradeIT {
             if (!olderMerges) {
                 useThirdLevel();
             }
-            useFourthLevel();
+            if (!olderMutates) {
+                useFourthLevel();
+            }
+            useFifthLevel();
             awaitOldPartsMerged();
             awaitShare(book, 1);
             producer.check();
