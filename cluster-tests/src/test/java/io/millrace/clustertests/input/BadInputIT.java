@@ -14,8 +14,10 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -102,6 +104,42 @@ class BadInputIT {
                         .containsExactly("stream", "1", Integer.toString(GOOD_PER_PARTITION + i), broken.get(i), "1");
             }
         }
+    }
+
+    /** All 27 sequences of three messages that are unreadable, good, or refused by the view. The topic begins and ends with poison. */
+    @Test
+    @Timeout(900)
+    void poisonAtEveryPositionBecomesADeadLetterAndItsNeighboursGoIn() throws Exception {
+        String good = "{\"name\":\"1\"}";
+        List<String> kinds = List.of("{\"name\":\"cut off", good, "{\"name\":\"no number\"}");
+        List<String> bodies = IntStream.range(0, 27)
+                .flatMap(i -> IntStream.of(i / 9, i / 3 % 3, i % 3))
+                .mapToObj(kinds::get)
+                .toList();
+        Topics.create(cluster.bootstrap(), "poison", 1);
+        try (Messages messages = new Messages(cluster.bootstrap(), "poison")) {
+            bodies.forEach(body -> messages.send(0, body));
+            messages.flush();
+        }
+        createTarget("poison");
+        createQueue("poison", ", kafka_handle_error_mode = 'dead_letter_queue', kafka_max_block_size = 3");
+        sql.run("CREATE MATERIALIZED VIEW poison_mv TO poison AS SELECT toUInt64(name) AS id, _offset AS offset FROM poison_queue"
+                + " SETTINGS materialized_view_error_mode = 'dead_letter_queue'");
+        List<List<String>> rows = new ArrayList<>();
+        List<List<String>> letters = new ArrayList<>();
+        for (int offset = 0; offset < bodies.size(); offset++) {
+            if (bodies.get(offset).equals(good)) {
+                rows.add(List.of(Integer.toString(offset), "1"));
+            } else {
+                letters.add(List.of(Integer.toString(offset), bodies.get(offset)));
+            }
+        }
+        awaitRows("SELECT offset, id FROM poison ORDER BY offset", rows);
+        awaitRows(
+                "SELECT kafka_offset, raw_message FROM system.dead_letter_queue WHERE table = 'poison_queue' ORDER BY kafka_offset",
+                letters);
+        awaitRows("SELECT consumed, inserted, dead_lettered FROM system.kafka_ledger WHERE table = 'poison_queue'",
+                List.of(List.of("81", "27", "54")));
     }
 
     @Test
@@ -222,6 +260,14 @@ class BadInputIT {
                 last.append(rows);
                 return rows.equals(perPartition);
             }, () -> "it has " + last + "; exceptions: " + safeExceptions(table + "_queue"));
+        }
+    }
+
+    private void awaitRows(String query, List<List<String>> expected) throws IOException, InterruptedException {
+        for (Node node : nodes) {
+            Await.until(node + " has " + expected.size() + " rows for " + query, TIMEOUT,
+                    () -> node.sql().rows(query).size() >= expected.size(), () -> node.explain(15));
+            assertThat(node.sql().rows(query)).as("%s on %s", query, node).isEqualTo(expected);
         }
     }
 
