@@ -516,19 +516,25 @@ final class HttpConnectionIT {
             for (int i = 0; i < 3; i++) {
                 first.post("/?user=reader&password=" + i, "SELECT 1");
             }
-            long startNs = System.nanoTime();
-            first.send("GET /?user=reader&password=x&query=SELECT+1 HTTP/1.1\r\nHost: h\r\n\r\n");
-            int status;
-            do { // the guesser holds the only place for a statement while the password is compared, not while waiting
-                status = second.post("/?user=reader&password=s3cret", "SELECT 1").status();
-            } while (status != 200 && System.nanoTime() - startNs < Duration.ofSeconds(10).toNanos());
-            assertThat(status).isEqualTo(200);
-            int answered = first.socket().getInputStream().available();
+            long startNs;
+            boolean isEarly;
+            int guessStatus;
+            int tries = 0;
             Duration delay = Duration.ofMillis(800);
-            if (System.nanoTime() - startNs < delay.toNanos()) { // else the machine was too slow to tell
-                assertThat(answered).as("still waiting").isZero();
-            }
-            assertThat(first.read(true).status()).isEqualTo(403);
+            do { // again if the second client took the only place before the guess could start
+                startNs = System.nanoTime();
+                first.send("GET /?user=reader&password=x&query=SELECT+1 HTTP/1.1\r\nHost: h\r\n\r\n");
+                int status;
+                do { // the guesser holds the only place for a statement while the password is compared, not while waiting
+                    status = second.post("/?user=reader&password=s3cret", "SELECT 1").status();
+                } while (status != 200 && System.nanoTime() - startNs < Duration.ofSeconds(10).toNanos());
+                assertThat(status).isEqualTo(200);
+                isEarly = first.socket().getInputStream().available() > 0
+                        && System.nanoTime() - startNs < delay.toNanos();
+                guessStatus = first.read(true).status();
+            } while (guessStatus != 403 && ++tries < 20);
+            assertThat(guessStatus).isEqualTo(403);
+            assertThat(isEarly).as("answered before the delay").isFalse();
             assertThat(Duration.ofNanos(System.nanoTime() - startNs)).isGreaterThanOrEqualTo(delay);
         }
     }
