@@ -17,6 +17,8 @@ import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.block.BlockTrace;
 import io.millrace.ingest.block.MessageRows;
@@ -56,6 +58,7 @@ import io.millrace.storage.merging.Merges;
 import io.millrace.storage.part.ContentHash;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.replica.ReplicaPhase;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.store.PartStore;
 import io.millrace.storage.table.TableStorage;
@@ -150,6 +153,16 @@ final class DeadLettersIT {
                         + " SETTINGS kafka_handle_error_mode = 'dead_letter_queue', kafka_poll_timeout_ms = 10"),
                 statements);
         tables.start(catalog);
+        awaitRegistered();
+    }
+
+    /** A consumer would try its commit again; these tests commit once. */
+    private void awaitRegistered() {
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, TIMEOUT);
+        Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(50));
+        while (replicas.all().stream().anyMatch(replica -> replica.view().phase() == ReplicaPhase.REGISTERING)) {
+            assertThat(retry.pause(deadline)).as("all tables are registered in time").isTrue();
+        }
     }
 
     private void apply(String statement) {
@@ -157,6 +170,7 @@ final class DeadLettersIT {
         tables.check(catalog, step);
         catalog = step.next();
         tables.follow(step);
+        awaitRegistered();
     }
 
     private TableEntry queue() {
