@@ -121,7 +121,7 @@ final class HeavyStatementsIT {
     /** A session is locked while a statement of it runs. */
     @ParameterizedTest
     @ValueSource(strings = {"SELECT count() FROM system.numbers WHERE number < 0",
-        "SELECT sum(length(arrayMap(x -> cityHash64(x), range(100000)))) FROM system.numbers",
+        "SELECT sum(length(arrayMap(x -> cityHash64(x), range(100000)))) FROM system.numbers SETTINGS max_block_size = 4",
         "SELECT count() FROM numbers(10000000) a CROSS JOIN numbers(10000000) b WHERE a.number + b.number < 0",
         "SELECT sleepEachRow(1) FROM system.numbers SETTINGS max_block_size = 1"})
     void aStatementEndsSoonAfterItsClientHasGone(String statement) throws Exception {
