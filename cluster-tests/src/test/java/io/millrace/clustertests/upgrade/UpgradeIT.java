@@ -42,6 +42,7 @@ class UpgradeIT {
     private static final int LEVEL_WITH_CODECS = 2;
     private static final int LEVEL_WITH_MERGES = 3;
     private static final int LEVEL_WITH_MUTATIONS = 4;
+    private static final int LEVEL_WITH_JSON = 5;
     private static final Pattern LEVEL = Pattern.compile("format level (\\d+)\\)");
     private static final List<String> THIRD_LEVEL = List.of(
             "CREATE TABLE addresses (ip IPv4) ENGINE = MergeTree ORDER BY ip",
@@ -58,6 +59,9 @@ class UpgradeIT {
     private static final List<String> FIFTH_LEVEL = List.of(
             "CREATE TABLE documents (id UInt8, body JSON) ENGINE = MergeTree ORDER BY id",
             "CREATE VIEW running AS SELECT a, sum(b) OVER (ORDER BY a) AS total FROM changed");
+    /** A computed name may be that of any type, so it always needs the newest level. */
+    private static final List<String> NEWEST_LEVEL = List
+            .of("CREATE VIEW any_type AS SELECT CAST(1, concat('UInt', '16')) AS a");
     /** So many that the upgraded node is the executor of some. */
     private static final int OLD_PARTITIONS = 12;
     /** Enough for a merge to be due at once. */
@@ -114,7 +118,7 @@ class UpgradeIT {
 
     /** The upgraded node tells it when it refuses a statement. */
     private int olderLevel() {
-        String message = refuse(FIFTH_LEVEL.getFirst());
+        String message = refuse(NEWEST_LEVEL.getFirst());
         Matcher level = LEVEL.matcher(message);
         assertThat(level.find()).as(message).isTrue();
         return Integer.parseInt(level.group(1));
@@ -154,7 +158,10 @@ class UpgradeIT {
         if (level < LEVEL_WITH_MUTATIONS) {
             FOURTH_LEVEL.forEach(this::refuse);
         }
-        FIFTH_LEVEL.forEach(this::refuse);
+        if (level < LEVEL_WITH_JSON) {
+            FIFTH_LEVEL.forEach(this::refuse);
+        }
+        NEWEST_LEVEL.forEach(this::refuse);
     }
 
     private void useFifthLevel() throws Exception {
@@ -244,6 +251,9 @@ class UpgradeIT {
             if (olderMutates) {
                 useFourthLevel();
             }
+            if (olderLevel >= LEVEL_WITH_JSON) {
+                useFifthLevel();
+            }
             if (olderLevel >= LEVEL_WITH_CODECS) {
                 shareCompressedParts(olderMerges);
             }
@@ -271,7 +281,10 @@ class UpgradeIT {
             if (!olderMutates) {
                 useFourthLevel();
             }
-            useFifthLevel();
+            if (olderLevel < LEVEL_WITH_JSON) {
+                useFifthLevel();
+            }
+            accept(NEWEST_LEVEL);
             awaitOldPartsMerged();
             awaitShare(book, 1);
             producer.check();

@@ -16,8 +16,10 @@ public final class FormatLevel {
     public static final int FOURTH = 4;
     /** The JSON and Dynamic types, window functions and more kinds of views. */
     public static final int FIFTH = 5;
+    /** Types, functions, engines and clauses that level 5 lacks. */
+    public static final int SIXTH = 6;
     /** Of this release. */
-    public static final int CURRENT = FIFTH;
+    public static final int CURRENT = SIXTH;
 
     private FormatLevel() {}
 }

@@ -1,6 +1,7 @@
 package io.millrace.server.ddl;
 
-import io.millrace.coordination.codec.FormatLevel;
+import static io.millrace.server.ddl.LaterFeature.fifth;
+
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.FromItem;
@@ -41,9 +42,5 @@ final class LaterClauses {
                 .values()
                 .stream()
                 .anyMatch(value -> !KnownSettings.get().spelled(setting.name(), value).equals(released));
-    }
-
-    private static Stream<LaterFeature> fifth(String name) {
-        return LaterFeature.since(FormatLevel.FIFTH, name);
     }
 }

@@ -31,6 +31,14 @@ record LaterFeature(String name, int formatLevel) {
         return since(FormatLevel.FOURTH, name);
     }
 
+    static Stream<LaterFeature> fifth(boolean isUsed, String name) {
+        return isUsed ? fifth(name) : Stream.empty();
+    }
+
+    static Stream<LaterFeature> fifth(String name) {
+        return since(FormatLevel.FIFTH, name);
+    }
+
     /** For everything that no older level is known to have. */
     static Stream<LaterFeature> newest(boolean isUsed, String name) {
         return isUsed ? newest(name) : Stream.empty();

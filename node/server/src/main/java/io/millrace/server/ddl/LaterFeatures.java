@@ -1,5 +1,6 @@
 package io.millrace.server.ddl;
 
+import static io.millrace.server.ddl.LaterFeature.fifth;
 import static io.millrace.server.ddl.LaterFeature.fourth;
 import static io.millrace.server.ddl.LaterFeature.newest;
 import static io.millrace.server.ddl.LaterFeature.second;
@@ -90,7 +91,7 @@ final class LaterFeatures {
             case DdlStatement.CreateTable s when s
                     .as() instanceof DdlStatement.CreateSource.OfDictionary(DictionaryClauses dictionary)
                     && (dictionary.readsFile() || !dictionary.settings().isEmpty()) ->
-                newest("a dictionary with SOURCE(FILE) or SETTINGS");
+                fifth("a dictionary with SOURCE(FILE) or SETTINGS");
             case DdlStatement.CreateTable s -> s.temporary() ? newest("TEMPORARY") : table(s.definition(), s.storage());
             case DdlStatement.CreateView s -> columns(s.definition().columns().stream());
             case DdlStatement.CreateMaterializedView s ->
@@ -107,8 +108,8 @@ final class LaterFeatures {
             case DdlStatement.Exchange s -> fourth("EXCHANGE TABLES");
             case DdlStatement.Optimize s -> fourth("OPTIMIZE");
             case DdlStatement.DeleteFrom s -> fourth("DELETE FROM");
-            case DdlStatement.CreateFunction s -> newest("CREATE FUNCTION");
-            case DdlStatement.DropFunction s -> newest("DROP FUNCTION");
+            case DdlStatement.CreateFunction s -> fifth("CREATE FUNCTION");
+            case DdlStatement.DropFunction s -> fifth("DROP FUNCTION");
             case DdlStatement.CreateNamedCollection s -> fourth("CREATE NAMED COLLECTION");
             case DdlStatement.AlterNamedCollection s -> fourth("ALTER NAMED COLLECTION");
             case DdlStatement.DropNamedCollection s -> fourth("DROP NAMED COLLECTION");

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What Kafka tables have at format levels 3 and 4. Everything else needs the newest level, so these lists never change. */
+/** What Kafka tables have at format levels 3 to 5. Everything else needs the newest level, so these lists never change. */
 final class LaterKafkaFeatures {
     private static final Set<String> SETTINGS = Set.of("""
             kafka_autodetect_client_rack kafka_aws_region kafka_broker_list kafka_client_id kafka_commit_every_batch
@@ -56,6 +56,7 @@ final class LaterKafkaFeatures {
             output_format_values_escape_quote_with_quote output_format_write_statistics session_timezone"""
             .split("\\s+"));
     private static final Set<String> FOURTH = Set.copyOf(ReleaseLists.lines("level-4-kafka.txt"));
+    private static final Set<String> FIFTH = Set.copyOf(ReleaseLists.lines("level-5-kafka.txt"));
 
     private static final String OFF = "(?i)0|false";
     /** Patterns for the settings of which level 3 has only some values. */
@@ -109,6 +110,10 @@ final class LaterKafkaFeatures {
     }
 
     private static int levelOf(String line) {
-        return FOURTH.contains(line.toLowerCase(Locale.ROOT)) ? FormatLevel.FOURTH : FormatLevel.CURRENT;
+        String lower = line.toLowerCase(Locale.ROOT);
+        if (FOURTH.contains(lower)) {
+            return FormatLevel.FOURTH;
+        }
+        return FIFTH.contains(lower) ? FormatLevel.FIFTH : FormatLevel.CURRENT;
     }
 }

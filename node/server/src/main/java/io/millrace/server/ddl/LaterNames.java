@@ -8,6 +8,7 @@ import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.TypeName;
@@ -45,6 +46,7 @@ final class LaterNames {
             "UINT128", "UINT256", "TUPLE", "MAP", "NESTED");
     /** Of level 3 too. Their first argument is a function, which the parser reads as a type. */
     private static final Set<String> STATE_TYPES = Set.of("AGGREGATEFUNCTION", "SIMPLEAGGREGATEFUNCTION");
+    private static final Set<String> FIFTH_TYPES = Set.of("JSON", "DYNAMIC");
 
     private LaterNames() {}
 
@@ -70,6 +72,10 @@ final class LaterNames {
         if (node instanceof DdlStatement.IndexDefinition index && index.typeName().equals("text")) {
             return since(FormatLevel.FIFTH, "the index type text");
         }
+        if (node instanceof FromItem.Function table && table.call().name().equalsIgnoreCase("format")
+                && table.call().arguments().size() == 3) {
+            return structureArgument(table.call().arguments().get(1));
+        }
         if (!(node instanceof TypeName type)) {
             return Stream.empty();
         }
@@ -79,6 +85,9 @@ final class LaterNames {
     }
 
     private static int typeLevel(String word) {
+        if (FIFTH_TYPES.contains(word)) {
+            return FormatLevel.FIFTH;
+        }
         if (THIRD_TYPES.contains(word) || STATE_TYPES.contains(word)) {
             return FormatLevel.THIRD;
         }
@@ -90,39 +99,31 @@ final class LaterNames {
 
     private static Stream<LaterFeature> call(Expression.FunctionCall call, Map<String, Expression> aliases) {
         int level = ReleasedFunctions.levelOf(call.name());
-        if (level > FormatLevel.FIRST) {
-            return aliases.get(call.name()) instanceof Expression.Lambda ? Stream.empty()
-                    : Stream.concat(since(level, "the function " + call.name()), typeOfLaterFunction(call, aliases));
+        if (level > FormatLevel.FIRST && aliases.get(call.name()) instanceof Expression.Lambda) {
+            return Stream.empty();
         }
         List<Expression> arguments = call.arguments()
                 .stream()
                 .map(a -> a instanceof Expression.Identifier name ? aliases.getOrDefault(name.joined(), a)
                         : a.withoutAlias())
                 .toList();
-        if (arguments.size() < 2) {
-            return Stream.empty();
-        }
-        // These take the name of a type or of a function as a string.
-        return switch (call.name().toLowerCase(Locale.ROOT)) {
-            case "cast", "_cast", "accuratecast", "accuratecastornull", "accuratecastordefault" ->
-                typeArgument(arguments.get(1));
-            case "jsonextract" -> typeArgument(arguments.getLast());
-            case "arrayreduce" -> functionArgument(arguments.getFirst());
-            case "values" -> structureArgument(arguments.getFirst());
-            default -> Stream.empty();
-        };
+        return Stream.concat(since(level, "the function " + call.name()),
+                arguments.isEmpty() ? Stream.empty() : namesInStrings(call.name(), arguments));
     }
 
-    /** These take the name of a type as their last argument, and it may be newer than they are. */
-    private static Stream<LaterFeature> typeOfLaterFunction(Expression.FunctionCall call,
-            Map<String, Expression> aliases) {
-        if (call.arguments().isEmpty()
-                || !Set.of("JSONExtractKeysAndValues", "defaultValueOfTypeName").contains(call.name())) {
-            return Stream.empty();
-        }
-        Expression last = call.arguments().getLast().withoutAlias();
-        return typeArgument(
-                last instanceof Expression.Identifier name ? aliases.getOrDefault(name.joined(), last) : last);
+    /** These functions take the name of a type or of a function as a string, and it may be newer than they are. */
+    private static Stream<LaterFeature> namesInStrings(String function, List<Expression> arguments) {
+        boolean hasSeveral = arguments.size() > 1;
+        return switch (function.toLowerCase(Locale.ROOT)) {
+            case "cast", "_cast", "accuratecast", "accuratecastornull", "accuratecastordefault", "dynamicelement" ->
+                hasSeveral ? typeArgument(arguments.get(1)) : Stream.empty();
+            case "jsonextract", "jsonextractkeysandvalues", "defaultvalueoftypename" ->
+                typeArgument(arguments.getLast());
+            case "arrayreduce", "initializeaggregation" -> functionArgument(arguments.getFirst());
+            case "values" -> hasSeveral ? structureArgument(arguments.getFirst()) : Stream.empty();
+            case "generaterandom", "null" -> structureArgument(arguments.getFirst());
+            default -> Stream.empty();
+        };
     }
 
     private static Stream<LaterFeature> typeArgument(Expression argument) {
@@ -176,6 +177,9 @@ final class LaterNames {
         } else if (tree instanceof DdlStatement.IndexDefinition index) {
             nodes.add(index);
             collect(index.expression(), nodes); // nor is its type
+        } else if (tree instanceof FromItem.Function view && view.database() != null) {
+            nodes.add(view);
+            collect(view.call().arguments(), nodes); // nor is a view with parameters
         } else if (tree instanceof TypeName type && STATE_TYPES.contains(type.name().toUpperCase(Locale.ROOT))) {
             nodes.add(type);
             List<TypeName> inner = type.arguments()

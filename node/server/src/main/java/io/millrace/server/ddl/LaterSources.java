@@ -1,6 +1,7 @@
 package io.millrace.server.ddl;
 
-import io.millrace.coordination.codec.FormatLevel;
+import static io.millrace.server.ddl.LaterFeature.fifth;
+
 import io.millrace.sql.settings.ViewSettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
@@ -20,20 +21,20 @@ final class LaterSources {
         return switch (node) {
             case Query.UnionMode mode -> fifth(mode.operation() != Query.SetOperation.UNION, mode.text());
             case Query.Union union -> fifth(sharesWith(union), "a name from WITH in a later member of UNION");
-            case Query.WithElement.CommonTable table when table.isRecursive() -> fifth(true, "WITH RECURSIVE");
+            case Query.WithElement.CommonTable table when table.isRecursive() -> fifth("WITH RECURSIVE");
             case Query.WithElement.CommonTable table -> fifth(!table.columns().isEmpty(), "a list of columns in WITH");
-            case FromItem.Join join when join.isNatural() -> fifth(true, "NATURAL JOIN");
-            case FromItem.Join join when join.kind() == FromItem.JoinKind.PASTE -> fifth(true, "PASTE JOIN");
+            case FromItem.Join join when join.isNatural() -> fifth("NATURAL JOIN");
+            case FromItem.Join join when join.kind() == FromItem.JoinKind.PASTE -> fifth("PASTE JOIN");
             case FromItem.Join join -> fifth(join.strictness() == FromItem.JoinStrictness.ASOF, "ASOF JOIN");
             // The lists of released functions cannot tell: a view may have any name, and format is a scalar function too.
             case FromItem.Function function ->
                 fifth(function.database() != null || function.call().name().equalsIgnoreCase("format"),
                         "the table function " + function.call().name());
-            case Expression.QueryParameter _ -> fifth(true, "a view with parameters");
+            case Expression.QueryParameter _ -> fifth("a view with parameters");
             case Expression.ColumnTransformer.Except except -> fifth(except.isStrict(), "EXCEPT STRICT");
             case Expression.ColumnTransformer.Replace replace -> fifth(replace.isStrict(), "REPLACE STRICT");
-            case Expression.ColumnTransformer.ApplyFunction _ -> fifth(true, "APPLY");
-            case Expression.ColumnTransformer.ApplyLambda _ -> fifth(true, "APPLY");
+            case Expression.ColumnTransformer.ApplyFunction _ -> fifth("APPLY");
+            case Expression.ColumnTransformer.ApplyLambda _ -> fifth("APPLY");
             case Setting setting ->
                 fifth(setting.name().equals(ViewSettings.MARK), "a setting for joins, unions or limits in a view");
             default -> Stream.empty();
@@ -56,9 +57,5 @@ final class LaterSources {
             case Expression.FunctionCall call -> call.name();
             default -> "";
         };
-    }
-
-    private static Stream<LaterFeature> fifth(boolean isUsed, String name) {
-        return isUsed ? Stream.of(new LaterFeature(name, FormatLevel.FIFTH)) : Stream.empty();
     }
 }

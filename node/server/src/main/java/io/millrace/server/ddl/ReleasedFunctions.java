@@ -16,6 +16,7 @@ final class ReleasedFunctions {
         add(FormatLevel.FIRST, "level-2-functions.txt", "OrNull", "OrDefault", "If", "Distinct", "Array");
         add(FormatLevel.THIRD, "level-3-functions.txt", "ForEach", "Map", "Resample", "Merge", "SimpleState", "State");
         add(FormatLevel.FOURTH, "level-4-functions.txt");
+        add(FormatLevel.FIFTH, "level-5-functions.txt");
     }
 
     private ReleasedFunctions() {}

@@ -208,10 +208,30 @@ final class LevelCheckTest {
     @ValueSource(strings = {"CREATE TABLE t (a JSON) ENGINE = Log", "CREATE FUNCTION f AS x -> x", "DROP FUNCTION f",
         "CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(FILE(PATH 'a' FORMAT CSV)) LIFETIME(0) LAYOUT(FLAT)",
         "CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(TABLE t)) LIFETIME(0) LAYOUT(FLAT) SETTINGS(join_use_nulls = 1)",
-        "CREATE TABLE t (a UInt8) ENGINE = Kafka('b', 't', 'g', ORC)"})
-    void whatLevelFourLacksWaitsForItsUpgrade(String statement) {
-        register("n1", FormatLevel.FOURTH);
+        "CREATE TABLE t (a UInt8) ENGINE = Kafka('b', 't', 'g', ORC)",
+        "CREATE VIEW v AS SELECT 1::Dynamic, ROW_NUMBER() OVER (), windowFunnelIf(1)(a, b, c), tumble(a, b) FROM system.query_log",
+        "CREATE VIEW v AS SELECT * FROM d.with_parameters(a = 1), merge('a'), generateRandom('a JSON'), cluster(c, d, t)"})
+    void whatLevelFiveAddedNeedsExactlyThatLevel(String statement) {
+        register("n1", FormatLevel.FIFTH);
+        assertThat(require(statement)).isEqualTo(FormatLevel.FIFTH);
+        register("n2", FormatLevel.FOURTH);
         assertThatThrownBy(() -> require(statement)).hasMessageContaining("format level 4");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CREATE TABLE t (a NotInventedYet) ENGINE = Log",
+        "CREATE TABLE t (a JSON) ENGINE = NotInventedYet",
+        "CREATE VIEW v AS SELECT 1 FROM system.not_invented_yet",
+        "CREATE VIEW v AS SELECT 1 FROM d.with_parameters(a = notInventedYet())",
+        "CREATE VIEW v AS SELECT CAST(1, concat('UInt', '16'))",
+        "CREATE VIEW v AS SELECT 1 FROM generateRandom('a NotInventedYet')",
+        "CREATE VIEW v AS SELECT 1 FROM format(CSV, 'a NotInventedYet', '1')",
+        "CREATE VIEW v AS SELECT dynamicElement(a, 'NotInventedYet') FROM t",
+        "CREATE VIEW v AS SELECT initializeAggregation('notInventedYet', 1)",
+        "CREATE TABLE t (a UInt8) ENGINE = Kafka('b', 't', 'g', NotInventedYet)"})
+    void whatLevelFiveLacksWaitsForItsUpgrade(String statement) {
+        register("n1", FormatLevel.FIFTH);
+        assertThatThrownBy(() -> require(statement)).hasMessageContaining("format level 5");
     }
 
     @ParameterizedTest
