@@ -46,12 +46,12 @@ public record BackingTable(TableEntry entry, List<String> keys, Optional<LookupT
         return switch (table.kind()) {
             case LOG -> {
                 clause.requireArguments(0, 0, "no arguments");
-                clause.checkSettings(Set.of(), Map.of("disk", "default", "storage_policy", "default"));
+                clause.checkSettings(Set.of("disk", "storage_policy"), Map.of());
                 yield of(clause, EngineName.MERGE_TREE, List.of(), Optional.empty(), 0);
             }
             case SET -> {
                 clause.requireArguments(0, 0, "no arguments");
-                clause.checkSettings(Set.of(), Map.of("disk", "default", "persistent", "1"));
+                clause.checkSettings(Set.of("disk"), Map.of("persistent", "1"));
                 yield of(clause, EngineName.REPLACING,
                         clause.storedColumns().stream().map(CatalogColumn::name).toList(),
                         Optional.of(new LookupTable.Purpose.Membership()), 0);
@@ -64,8 +64,8 @@ public record BackingTable(TableEntry entry, List<String> keys, Optional<LookupT
 
     private static BackingTable join(EngineClause clause) {
         clause.requireArguments(3, Integer.MAX_VALUE, "the arguments (strictness, kind, key, …)");
-        clause.checkSettings(Set.of(LAST_ROW, "join_overflow_mode"),
-                Map.of("disk", "default", "persistent", "1", "join_use_nulls", "0",
+        clause.checkSettings(Set.of(LAST_ROW, "join_overflow_mode", "disk"),
+                Map.of("persistent", "1", "join_use_nulls", "0",
                         "max_rows_in_join", "0", "max_bytes_in_join", "0", "any_join_distinct_right_table_keys", "0"));
         JoinStrictness strictness = clause.word(0,
                 List.of(JoinStrictness.ANY, JoinStrictness.ALL, JoinStrictness.SEMI, JoinStrictness.ANTI));

@@ -37,16 +37,20 @@ public final class MergeTreeSettings {
     }
 
     /** @throws UserException UNKNOWN_SETTING (115), NOT_IMPLEMENTED (48), BAD_ARGUMENTS (36) */
-    static void check(String name, String value) {
+    static void check(Map<String, String> settings) {
+        settings.forEach(MergeTreeSettings::check);
+        if (settings.containsKey("storage_policy") && !settings.getOrDefault("disk", "").isEmpty()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "A table can have the setting storage_policy or disk, but not both");
+        }
+    }
+
+    private static void check(String name, String value) {
         Known known = ALL.get(name);
         if (known == null) {
             List<String> near = NearestNames.of(name, ALL.keySet());
             throw new UserException(ErrorCode.UNKNOWN_SETTING, "Unknown setting '" + name + "': for storage MergeTree"
                     + (near.isEmpty() ? "" : ". Maybe you meant " + near));
-        }
-        if (name.equals("storage_policy") && !value.equals(known.defaultText())) {
-            throw new UserException(ErrorCode.UNKNOWN_POLICY,
-                    "Unknown storage_policy '" + value + "': a node has one disk, and only the policy 'default'");
         }
         if (!isOfType(known.type(), value)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,

@@ -61,8 +61,8 @@ final class TableRules {
         if (storage.sampleBy() != null && !kind.has(TableKind.Feature.PARTS)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Engine " + engine.name() + " doesn't support SAMPLE BY");
         }
-        if (kind.has(TableKind.Feature.PARTS)) { // an unknown storage policy is reported before its volumes
-            Settings.texts(storage.settings()).forEach(MergeTreeSettings::check);
+        if (kind.has(TableKind.Feature.PARTS)) {
+            MergeTreeSettings.check(Settings.texts(storage.settings()));
         }
         TtlClauses.check(storage.ttl(), kind, s.name());
         for (DdlStatement.ColumnDefinition column : s.definition().columns()) {

@@ -42,22 +42,19 @@ public record TtlClauses(List<DdlStatement.TtlElement> ofRows, Map<String, Expre
         for (DdlStatement.TtlElement rule : rules) {
             requireParts(kind, table);
             if (rule.destination() instanceof DdlStatement.TtlDestination.Move move) {
-                checkMove(move, rule.where() != null, table);
+                checkMove(move, rule.where() != null);
             } else if (rule.destination() instanceof DdlStatement.TtlDestination.Recompress(List<Expression> codecs)) {
                 codecs.forEach(codec -> TableRules.checkCodec("the TTL of " + table, codec));
             }
         }
     }
 
-    private static void checkMove(DdlStatement.TtlDestination.Move move, boolean hasWhere, QualifiedName table) {
+    private static void checkMove(DdlStatement.TtlDestination.Move move, boolean hasWhere) {
         if (hasWhere || !Set.of("DISK", "VOLUME").contains(move.kind())) {
             throw new UserException(ErrorCode.SYNTAX_ERROR,
                     "Syntax error: a TTL moves TO DISK or TO VOLUME, without WHERE");
         }
-        if (!move.ifExists() && !move.name().equals("default")) {
-            throw new UserException(ErrorCode.BAD_TTL_EXPRESSION, "Table " + table + " cannot move parts TO "
-                    + move.kind() + " '" + move.name() + "': a node has only 'default'");
-        }
+
     }
 
     static void requireParts(TableKind kind, QualifiedName table) {

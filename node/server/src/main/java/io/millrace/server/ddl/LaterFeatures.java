@@ -61,7 +61,7 @@ final class LaterFeatures {
             default -> Stream.empty();
         };
         return Stream
-                .of(clauses(statement), LaterNames.in(statement), keys,
+                .of(clauses(statement), LaterNames.in(statement), LaterStorage.in(statement), keys,
                         syntax.stream().map(s -> new LaterFeature(s.text(), s.formatLevel())))
                 .flatMap(features -> features)
                 .reduce((first, next) -> next.formatLevel() > first.formatLevel() ? next : first);

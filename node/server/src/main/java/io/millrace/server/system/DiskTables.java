@@ -1,13 +1,19 @@
 package io.millrace.server.system;
 
+import io.millrace.server.catalog.TableKind;
 import io.millrace.storage.merging.MergeHistory;
 import io.millrace.storage.merging.RunningMerge;
 import io.millrace.storage.store.DiskRoom;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
-/** {@code system.disks} and {@code system.storage_policies}. A node has one disk: its data directory. */
+/** {@code system.disks}, {@code storage_policies} and {@code warnings}. A node has one disk: its data directory. */
 final class DiskTables {
-    private static final String DEFAULT = "default";
+    private static final String DEFAULT = StorageNames.DEFAULT;
 
     private DiskTables() {}
 
@@ -38,7 +44,7 @@ final class DiskTables {
         });
     }
 
-    static RowTable storagePolicies() {
+    static RowTable storagePolicies(NodeFacts node) {
         return new RowTable("storage_policies", """
                 policy_name String
                 volume_name String
@@ -51,6 +57,35 @@ final class DiskTables {
                 perform_ttl_move_on_insert UInt8
                 load_balancing Enum8('ROUND_ROBIN' = 0, 'LEAST_USED' = 1)
                 """,
-                (sink, _) -> sink.row(DEFAULT, DEFAULT, 1, List.of(DEFAULT), "JBOD", 0, 0, false, true, "ROUND_ROBIN"));
+                (sink, _) -> volumesByPolicy(node).forEach((policy, volumes) -> {
+                    int priority = 1;
+                    for (String volume : volumes.isEmpty() ? Set.of(DEFAULT) : volumes) {
+                        sink.row(policy, volume, priority++, List.of(DEFAULT), "JBOD", 0, 0, false, true,
+                                "ROUND_ROBIN");
+                    }
+                }));
+    }
+
+    /** The default, and all that tables name. */
+    private static Map<String, Set<String>> volumesByPolicy(NodeFacts node) {
+        Map<String, Set<String>> policies = new TreeMap<>(Map.of(DEFAULT, new LinkedHashSet<>(Set.of(DEFAULT))));
+        names(node).forEach(
+                names -> policies.computeIfAbsent(names.policy(), _ -> new LinkedHashSet<>()).addAll(names.volumes()));
+        return policies;
+    }
+
+    static RowTable warnings(NodeFacts node) {
+        return new RowTable("warnings", """
+                message String
+                message_format_string LowCardinality(String)
+                """, (sink, _) -> names(node).flatMap(names -> names.warning().stream())
+                .forEach(message -> sink.row(message, StorageNames.WARNING)));
+    }
+
+    private static Stream<StorageNames> names(NodeFacts node) {
+        return node.catalog()
+                .tables()
+                .filter(table -> table.kind().has(TableKind.Feature.REPLICA))
+                .map(StorageNames::new);
     }
 }

@@ -44,7 +44,8 @@ public final class SystemTables {
                         ServerTables.settings(node),
                         ServerTables.macros(node), CollectionTable.of(collections),
                         ServerTables.buildOptions(node), ServerTables.tableEngines(), ServerTables.one(),
-                        DiskTables.disks(node, storage.merges()), DiskTables.storagePolicies(),
+                        DiskTables.disks(node, storage.merges()), DiskTables.storagePolicies(node),
+                        DiskTables.warnings(node),
                         MergeTreeSettingTable.of("merge_tree_settings", node),
                         MergeTreeSettingTable.of("replicated_merge_tree_settings", node)));
         tables.addAll(ActivityTables.of(node, activity, history));

@@ -9,6 +9,7 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.collection.NamedCollection;
 import io.millrace.server.ddl.TableHost;
+import io.millrace.server.system.StorageNames;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.engine.KafkaEngine;
@@ -191,6 +192,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
                 kafka.outbox().resume();
             }
             tables.put(entry.uuid(), table);
+            new StorageNames(entry).warning().ifPresent(LOG::warn);
         } catch (UserException e) {
             failures.put(entry.uuid(), e);
             throw e;
@@ -221,6 +223,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
                 consumption.stopForChange(old, next);
             }
             tables.put(after.uuid(), table);
+            new StorageNames(after).warning().ifPresent(LOG::warn);
             before.close();
         }
     }
