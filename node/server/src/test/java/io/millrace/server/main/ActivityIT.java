@@ -4,14 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.server.config.ConfigFiles;
-import io.millrace.server.config.ConfigInForce;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,33 +23,24 @@ final class ActivityIT {
 
     @TempDir
     private static Path dir;
-    private static NodeServer node;
-    private static HttpClient client;
+    private static TestNode node;
 
     @BeforeAll
     static void start() throws IOException {
-        Path config = Files.writeString(dir.resolve("config.yaml"), """
-                path: %s
-                http_port: 0
-                interserver_http_port: 0
-                rpc_port: 0
+        node = TestNode.alone(dir.resolve("data"), """
                 users: {default: {password: ""}, other: {password: o}, reader: {password: r, profile: looks}}
                 profiles: {looks: {readonly: 1}}
-                """.formatted(dir.resolve("data")));
-        node = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
-        client = HttpClient.newHttpClient();
+                """);
     }
 
     @AfterAll
     static void stop() {
-        client.close();
         node.close();
     }
 
     private static CompletableFuture<String> send(String parameters, String statement) {
-        return client
-                .sendAsync(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + "/?" + parameters))
-                        .timeout(PATIENCE)
+        return node.client()
+                .sendAsync(node.request(parameters)
                         .header("User-Agent", "tool")
                         .POST(HttpRequest.BodyPublishers.ofString(statement))
                         .build(), HttpResponse.BodyHandlers.ofString())

@@ -3,16 +3,8 @@ package io.millrace.server.main;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
-import io.millrace.server.config.ConfigFiles;
-import io.millrace.server.config.ConfigInForce;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -29,82 +21,56 @@ final class AltersIT {
 
     @TempDir
     private Path dir;
-    private final HttpClient client = HttpClient.newHttpClient();
 
-    private NodeServer start(String name, EmbeddedZooKeeper zooKeeper) throws IOException {
-        Path config = Files.writeString(dir.resolve(name + ".yaml"), """
-                display_name: %s
-                path: %s
-                http_port: 0
-                interserver_http_port: 0
-                rpc_port: 0
-                zookeeper:
-                  node:
-                    - {host: 127.0.0.1, port: %s}
-                test: {failpoints: true, arm: [%s]}
-                """.formatted(name, dir.resolve(name), zooKeeper.connectString().replaceFirst(".*:", ""),
-                name.equals("n2") ? "'ddl.3.before=pause:50@every'" : ""));
-        return NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
-    }
-
-    private String ask(NodeServer node, String statement) throws IOException, InterruptedException {
-        return client.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + "/"))
-                .timeout(Duration.ofMinutes(1))
-                .POST(HttpRequest.BodyPublishers.ofString(statement))
-                .build(), HttpResponse.BodyHandlers.ofString()).body().strip();
-    }
-
-    private void run(NodeServer node, String... statements) throws IOException, InterruptedException {
-        for (String statement : statements) {
-            assertThat(ask(node, statement)).as(statement).isEmpty();
-        }
+    private TestNode start(String name, EmbeddedZooKeeper zooKeeper) throws IOException {
+        return TestNode.member(dir.resolve(name), name, zooKeeper, "test: {failpoints: true, arm: [%s]}"
+                .formatted(name.equals("n2") ? "'ddl.3.before=pause:50@every'" : ""));
     }
 
     @Test
     void noRowIsLostOrDoubled() throws Exception {
-        try (client;
-                EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0);
-                NodeServer first = start("n1", zooKeeper)) {
+        try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0);
+                TestNode first = start("n1", zooKeeper)) {
             String totals;
-            try (NodeServer second = start("n2", zooKeeper)) {
-                run(first,
+            try (TestNode second = start("n2", zooKeeper)) {
+                first.run(
                         "CREATE TABLE t (k UInt32, v UInt32, x String DEFAULT 'x') ENGINE = ReplicatedReplacingMergeTree('/t/{table}', '{replica}') ORDER BY k");
                 int count = altersDuringInserts(first, second);
                 totals = count + "\t" + count + "\t" + count;
                 expect(first, totals);
                 expect(second, totals);
-                run(first, "RENAME TABLE t TO u", "DROP TABLE u");
+                first.run("RENAME TABLE t TO u", "DROP TABLE u");
             }
             readsOldPartsAndRefusesWhatWouldBreak(first);
-            run(first, "UNDROP TABLE u", "CREATE TABLE t (k UInt8) ENGINE = Null", "EXCHANGE TABLES t AND u",
+            first.run("UNDROP TABLE u", "CREATE TABLE t (k UInt8) ENGINE = Null", "EXCHANGE TABLES t AND u",
                     "ALTER TABLE t MODIFY COLUMN v Float64", "OPTIMIZE TABLE t FINAL");
-            try (NodeServer restarted = start("n2", zooKeeper)) {
+            try (TestNode restarted = start("n2", zooKeeper)) {
                 expect(restarted, totals);
-                run(first, "DROP TABLE t",
+                first.run("DROP TABLE t",
                         "CREATE TABLE t (k UInt8, v UInt8) ENGINE = ReplicatedReplacingMergeTree('/t/t', '{replica}') ORDER BY k",
                         "INSERT INTO t VALUES (1, 1)");
                 expect(restarted, "1\t1\t1");
-                assertThat(ask(restarted, "SELECT count() FROM system.dropped_tables")).isEqualTo("0");
+                assertThat(restarted.ask("SELECT count() FROM system.dropped_tables")).isEqualTo("0");
             }
         }
     }
 
-    private void expect(NodeServer node, String totals) throws IOException, InterruptedException {
-        run(node, "SYSTEM SYNC REPLICA t");
-        assertThat(ask(node, TOTALS)).isEqualTo(totals);
-        assertThat(ask(node, TOTALS + " FINAL")).isEqualTo(totals);
+    private void expect(TestNode node, String totals) throws IOException, InterruptedException {
+        node.run("SYSTEM SYNC REPLICA t");
+        assertThat(node.ask(TOTALS)).isEqualTo(totals);
+        assertThat(node.ask(TOTALS + " FINAL")).isEqualTo(totals);
     }
 
-    private int altersDuringInserts(NodeServer first, NodeServer second) throws Exception {
+    private int altersDuringInserts(TestNode first, TestNode second) throws Exception {
         AtomicInteger count = new AtomicInteger();
         AtomicBoolean isDone = new AtomicBoolean();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<NodeServer>> writers = Stream.of(first, second).map(node -> threads.submit(() -> {
+            List<Future<TestNode>> writers = Stream.of(first, second).map(node -> threads.submit(() -> {
                 while (!isDone.get()) {
                     // Two blocks, so that an ALTER can come between them.
-                    run(node, "INSERT INTO t (k, v) SELECT number, number FROM numbers(" + count.getAndAdd(2)
+                    node.run("INSERT INTO t (k, v) SELECT number, number FROM numbers(" + count.getAndAdd(2)
                             + ", 2) SETTINGS max_block_size = 1, min_insert_block_size_rows = 1");
-                    assertThat(ask(node, "SELECT count() - uniqExact(k), countIf(toString(k) != toString(v)) FROM t"))
+                    assertThat(node.ask("SELECT count() - uniqExact(k), countIf(toString(k) != toString(v)) FROM t"))
                             .isEqualTo("0\t0");
                 }
                 return node;
@@ -114,12 +80,12 @@ final class AltersIT {
                         "MODIFY COLUMN v LowCardinality(String) FIRST", "DROP COLUMN y, ADD COLUMN y Date",
                         "ADD COLUMN z Int8, MODIFY ORDER BY (k, z)", "MODIFY COLUMN v Nullable(Int64)",
                         "MODIFY COLUMN v UInt32 DEFAULT 0")) {
-                    run(first, "ALTER TABLE t " + command);
+                    first.run("ALTER TABLE t " + command);
                 }
             } finally {
                 isDone.set(true);
             }
-            for (Future<NodeServer> writer : writers) {
+            for (Future<TestNode> writer : writers) {
                 writer.get();
             }
         }
@@ -127,17 +93,17 @@ final class AltersIT {
         return count.get();
     }
 
-    private void readsOldPartsAndRefusesWhatWouldBreak(NodeServer node) throws IOException, InterruptedException {
-        run(node, "CREATE TABLE old (n Int32, s String) ENGINE = MergeTree ORDER BY tuple()", "SYSTEM STOP MERGES old",
+    private void readsOldPartsAndRefusesWhatWouldBreak(TestNode node) throws IOException, InterruptedException {
+        node.run("CREATE TABLE old (n Int32, s String) ENGINE = MergeTree ORDER BY tuple()", "SYSTEM STOP MERGES old",
                 "INSERT INTO old VALUES (300, 'x')", "ALTER TABLE old MODIFY COLUMN n UInt8",
                 "ALTER TABLE old MODIFY COLUMN n Int32");
-        assertThat(ask(node, "ALTER TABLE old MODIFY COLUMN s UInt8")).contains("does not fit UInt8");
-        assertThat(ask(node, "SELECT s FROM old WHERE n = 44")).isEqualTo("x");
-        run(node, "CREATE TABLE source (n Int32) ENGINE = Null",
+        assertThat(node.ask("ALTER TABLE old MODIFY COLUMN s UInt8")).contains("does not fit UInt8");
+        assertThat(node.ask("SELECT s FROM old WHERE n = 44")).isEqualTo("x");
+        node.run("CREATE TABLE source (n Int32) ENGINE = Null",
                 "CREATE MATERIALIZED VIEW v TO old AS SELECT n FROM source");
         for (String alter : List.of("old DROP COLUMN n", "old RENAME COLUMN n TO m", "source RENAME COLUMN n TO m",
                 "source MODIFY COLUMN n Array(Int32)")) {
-            assertThat(ask(node, "ALTER TABLE " + alter)).startsWith("Code: 524.").contains("default.v");
+            assertThat(node.ask("ALTER TABLE " + alter)).startsWith("Code: 524.").contains("default.v");
         }
     }
 }

@@ -15,8 +15,6 @@ import com.clickhouse.data.ClickHouseFormat;
 import com.clickhouse.jdbc.Driver;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.server.config.ConfigFiles;
-import io.millrace.server.config.ConfigInForce;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -57,20 +55,14 @@ final class HttpClientsIT {
 
     @TempDir
     private static Path dir;
-    private static NodeServer node;
+    private static TestNode node;
     private static String url;
     private static Client admin;
 
     @BeforeAll
     static void start() throws IOException {
-        Path config = Files.writeString(dir.resolve("config.yaml"), """
-                path: %s
-                http_port: 0
-                interserver_http_port: 0
-                rpc_port: 0
-                users: {default: {password: ""}, guest: {password: "zwölf + 1"}}
-                """.formatted(dir.resolve("data")));
-        node = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
+        node = TestNode.alone(dir.resolve("data"),
+                "users: {default: {password: ''}, guest: {password: 'zwölf + 1'}}");
         url = "http://127.0.0.1:" + node.httpPort();
         admin = client().build();
         admin.queryAll(NativeClientsIT.create("model", TYPES));

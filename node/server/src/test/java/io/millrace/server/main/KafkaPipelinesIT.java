@@ -6,12 +6,8 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.consume.EmbeddedBroker;
 import io.millrace.mock.MockRegistry;
-import io.millrace.server.config.ConfigFiles;
-import io.millrace.server.config.ConfigInForce;
 import java.io.IOException;
-import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -41,38 +37,29 @@ final class KafkaPipelinesIT {
     @TempDir
     private static Path dir;
     private static EmbeddedBroker broker;
-    private static NodeServer node;
-    private static HttpClient client;
+    private static TestNode node;
     private final String database = "db" + UUID.randomUUID().toString().replace("-", "");
 
     @BeforeAll
     static void start() throws Exception {
         broker = new EmbeddedBroker(Map.of());
-        Path config = configure("CSV");
-        node = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
-        client = HttpClient.newHttpClient();
+        node = TestNode.alone(dir.resolve("data"), keys("CSV"));
     }
 
-    private static Path configure(String format) throws IOException {
-        return Files.writeString(dir.resolve("config.yaml"), """
-                path: %s
+    private static String keys(String format) throws IOException {
+        return """
                 format_schema_path: %s
-                http_port: 0
-                interserver_http_port: 0
-                rpc_port: 0
                 profiles: {default: {stream_flush_interval_ms: 50, stream_poll_timeout_ms: 20}}
                 named_collections:
                   local:
                     kafka_broker_list: {"#text": "%s", "@overridable": false}
                     kafka_format: %s
                     kafka_group_name: "{database}"
-                """.formatted(dir.resolve("data"), Files.createDirectories(dir.resolve("schemas")), broker.bootstrap(),
-                format));
+                """.formatted(Files.createDirectories(dir.resolve("schemas")), broker.bootstrap(), format);
     }
 
     @AfterAll
     static void stop() {
-        client.close();
         node.close();
         broker.close();
     }
@@ -222,7 +209,7 @@ final class KafkaPipelinesIT {
         assertThat(answer("ALTER TABLE q MODIFY SETTING kafka_broker_list = 'localhost:1'"))
                 .contains("NOT OVERRIDABLE");
         assertThat(answer("SELECT s FROM q" + DIRECT)).isEqualTo("x");
-        configure("TSV");
+        node.configure(keys("TSV"));
         assertThat(answer("SYSTEM RELOAD CONFIG")).isEqualTo("named_collections.local.kafka_format\tnow");
         await("SELECT s FROM q" + DIRECT, "\"x\"");
     }
@@ -234,9 +221,9 @@ final class KafkaPipelinesIT {
         run("CREATE TABLE q (n UInt8) ENGINE = Kafka(local, kafka_topic_list = 'select', kafka_commit_on_select = 1)",
                 "CREATE TABLE twin AS q", "INSERT INTO q VALUES (1)");
         assertThat(answer(database + "&readonly=2", select)).contains("Code: 164");
-        URI get = URI.create("http://127.0.0.1:" + node.httpPort() + "/?database=" + database + "&query="
+        HttpRequest.Builder get = node.request("database=" + database + "&query="
                 + URLEncoder.encode(select, StandardCharsets.UTF_8));
-        assertThat(client.send(HttpRequest.newBuilder(get).build(), HttpResponse.BodyHandlers.ofString()).body())
+        assertThat(node.client().send(get.build(), HttpResponse.BodyHandlers.ofString()).body())
                 .contains("Code: 164");
         assertThat(answer(database + "&readonly=2", select + ", readonly = 0")).contains("Code: 164");
         assertThat(answer(select)).isEqualTo("1");
@@ -374,10 +361,6 @@ final class KafkaPipelinesIT {
     }
 
     private static String answer(String in, String statement) throws Exception {
-        URI uri = URI.create("http://127.0.0.1:" + node.httpPort() + "/?database=" + in);
-        return client.send(HttpRequest.newBuilder(uri)
-                .timeout(PATIENCE)
-                .POST(HttpRequest.BodyPublishers.ofString(statement))
-                .build(), HttpResponse.BodyHandlers.ofString()).body().strip();
+        return node.ask("database=" + in, statement);
     }
 }

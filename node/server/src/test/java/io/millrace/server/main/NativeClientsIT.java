@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.github.housepower.jdbc.ClickHouseDriver;
-import io.millrace.server.config.ConfigFiles;
-import io.millrace.server.config.ConfigInForce;
 import java.io.File;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -67,14 +65,11 @@ final class NativeClientsIT {
 
     @TempDir
     private static Path dir;
-    private static NodeServer node;
+    private static TestNode node;
 
     @BeforeAll
     static void start() throws IOException {
-        Path config = Files.writeString(dir.resolve("config.yaml"),
-                "{display_name: n1, path: '%s', http_port: 0, tcp_port: 0, interserver_http_port: 0, rpc_port: 0}"
-                        .formatted(dir.resolve("data")));
-        node = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
+        node = TestNode.alone(dir.resolve("data"), "tcp_port: 0");
     }
 
     @AfterAll
@@ -94,7 +89,7 @@ final class NativeClientsIT {
     }
 
     private static Connection jdbc() throws SQLException {
-        return new ClickHouseDriver().connect("jdbc:clickhouse://127.0.0.1:" + node.tcpPorts().get("tcp")
+        return new ClickHouseDriver().connect("jdbc:clickhouse://127.0.0.1:" + node.tcpPort()
                 + "?max_block_size=1000&connect_timeout=60", new Properties());
     }
 
@@ -159,7 +154,7 @@ final class NativeClientsIT {
     private static ProcessBuilder client(String... arguments) {
         assumeTrue(isInstalled("clickhouse-client"), "clickhouse-client is not installed");
         return new ProcessBuilder(Stream.concat(
-                Stream.of("clickhouse-client", "--host=127.0.0.1", "--port=" + node.tcpPorts().get("tcp"), "--query"),
+                Stream.of("clickhouse-client", "--host=127.0.0.1", "--port=" + node.tcpPort(), "--query"),
                 Stream.of(arguments)).toList()).redirectErrorStream(true);
     }
 

@@ -46,17 +46,16 @@ final class NativeProtocolIT {
 
     @TempDir
     private static Path dir;
-    private static NodeServer node;
+    private static TestNode node;
     private WireClient client;
 
     @BeforeAll
     static void start() throws IOException {
-        Path file = Files.writeString(dir.resolve("config.yaml"), """
-                {display_name: n1, path: '%s', http_port: 0, interserver_http_port: 0, rpc_port: 0, max_concurrent_queries: 1,
-                 profiles: {reading: {readonly: 1}}, users: {default: {password: ''}, reader: {password: s3cret, profile: reading}}}
-                """.formatted(dir.resolve("data")));
-        ConfigInForce config = new ConfigInForce(() -> ConfigFiles.load(file));
-        node = NodeServer.start(config, new ProcessEnd());
+        node = TestNode.alone(dir.resolve("data"), """
+                max_concurrent_queries: 1
+                profiles: {reading: {readonly: 1}}
+                users: {default: {password: ''}, reader: {password: s3cret, profile: reading}}
+                """);
     }
 
     @AfterAll
@@ -65,7 +64,7 @@ final class NativeProtocolIT {
     }
 
     private static WireClient open() throws IOException {
-        return new WireClient(new Socket(InetAddress.getLoopbackAddress(), node.tcpPorts().get("tcp")));
+        return new WireClient(new Socket(InetAddress.getLoopbackAddress(), node.tcpPort()));
     }
 
     @BeforeEach

@@ -6,14 +6,7 @@ import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
-import io.millrace.server.config.ConfigFiles;
-import io.millrace.server.config.ConfigInForce;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -30,68 +23,34 @@ final class NewNodeIT {
     @TempDir
     private Path dir;
 
-    private final HttpClient client = HttpClient.newHttpClient();
-
-    private NodeServer start(String name, String data, EmbeddedZooKeeper zooKeeper) throws IOException {
-        Path config = Files.writeString(dir.resolve(data + ".yaml"), """
-                display_name: %s
-                path: %s
-                http_port: 0
-                interserver_http_port: 0
-                rpc_port: 0
-                zookeeper:
-                  node:
-                    - {host: 127.0.0.1, port: %s}
-                test:
-                  kept_entries: 5
-                  chore_interval_ms: 50
-                """.formatted(name, dir.resolve(data), zooKeeper.connectString().replaceFirst(".*:", "")));
-        return NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
-    }
-
-    private String ask(NodeServer node, String statement) throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + "/"))
-                .timeout(PATIENCE)
-                .POST(BodyPublishers.ofString(statement))
-                .build();
-        return client.send(request, BodyHandlers.ofString()).body().strip();
-    }
-
-    private void awaitAnswer(NodeServer node, String query, String answer) throws IOException, InterruptedException {
-        long endNs = System.nanoTime() + PATIENCE.toNanos();
-        String last = ask(node, query);
-        while (!last.equals(answer) && System.nanoTime() < endNs) {
-            Thread.sleep(50);
-            last = ask(node, query);
-        }
-        assertThat(last).as(query).isEqualTo(answer);
+    private TestNode start(String name, String data, EmbeddedZooKeeper zooKeeper) throws IOException {
+        return TestNode.member(dir.resolve(data), name, zooKeeper, "test: {kept_entries: 5, chore_interval_ms: 50}");
     }
 
     @Test
     void newAndEmptiedNodesHaveTablesAndRowsOfBeforeTheTruncation() throws Exception {
         try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0);
-                NodeServer first = start("n1", "first", zooKeeper)) {
-            assertThat(ask(first, "CREATE TABLE before (a UInt8) ENGINE = MergeTree ORDER BY a")).isEmpty();
-            assertThat(ask(first, "INSERT INTO before VALUES (1)")).isEmpty();
-            assertThat(ask(first, "ALTER TABLE before ADD COLUMN b String DEFAULT 'none'")).isEmpty();
-            assertThat(ask(first, "RENAME TABLE before TO t")).isEmpty();
-            assertThat(ask(first, "INSERT INTO t VALUES (2, 'two')")).isEmpty();
-            assertThat(ask(first, "CREATE VIEW v AS SELECT a, b FROM t")).isEmpty();
+                TestNode first = start("n1", "first", zooKeeper)) {
+            assertThat(first.ask("CREATE TABLE before (a UInt8) ENGINE = MergeTree ORDER BY a")).isEmpty();
+            assertThat(first.ask("INSERT INTO before VALUES (1)")).isEmpty();
+            assertThat(first.ask("ALTER TABLE before ADD COLUMN b String DEFAULT 'none'")).isEmpty();
+            assertThat(first.ask("RENAME TABLE before TO t")).isEmpty();
+            assertThat(first.ask("INSERT INTO t VALUES (2, 'two')")).isEmpty();
+            assertThat(first.ask("CREATE VIEW v AS SELECT a, b FROM t")).isEmpty();
             for (int i = 0; i < STATEMENTS; i += 2) {
-                assertThat(ask(first, "CREATE TABLE short (a UInt8) ENGINE = Null")).isEmpty();
-                assertThat(ask(first, "DROP TABLE short")).isEmpty();
+                assertThat(first.ask("CREATE TABLE short (a UInt8) ENGINE = Null")).isEmpty();
+                assertThat(first.ask("DROP TABLE short")).isEmpty();
             }
             awaitTruncation(zooKeeper);
-            try (NodeServer second = start("n2", "second", zooKeeper)) {
+            try (TestNode second = start("n2", "second", zooKeeper)) {
                 awaitSame(first, second, "1\tnone\n2\ttwo");
-                assertThat(ask(second, "INSERT INTO t VALUES (3, 'three')")).isEmpty();
-                assertThat(ask(second, "ALTER TABLE t ADD COLUMN c UInt8")).isEmpty();
+                assertThat(second.ask("INSERT INTO t VALUES (3, 'three')")).isEmpty();
+                assertThat(second.ask("ALTER TABLE t ADD COLUMN c UInt8")).isEmpty();
             }
-            try (NodeServer emptied = start("n2", "emptied", zooKeeper)) {
+            try (TestNode emptied = start("n2", "emptied", zooKeeper)) {
                 awaitSame(first, emptied, "1\tnone\n2\ttwo\n3\tthree");
             }
         }
-        client.close();
     }
 
     @Test
@@ -99,41 +58,40 @@ final class NewNodeIT {
         try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0);
                 CuratorZnodes znodes = CuratorZnodes.connect(ZooKeeperConfig.of(zooKeeper.connectString()),
                         Ticker.SYSTEM)) {
-            try (NodeServer first = start("n1", "first", zooKeeper)) {
-                assertThat(ask(first,
-                        "CREATE TABLE t (a UInt8) ENGINE = ReplicatedMergeTree('/x/t', '{replica}') ORDER BY a"))
+            try (TestNode first = start("n1", "first", zooKeeper)) {
+                assertThat(first
+                        .ask("CREATE TABLE t (a UInt8) ENGINE = ReplicatedMergeTree('/x/t', '{replica}') ORDER BY a"))
                         .isEmpty();
-                assertThat(ask(first, "INSERT INTO t VALUES (1)")).isEmpty();
-                assertThat(ask(first, "CHECK TABLE t")).isEqualTo("all_0_0_0\t1");
-                Files.write(Path.of(ask(first, "SELECT path FROM system.parts")), new byte[] {-1, -1},
+                assertThat(first.ask("INSERT INTO t VALUES (1)")).isEmpty();
+                assertThat(first.ask("CHECK TABLE t")).isEqualTo("all_0_0_0\t1");
+                Files.write(Path.of(first.ask("SELECT path FROM system.parts")), new byte[] {-1, -1},
                         StandardOpenOption.WRITE);
-                assertThat(ask(first, "CHECK TABLE t")).startsWith("all_0_0_0\t0\tpart all_0_0_0 ");
-                assertThat(ask(first, "CHECK TABLE t SETTINGS check_query_single_value_result = 1")).isEqualTo("0");
-                assertThat(ask(first, "SYSTEM DROP REPLICA 'n1'")).contains("Code: 305");
+                assertThat(first.ask("CHECK TABLE t")).startsWith("all_0_0_0\t0\tpart all_0_0_0 ");
+                assertThat(first.ask("CHECK TABLE t SETTINGS check_query_single_value_result = 1")).isEqualTo("0");
+                assertThat(first.ask("SYSTEM DROP REPLICA 'n1'")).contains("Code: 305");
             }
-            try (NodeServer second = start("n2", "second", zooKeeper)) {
-                awaitAnswer(second, "SELECT is_filling, oldest_part_to_get, replica_is_active FROM system.replicas",
+            try (TestNode second = start("n2", "second", zooKeeper)) {
+                second.await("SELECT is_filling, oldest_part_to_get, replica_is_active FROM system.replicas",
                         "1\tall_0_0_0\t{'n1':0,'n2':1}");
-                assertThat(ask(second, "SELECT position, new_part_name, source_replica FROM system.replication_queue"))
+                assertThat(second.ask("SELECT position, new_part_name, source_replica FROM system.replication_queue"))
                         .isEqualTo("0\tall_0_0_0\tn1");
-                assertThat(ask(second, "SELECT count() FROM t SETTINGS max_execution_time = 0.1"))
+                assertThat(second.ask("SELECT count() FROM t SETTINGS max_execution_time = 0.1"))
                         .contains("Code: 159");
-                assertThat(ask(second, "SYSTEM DROP REPLICA 'n1' FROM ZKPATH '/x/u'")).contains("Code: 305");
-                assertThat(ask(second, "SYSTEM DROP REPLICA 'n1' FROM ZKPATH '/x/t'")).isEmpty();
+                assertThat(second.ask("SYSTEM DROP REPLICA 'n1' FROM ZKPATH '/x/u'")).contains("Code: 305");
+                assertThat(second.ask("SYSTEM DROP REPLICA 'n1' FROM ZKPATH '/x/t'")).isEmpty();
                 assertThat(znodes.children("/x/t/replicas")).containsExactly("n2");
                 assertThat(znodes.children("/writers")).hasSize(2);
-                assertThat(ask(second, "SYSTEM DROP REPLICA 'n1'")).isEmpty();
+                assertThat(second.ask("SYSTEM DROP REPLICA 'n1'")).isEmpty();
                 assertThat(znodes.children("/writers")).containsExactly("n2");
             }
         }
-        client.close();
     }
 
-    private void awaitSame(NodeServer first, NodeServer other, String rows) throws IOException, InterruptedException {
-        awaitAnswer(first, "SELECT * FROM v ORDER BY a", rows);
-        awaitAnswer(other, "SELECT * FROM v ORDER BY a", rows);
-        assertThat(ask(other, "SHOW CREATE TABLE t")).isEqualTo(ask(first, "SHOW CREATE TABLE t"));
-        assertThat(ask(other, "SHOW TABLES")).isEqualTo("t\nv");
+    private void awaitSame(TestNode first, TestNode other, String rows) throws IOException, InterruptedException {
+        first.await("SELECT * FROM v ORDER BY a", rows);
+        other.await("SELECT * FROM v ORDER BY a", rows);
+        assertThat(other.ask("SHOW CREATE TABLE t")).isEqualTo(first.ask("SHOW CREATE TABLE t"));
+        assertThat(other.ask("SHOW TABLES")).isEqualTo("t\nv");
     }
 
     private static void awaitTruncation(EmbeddedZooKeeper zooKeeper) throws InterruptedException {

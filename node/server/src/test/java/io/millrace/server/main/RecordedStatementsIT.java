@@ -2,19 +2,11 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.config.ConfigFiles;
-import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.main.StatementRecords.Step;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
  * files in {@code statements/}. Each case has a database and a session of its own.
  */
 final class RecordedStatementsIT {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
     /** {@code -Dstatements=ttl.*} runs only some files. */
     private static final String ONLY_FILES = System.getProperty("statements", ".*");
     private static final Pattern CODE = Pattern.compile("Code: (\\d+)\\.");
@@ -40,22 +31,16 @@ final class RecordedStatementsIT {
     @TempDir
     private static Path dir;
 
-    private static NodeServer node;
-    private static HttpClient client;
+    private static TestNode node;
 
     @BeforeAll
     static void start() throws Exception {
-        Path config = Files.writeString(dir.resolve("config.yaml"),
-                "display_name: n1\npath: " + dir.resolve("data")
-                        + "\nuser_files_path: " + Path.of(RecordedStatementsIT.class.getResource("user_files").toURI())
-                        + "\nhttp_port: 0\ninterserver_http_port: 0\nrpc_port: 0\n");
-        node = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
-        client = HttpClient.newHttpClient();
+        node = TestNode.alone(dir.resolve("data"),
+                "user_files_path: " + Path.of(RecordedStatementsIT.class.getResource("user_files").toURI()));
     }
 
     @AfterAll
     static void stop() {
-        client.close();
         node.close();
     }
 
@@ -103,12 +88,7 @@ final class RecordedStatementsIT {
 
     /** The answer's lines, marked as rows or as refusal. */
     private static List<String> answer(String database, String statement) throws IOException, InterruptedException {
-        URI uri = URI
-                .create("http://127.0.0.1:" + node.httpPort() + "/?database=" + database + "&session_id=" + database);
-        HttpResponse<String> response = client.send(HttpRequest.newBuilder(uri)
-                .timeout(PATIENCE)
-                .POST(BodyPublishers.ofString(statement))
-                .build(), BodyHandlers.ofString());
+        HttpResponse<String> response = node.send("database=" + database + "&session_id=" + database, statement);
         String mark = response.statusCode() == 200 ? "  => " : "  !! ";
         return response.body().lines().map(line -> mark + line).toList();
     }

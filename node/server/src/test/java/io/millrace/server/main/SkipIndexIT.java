@@ -2,16 +2,9 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.config.ConfigFiles;
-import io.millrace.server.config.ConfigInForce;
 import io.millrace.storage.part.PartLayout;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -31,15 +24,11 @@ final class SkipIndexIT {
 
     @TempDir
     private static Path dir;
-    private static NodeServer node;
-    private static HttpClient client;
+    private static TestNode node;
 
     @BeforeAll
     static void start() throws Exception {
-        Path config = Files.writeString(dir.resolve("config.yaml"),
-                "path: " + dir.resolve("data") + "\nhttp_port: 0\ninterserver_http_port: 0\nrpc_port: 0\n");
-        node = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
-        client = HttpClient.newHttpClient();
+        node = TestNode.alone(dir.resolve("data"), "");
         for (String table : List.of("inserted", "merged")) {
             run("CREATE TABLE " + table + """
                      (k UInt32, g String, id String, body String, m Map(LowCardinality(String), String), tags Array(String),
@@ -58,17 +47,11 @@ final class SkipIndexIT {
 
     @AfterAll
     static void stop() {
-        client.close();
         node.close();
     }
 
     private static HttpResponse<String> send(String statement) throws Exception {
-        return client.send(HttpRequest
-                .newBuilder(
-                        URI.create("http://127.0.0.1:" + node.httpPort() + "/?wait_end_of_query=1&mutations_sync=1"))
-                .timeout(Duration.ofSeconds(60))
-                .POST(HttpRequest.BodyPublishers.ofString(statement))
-                .build(), HttpResponse.BodyHandlers.ofString());
+        return node.send("wait_end_of_query=1&mutations_sync=1", statement);
     }
 
     private static HttpResponse<String> run(String statement) throws Exception {

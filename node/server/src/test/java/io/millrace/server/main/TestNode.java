@@ -1,0 +1,118 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordination.embedded.EmbeddedZooKeeper;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.server.config.ConfigFiles;
+import io.millrace.server.config.ConfigInForce;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** A whole node in the test's process, on free ports, and an HTTP client for it. Any thread. */
+final class TestNode implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(90);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    private final Path data;
+    private final String name;
+    private final NodeServer server;
+    private final HttpClient client;
+
+    private TestNode(Path data, String name, String keys) throws IOException {
+        this.data = data;
+        this.name = name;
+        Path config = configure(keys);
+        server = NodeServer.start(new ConfigInForce(() -> ConfigFiles.load(config)), new ProcessEnd());
+        client = HttpClient.newHttpClient();
+    }
+
+    /**
+     * The node {@code n1}, with a ZooKeeper of its own.
+     *
+     * @param data its data directory; the configuration file is written beside it
+     * @param keys more of its configuration, in YAML
+     */
+    static TestNode alone(Path data, String keys) throws IOException {
+        return new TestNode(data, "n1", keys);
+    }
+
+    /** One node of a cluster. */
+    static TestNode member(Path data, String name, EmbeddedZooKeeper zooKeeper, String keys) throws IOException {
+        return new TestNode(data, name,
+                "zookeeper: {node: [{host: 127.0.0.1, port: " + zooKeeper.port() + "}]}\n" + keys);
+    }
+
+    /** Writes the configuration file. Only the name, the path and the ports are kept. */
+    Path configure(String keys) throws IOException {
+        return Files.writeString(data.resolveSibling(data.getFileName() + ".yaml"), """
+                display_name: %s
+                path: %s
+                http_port: 0
+                interserver_http_port: 0
+                rpc_port: 0
+                """.formatted(name, data) + keys);
+    }
+
+    int httpPort() {
+        return server.httpPort();
+    }
+
+    int tcpPort() {
+        return server.tcpPorts().get("tcp");
+    }
+
+    HttpClient client() {
+        return client;
+    }
+
+    /** @param parameters of the URL, as {@code name=value&…} */
+    HttpRequest.Builder request(String parameters) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort() + "/?" + parameters))
+                .timeout(PATIENCE);
+    }
+
+    HttpResponse<String> send(String parameters, String statement) throws IOException, InterruptedException {
+        return client.send(request(parameters).POST(HttpRequest.BodyPublishers.ofString(statement)).build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** The rows or the error, without the last line break. */
+    String ask(String parameters, String statement) throws IOException, InterruptedException {
+        return send(parameters, statement).body().strip();
+    }
+
+    String ask(String statement) throws IOException, InterruptedException {
+        return ask("", statement);
+    }
+
+    /** Each statement must succeed and answer nothing. */
+    void run(String... statements) throws IOException, InterruptedException {
+        for (String statement : statements) {
+            assertThat(ask(statement)).as(statement).isEmpty();
+        }
+    }
+
+    /** Repeats the statement until it gives this answer. */
+    void await(String statement, String answer) throws IOException, InterruptedException {
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        String last = ask(statement);
+        while (!last.equals(answer) && !deadline.isPassed() && deadline.sleep(POLL_INTERVAL)) {
+            last = ask(statement);
+        }
+        assertThat(last).as(statement).isEqualTo(answer);
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        server.close();
+    }
+}
