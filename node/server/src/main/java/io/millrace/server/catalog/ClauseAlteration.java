@@ -3,6 +3,7 @@ package io.millrace.server.catalog;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.error.ErrorCode;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** The commands of ALTER TABLE that change a clause of the table. Pure. */
 final class ClauseAlteration {
@@ -125,13 +127,29 @@ final class ClauseAlteration {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                     "MODIFY QUERY is for materialized views; " + table.name() + " is " + table.engineName());
         }
-        if (ViewSources.of(query).isEmpty()) {
+        if (m.refresh() == null && ViewSources.of(query).isEmpty()) {
             throw new UserException(ErrorCode.QUERY_NOT_ALLOWED,
                     "The new query of " + table.name() + " reads from no table");
         }
+        return changedView(table, m, m.refresh(), query);
+    }
+
+    static TableEntry modifyRefresh(TableEntry table, RefreshClause refresh) {
+        if (!(table.create() instanceof DdlStatement.CreateMaterializedView m) || m.refresh() == null) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "MODIFY REFRESH is for refreshable views, and " + table.name() + " is not one");
+        }
+        if (refresh.isAppend() != m.refresh().isAppend()) {
+            throw Alteration.unsupported("MODIFY REFRESH that adds or removes APPEND");
+        }
+        return changedView(table, m, refresh.withEmptyStart(m.refresh().startsEmpty()), m.query());
+    }
+
+    private static TableEntry changedView(TableEntry table, DdlStatement.CreateMaterializedView m,
+            @Nullable RefreshClause refresh, Query query) {
         return new TableEntry(
                 new DdlStatement.CreateMaterializedView(m.ifNotExists(), m.name(), m.uuid(), m.cluster(), m.target(),
-                        m.definition(), m.storage(), m.populate(), query, m.comment()),
+                        m.definition(), m.storage(), m.populate(), refresh, query, m.comment()),
                 table.kind(), table.columns(),
                 table.nextColumnId(), table.schemaVersion() + 1, table.isDetached());
     }

@@ -86,6 +86,7 @@ public final class Completion {
         for (AlterAction action : s.actions()) {
             actions.add(switch (action) {
                 case AlterAction.ModifyQuery m -> new AlterAction.ModifyQuery(qualified(m.query()));
+                case AlterAction.ModifyRefresh m -> new AlterAction.ModifyRefresh(m.refresh().inDatabase(database));
                 case AlterAction.AddColumn a -> {
                     DdlStatement.ColumnDefinition column = new ColumnCompletion(types, columns)
                             .complete(List.of(a.column()))
@@ -202,9 +203,10 @@ public final class Completion {
         if (target == null && definition.isEmpty()) {
             definition = new DdlStatement.TableElements(types.ofQuery(query), List.of(), List.of());
         }
-        boolean hasStorage = target == null && s.storage().engine() != null;
+        boolean hasStorage = target == null && (s.storage().engine() != null || s.refresh() != null);
         return new DdlStatement.CreateMaterializedView(s.ifNotExists(), full(s.name()), uuid(s.uuid()), null, target,
-                typed(definition), hasStorage ? complete(s.storage()) : s.storage(), s.populate(), query, s.comment());
+                typed(definition), hasStorage ? complete(s.storage()) : s.storage(), s.populate(),
+                s.refresh() == null ? null : s.refresh().inDatabase(database), query, s.comment());
     }
 
     private Query qualified(Query query) {

@@ -45,7 +45,7 @@ public final class NestedColumns {
                     s.uuid(), s.cluster(), elements(s.definition()), s.query(), s.comment());
             case DdlStatement.CreateMaterializedView s -> new DdlStatement.CreateMaterializedView(s.ifNotExists(),
                     s.name(), s.uuid(), s.cluster(), s.target(), withSettingOf(s.storage()).elements(s.definition()),
-                    withoutSetting(s.storage()), s.populate(), s.query(), s.comment());
+                    withoutSetting(s.storage()), s.populate(), s.refresh(), s.query(), s.comment());
             case DdlStatement.AlterTable s -> alter(s);
             default -> statement;
         };

@@ -45,7 +45,8 @@ public final class TableArguments {
             }
             case DdlStatement.CreateMaterializedView s ->
                 new DdlStatement.CreateMaterializedView(s.ifNotExists(), s.name(), s.uuid(), s.cluster(), s.target(),
-                        s.definition(), qualify(s.storage(), database), s.populate(), s.query(), s.comment());
+                        s.definition(), qualify(s.storage(), database), s.populate(), s.refresh(), s.query(),
+                        s.comment());
             default -> statement;
         };
     }

@@ -51,7 +51,7 @@ final class TableEdits {
                     s.uuid(), s.cluster(), elements, s.query(), comment);
             case DdlStatement.CreateMaterializedView s ->
                 new DdlStatement.CreateMaterializedView(s.ifNotExists(), s.name(), s.uuid(), s.cluster(), s.target(),
-                        elements, s.storage(), s.populate(), s.query(), comment);
+                        elements, s.storage(), s.populate(), s.refresh(), s.query(), comment);
             default -> throw new IllegalStateException("not a table: " + table.create());
         };
     }

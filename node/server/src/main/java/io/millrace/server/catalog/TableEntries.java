@@ -46,7 +46,7 @@ final class TableEntries {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                     "POPULATE cannot be run from the DDL log");
         }
-        if (ViewSources.of(s.query()).isEmpty()) {
+        if (s.refresh() == null && ViewSources.of(s.query()).isEmpty()) {
             throw new UserException(ErrorCode.QUERY_NOT_ALLOWED,
                     "Materialized view " + s.name() + " reads from no table, so no insert could ever run it");
         }
@@ -65,7 +65,7 @@ final class TableEntries {
                 null, null));
         return List.of(table,
                 entry(new DdlStatement.CreateMaterializedView(s.ifNotExists(), s.name(), s.uuid(), s.cluster(), inner,
-                        s.definition(), DdlStatement.Storage.NONE, false, s.query(), s.comment()),
+                        s.definition(), DdlStatement.Storage.NONE, false, s.refresh(), s.query(), s.comment()),
                         TableKind.MATERIALIZED_VIEW,
                         s.definition()));
     }
@@ -144,7 +144,8 @@ final class TableEntries {
                         s.definition(), s.query(), s.comment());
             case DdlStatement.CreateMaterializedView s ->
                 new DdlStatement.CreateMaterializedView(s.ifNotExists(), to, s.uuid(),
-                        s.cluster(), s.target(), s.definition(), s.storage(), s.populate(), s.query(), s.comment());
+                        s.cluster(), s.target(), s.definition(), s.storage(), s.populate(), s.refresh(), s.query(),
+                        s.comment());
             default -> throw new IllegalStateException("not a table: " + t.create());
         };
         return new TableEntry(create, t.kind(), t.columns(), t.nextColumnId(), t.schemaVersion(), t.isDetached());

@@ -3,6 +3,7 @@ package io.millrace.server.catalog;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
@@ -135,6 +136,12 @@ public record TableEntry(DdlStatement create, TableKind kind, List<CatalogColumn
     /** Where a materialized view writes. */
     public Optional<QualifiedName> target() {
         return create instanceof DdlStatement.CreateMaterializedView m ? Optional.ofNullable(m.target())
+                : Optional.empty();
+    }
+
+    /** Empty unless it is a refreshable view. */
+    public Optional<RefreshClause> refresh() {
+        return create instanceof DdlStatement.CreateMaterializedView m ? Optional.ofNullable(m.refresh())
                 : Optional.empty();
     }
 

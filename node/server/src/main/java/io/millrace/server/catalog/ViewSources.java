@@ -13,9 +13,11 @@ import org.jspecify.annotations.Nullable;
 public final class ViewSources {
     private ViewSources() {}
 
-    /** Empty for what is no materialized view, and for one without a table in FROM. */
+    /** Empty for what is no materialized view, for a refreshable one, and for one without a table in FROM. */
     public static Optional<QualifiedName> of(TableEntry view) {
-        return view.kind() == TableKind.MATERIALIZED_VIEW ? view.query().flatMap(ViewSources::of) : Optional.empty();
+        return view.kind() == TableKind.MATERIALIZED_VIEW && view.refresh().isEmpty()
+                ? view.query().flatMap(ViewSources::of)
+                : Optional.empty();
     }
 
     /** The source of a view's query, in which every name has its database but for those that WITH gives. */

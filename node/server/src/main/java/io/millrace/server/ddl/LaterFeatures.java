@@ -94,9 +94,9 @@ final class LaterFeatures {
                 fifth("a dictionary with SOURCE(FILE) or SETTINGS");
             case DdlStatement.CreateTable s -> s.temporary() ? newest("TEMPORARY") : table(s.definition(), s.storage());
             case DdlStatement.CreateView s -> columns(s.definition().columns().stream());
-            case DdlStatement.CreateMaterializedView s ->
-                s.populate() ? fourth("POPULATE")
-                        : Stream.concat(source(s.query()), table(s.definition(), s.storage()));
+            case DdlStatement.CreateMaterializedView s when s.refresh() != null -> newest("a refreshable view");
+            case DdlStatement.CreateMaterializedView s -> s.populate() ? fourth("POPULATE")
+                    : Stream.concat(source(s.query()), table(s.definition(), s.storage()));
             case DdlStatement.Drop s when s.kind() == EntityKind.DICTIONARY -> fourth("DROP DICTIONARY");
             case DdlStatement.Drop s -> Stream.empty();
             case DdlStatement.Detach s -> database(s.kind(), "DETACH DATABASE");
@@ -126,6 +126,9 @@ final class LaterFeatures {
         }
         if (action instanceof AlterAction.ModifyQuery modify) {
             return source(modify.query());
+        }
+        if (action instanceof AlterAction.ModifyRefresh) {
+            return newest("ALTER TABLE … MODIFY REFRESH");
         }
         if (changesOnlyTtl(action)) {
             return third(true, "ALTER TABLE … " + words(action));

@@ -41,7 +41,7 @@ record Population(CatalogHolder catalog, LiveTables tables, EffectiveSettings se
         UUID uuid = Objects.requireNonNullElseGet(s.uuid(), UUID::randomUUID);
         DdlStatement create = new DdlStatement.CreateMaterializedView(s.ifNotExists(), name, uuid, s.cluster(), null,
                 s.definition(), s.storage(),
-                false, s.query(), s.comment());
+                false, null, s.query(), s.comment());
         if (catalog.catalog().entry(name).isPresent()) {
             ddl.accept(create);
             return;

@@ -120,7 +120,8 @@ public final class ShownStatements {
                 yield new DdlStatement.CreateMaterializedView(false, s.name(), null, null,
                         inner.isPresent() ? null : s.target(), viewElements(table),
                         inner.map(t -> storage(t.storage(), t.kind())).orElse(DdlStatement.Storage.NONE), false,
-                        s.query(), s.comment());
+                        table.refresh().map(refresh -> refresh.withEmptyStart(false)).orElse(null), s.query(),
+                        s.comment());
             }
             default -> table.create();
         };

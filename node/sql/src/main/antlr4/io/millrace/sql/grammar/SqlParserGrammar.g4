@@ -141,7 +141,12 @@ dictionaryClause: anyIdentifier LPAREN dictionaryWord* RPAREN;
 
 dictionaryWord: dictionaryClause | anyIdentifier | STRING | NUMBER | EQUALS | COMMA;
 
-refresh: REFRESH (EVERY | AFTER) NUMBER identifier;
+refresh
+    : REFRESH (EVERY period=refreshInterval (OFFSET shift=refreshInterval)? | AFTER period=refreshInterval)?
+        (RANDOMIZE FOR spread=refreshInterval)? (DEPENDS ON qualifiedName (COMMA qualifiedName)*)? (SETTINGS settingList)? APPEND?
+    ;
+
+refreshInterval: (NUMBER identifier)+;
 
 definer: DEFINER EQUALS identifier | SQL SECURITY identifier;
 
@@ -231,6 +236,7 @@ alterAction
     | MODIFY SETTING settingList # modifySetting
     | RESET SETTING identifier (COMMA identifier)* # resetSetting
     | MODIFY QUERY selectUnion # modifyQuery
+    | MODIFY refresh # modifyRefresh
     | MODIFY COMMENT STRING # modifyComment
     | MODIFY ORDER BY aliasedExpression # modifyOrderBy
     | REMOVE TTL # removeTtl
@@ -487,7 +493,7 @@ typeWord
     | TOTALS | TRAILING | TRIM | TRUNCATE | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
     | CURRENT | FETCH | FILL | FOLLOWING | GROUPING | GROUPS | IGNORE | INTERPOLATE | NEXT | ONLY | PRECEDING
     | QUALIFY | RANGE | RESPECT | ROW | ROWS | SETS | STALENESS | STEP | TIES | UNBOUNDED | WINDOW
-    | NATURAL | PASTE | RECURSIVE | STRICT
+    | NATURAL | PASTE | RECURSIVE | STRICT | APPEND | DEPENDS | RANDOMIZE
     | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE | CHANGED | DICTIONARIES | EXTENDED
     ;
 
@@ -511,7 +517,7 @@ freeWord
     | TO | TOTALS | TRAILING | TRIM | TRUNCATE | TTL | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
     | CURRENT | FETCH | FILL | FOLLOWING | GROUPING | GROUPS | IGNORE | INTERPOLATE | NEXT | ONLY | PRECEDING
     | QUALIFY | RANGE | RESPECT | ROW | ROWS | SETS | STALENESS | STEP | TIES | UNBOUNDED | WINDOW
-    | NATURAL | PASTE | RECURSIVE | STRICT
+    | NATURAL | PASTE | RECURSIVE | STRICT | APPEND | DEPENDS | RANDOMIZE
     | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE | CHANGED | DICTIONARIES | EXTENDED
     ;
 

@@ -23,6 +23,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.ModifyColumnContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifyCommentContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifyOrderByContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifyQueryContext;
+import io.millrace.sql.grammar.SqlParserGrammar.ModifyRefreshContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifySettingContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ModifyTtlContext;
 import io.millrace.sql.grammar.SqlParserGrammar.PartitionContext;
@@ -83,6 +84,8 @@ final class AlterReader {
             case ResetSettingContext reset ->
                 new AlterAction.ResetSetting(reset.identifier().stream().map(TreeReader::identifier).toList());
             case ModifyQueryContext modify -> new AlterAction.ModifyQuery(tree.queries().union(modify.selectUnion()));
+            case ModifyRefreshContext modify ->
+                new AlterAction.ModifyRefresh(RefreshReader.read(modify.refresh(), tree));
             case ModifyCommentContext modify -> new AlterAction.ModifyComment(DdlReader.text(modify.STRING()));
             case ModifyOrderByContext modify ->
                 new AlterAction.ModifyOrderBy(tree.expressions().aliased(modify.aliasedExpression()));

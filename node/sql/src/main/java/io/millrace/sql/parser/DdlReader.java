@@ -46,6 +46,7 @@ import io.millrace.sql.syntax.DdlStatement.Storage;
 import io.millrace.sql.syntax.DdlStatement.TableElements;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.syntax.Statement.EntityKind;
@@ -204,14 +205,14 @@ final class DdlReader {
     }
 
     private DdlStatement createMaterializedView(CreateMaterializedViewContext context) {
-        if (context.refresh() != null) {
-            throw SyntaxErrors.notSupported("REFRESH of a materialized view");
-        }
+        RefreshClause refresh = context.refresh() == null ? null
+                : RefreshReader.read(context.refresh(), tree).withEmptyStart(!context.EMPTY().isEmpty());
+        boolean populate = !context.POPULATE().isEmpty() && refresh == null; // the first refresh does the same
         if (!context.definer().isEmpty()) {
             throw SyntaxErrors.notSupported("DEFINER and SQL SECURITY of a view");
         }
-        if (!context.EMPTY().isEmpty()) {
-            throw SyntaxErrors.notSupported("EMPTY in CREATE MATERIALIZED VIEW");
+        if (!context.EMPTY().isEmpty() && refresh == null) {
+            throw SyntaxErrors.notSupported("EMPTY in CREATE MATERIALIZED VIEW without REFRESH");
         }
         QualifiedName target = context.TO() == null ? null : tree.name(context.qualifiedName(1));
         Storage storage = definitions.storage(context.tableElements(), context.storageClause());
@@ -222,7 +223,7 @@ final class DdlReader {
         }
         return new DdlStatement.CreateMaterializedView(context.ifNotExists() != null,
                 tree.name(context.qualifiedName(0)), uuid(context.uuidClause()), cluster(context.onCluster()), target,
-                definitions.elements(context.tableElements()), storage, !context.POPULATE().isEmpty(),
+                definitions.elements(context.tableElements()), storage, populate, refresh,
                 tree.queries().union(context.selectUnion()),
                 definitions.comment(context.storageClause(), context.STRING()));
     }

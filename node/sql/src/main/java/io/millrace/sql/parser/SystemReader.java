@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class SystemReader {
 
     private static final List<String> ON_OFF = List.of("MERGES", "TTL MERGES", "MOVES", "FETCHES", "REPLICATED SENDS",
-            "REPLICATION QUEUES", "DISTRIBUTED SENDS", "VIEWS", "VIEW", "PULLING REPLICATION LOG", "CLEANUP", "LISTEN");
+            "REPLICATION QUEUES", "DISTRIBUTED SENDS", "VIEWS", "VIEW", "REPLICATED VIEW", "PULLING REPLICATION LOG",
+            "CLEANUP", "LISTEN");
 
     /** Longer phrases first: STOP TTL MERGES is not STOP of a table named TTL. */
     private static final List<List<String>> COMMANDS = Stream

@@ -43,6 +43,8 @@ public sealed interface AlterAction {
 
     record ModifyQuery(Query query) implements AlterAction {}
 
+    record ModifyRefresh(RefreshClause refresh) implements AlterAction {}
+
     record ModifyComment(String comment) implements AlterAction {}
 
     record ModifyOrderBy(Expression expression) implements AlterAction {}

@@ -62,6 +62,7 @@ final class AlterText {
                 out.text("MODIFY QUERY").line();
                 queries.write(modify.query());
             }
+            case AlterAction.ModifyRefresh modify -> modify.refresh().write(out.text("MODIFY "), queries);
             case AlterAction.ModifyComment modify -> out.text("MODIFY COMMENT ").text(SqlText.string(modify.comment()));
             case AlterAction.ModifyOrderBy modify -> {
                 out.text("MODIFY ORDER BY ");

@@ -58,7 +58,8 @@ public sealed interface DdlStatement extends Statement {
      */
     record CreateMaterializedView(boolean ifNotExists, QualifiedName name, @Nullable UUID uuid,
             @Nullable String cluster, @Nullable QualifiedName target, TableElements definition, Storage storage,
-            boolean populate, Query query, @Nullable String comment) implements DdlStatement {}
+            boolean populate, @Nullable RefreshClause refresh, Query query,
+            @Nullable String comment) implements DdlStatement {}
 
     record CreateFunction(boolean orReplace, boolean ifNotExists, String name, @Nullable String cluster,
             Expression.Lambda lambda) implements DdlStatement {}

@@ -198,12 +198,16 @@ final class DdlText {
     private void createMaterializedView(DdlStatement.CreateMaterializedView create) {
         out.text("CREATE MATERIALIZED VIEW ");
         head(create.ifNotExists(), create.name(), create.uuid(), create.cluster());
+        if (create.refresh() != null) {
+            create.refresh().write(out.line(), queries);
+        }
         if (create.target() != null) {
             out.text(" TO ").text(SqlText.name(create.target()));
         }
         elements(create.definition());
         storage(create.storage());
         out.text(create.populate() ? " POPULATE" : "");
+        out.text(create.refresh() != null && create.refresh().startsEmpty() ? " EMPTY" : "");
         comment(create.comment());
         as(create.query());
     }

@@ -24,6 +24,9 @@ record MaterializedViewEngine(TableEntry entry) implements TableEngine {
 
     @Override
     public void check(Catalog after, boolean isNew) {
+        if (entry.refresh().isPresent()) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "REFRESH of a materialized view is not supported");
+        }
         QualifiedName source = ViewSources.of(entry).orElseThrow();
         if (!SystemTables.DATABASE.equals(source.database()) && after.attached(source).isEmpty()) {
             throw new UserException(ErrorCode.UNKNOWN_TABLE,
