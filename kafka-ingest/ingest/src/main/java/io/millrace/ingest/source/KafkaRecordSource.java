@@ -66,10 +66,12 @@ final class KafkaRecordSource implements RecordSource {
 
     @Override
     public void subscribe(Collection<String> topics, ConsumerRebalanceListener listener) {
+        // The client stays paused, or it would fetch as well.
+        FetchingListener fetching = new FetchingListener(fetcher, client::pause, listener);
         if (topics.stream().anyMatch(TopicPattern::isPattern)) {
-            client.subscribe(TopicPattern.of(topics), new Listener(listener));
+            client.subscribe(TopicPattern.of(topics), fetching);
         } else {
-            client.subscribe(topics, new Listener(listener));
+            client.subscribe(topics, fetching);
         }
     }
 
@@ -109,34 +111,6 @@ final class KafkaRecordSource implements RecordSource {
         ConsumerRecords<ByteBuffer, ByteBuffer> none = client.poll(wait);
         if (!none.isEmpty()) {
             throw new IllegalStateException("the group's member fetched messages itself: " + none.partitions());
-        }
-    }
-
-    /** Nothing that the member is assigned is ever resumed in it: it would fetch as well. */
-    private final class Listener implements ConsumerRebalanceListener {
-        private final ConsumerRebalanceListener outer;
-
-        Listener(ConsumerRebalanceListener outer) {
-            this.outer = outer;
-        }
-
-        @Override
-        public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-            client.pause(partitions);
-            fetcher.add(partitions);
-            outer.onPartitionsAssigned(partitions);
-        }
-
-        @Override
-        public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-            outer.onPartitionsRevoked(partitions);
-            fetcher.remove(partitions);
-        }
-
-        @Override
-        public void onPartitionsLost(Collection<TopicPartition> partitions) {
-            outer.onPartitionsLost(partitions);
-            fetcher.remove(partitions);
         }
     }
 

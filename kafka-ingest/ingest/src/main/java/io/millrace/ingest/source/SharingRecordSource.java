@@ -45,7 +45,7 @@ final class SharingRecordSource implements RecordSource {
     private final Bell news = Threads.PLATFORM.newBell();
     private final AtomicBoolean isWoken = new AtomicBoolean();
     private @Nullable GroupMember member;
-    private @Nullable Listener listener;
+    private @Nullable FetchingListener listener;
 
     /** Takes ownership of {@code shared}. */
     SharingRecordSource(ConsumerConfig config, SharedBrokers shared) {
@@ -62,7 +62,7 @@ final class SharingRecordSource implements RecordSource {
 
     @Override
     public void subscribe(Collection<String> topics, ConsumerRebalanceListener outer) {
-        listener = new Listener(outer);
+        listener = new FetchingListener(fetcher, _ -> {}, outer);
         member = new GroupMember(brokers, config, topics, this::ring);
     }
 
@@ -135,32 +135,6 @@ final class SharingRecordSource implements RecordSource {
             }
         }
         throw new InterruptedException();
-    }
-
-    private final class Listener implements ConsumerRebalanceListener {
-        private final ConsumerRebalanceListener outer;
-
-        Listener(ConsumerRebalanceListener outer) {
-            this.outer = outer;
-        }
-
-        @Override
-        public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
-            fetcher.add(partitions);
-            outer.onPartitionsAssigned(partitions);
-        }
-
-        @Override
-        public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
-            outer.onPartitionsRevoked(partitions);
-            fetcher.remove(partitions);
-        }
-
-        @Override
-        public void onPartitionsLost(Collection<TopicPartition> partitions) {
-            outer.onPartitionsLost(partitions);
-            fetcher.remove(partitions);
-        }
     }
 
     @Override
