@@ -24,9 +24,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
-import org.apache.curator.RetryPolicy;
 import org.apache.curator.framework.CuratorFramework;
-import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -45,7 +43,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class CuratorZnodes implements Znodes {
     private static final Logger LOG = LoggerFactory.getLogger(CuratorZnodes.class);
-    private static final RetryPolicy NEVER_RETRY = (_, _, _) -> false;
     private static final Duration PAUSE = Duration.ofMillis(50);
     /** How long a call waits for a connection that others have waited for in vain. */
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
@@ -68,22 +65,8 @@ public final class CuratorZnodes implements Znodes {
         this.ticker = ticker;
         this.isEnding = isEnding;
         this.lostAtNs = ticker.nanoTime();
-        int sessionTimeoutMs = Math.toIntExact(config.sessionTimeout().toMillis());
-        CuratorFrameworkFactory.Builder builder = CuratorFrameworkFactory.builder()
-                .connectString(config.connectString())
-                .sessionTimeoutMs(sessionTimeoutMs)
-                .connectionTimeoutMs(Math.toIntExact(Math.min(sessionTimeoutMs, config.operationTimeout().toMillis())))
-                .retryPolicy(NEVER_RETRY)
-                .zkClientConfig(
-                        config.access().tls().<ClientConfig> map(SecureClientConfig::new).orElseGet(ClientConfig::new))
-                .ensembleTracker(false)
-                .dontUseContainerParents();
-        config.access()
-                .identity()
-                .ifPresent(
-                        identity -> builder.authorization("digest", identity.getBytes(StandardCharsets.UTF_8)));
         this.acl = config.access().closesZnodes() ? ZooDefs.Ids.CREATOR_ALL_ACL : ZooDefs.Ids.OPEN_ACL_UNSAFE;
-        this.client = builder.build();
+        this.client = CuratorClients.create(config);
         this.watches = new Watches(this::path);
     }
 

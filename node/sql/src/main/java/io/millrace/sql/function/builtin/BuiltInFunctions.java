@@ -42,8 +42,10 @@ import io.millrace.sql.function.number.SpecialFunctions;
 import io.millrace.sql.function.string.AlphabetFunctions;
 import io.millrace.sql.function.string.EncodingFunctions;
 import io.millrace.sql.function.string.MultiSearchFunctions;
+import io.millrace.sql.function.string.PaddingFunctions;
 import io.millrace.sql.function.string.ReadableFunctions;
 import io.millrace.sql.function.string.RegexpGroupFunctions;
+import io.millrace.sql.function.string.ReplaceFunctions;
 import io.millrace.sql.function.string.SearchFunctions;
 import io.millrace.sql.function.string.SimilarityFunctions;
 import io.millrace.sql.function.string.SiteFunctions;
@@ -111,11 +113,13 @@ public final class BuiltInFunctions {
             new MathFunctions(),
             new MultiSearchFunctions(),
             new NeighborFunctions(),
+            new PaddingFunctions(),
             new ParseTimeFunctions(),
             new RandomFunctions(),
             new ReadableFunctions(),
             new RegexpGroupFunctions(),
             new ReinterpretFunctions(),
+            new ReplaceFunctions(),
             new SearchFunctions(),
             new ServerFunctions(),
             new SimilarityFunctions(),

@@ -32,10 +32,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** Strings as bytes: length, case, parts, padding, joining. Functions named UTF8 count code points. */
+/** Strings as bytes: length, case, parts, joining. Functions named UTF8 count code points. */
 public final class StringFunctions implements FunctionFamily {
-    private static final long MAX_REPETITIONS = 1_000_000;
-
     @Override
     public void register(FunctionRegistry.Registration r) {
         r.add("length", List.of("OCTET_LENGTH", "octet_length"), (a, c) -> length(a), Trait.ANY_CASE);
@@ -78,22 +76,6 @@ public final class StringFunctions implements FunctionFamily {
         r.add("substringUTF8", List.of("substrUTF8"), (a, c) -> substring("substringUTF8", a, true));
         r.add("left", (a, c) -> side("left", a, true), Trait.ANY_CASE);
         r.add("right", (a, c) -> side("right", a, false), Trait.ANY_CASE);
-        r.add("leftPad", List.of("lpad"), (a, c) -> pad("leftPad", a, true), Trait.ANY_CASE);
-        r.add("rightPad", List.of("rpad"), (a, c) -> pad("rightPad", a, false), Trait.ANY_CASE);
-        r.add("repeat", (a, c) -> repeat(a), Trait.ANY_CASE);
-        r.add("space", (a, c) -> {
-            Signatures.count("space", a, 1);
-            Signatures.integer("space", a, 0);
-            return new Resolved(StringType.STRING, (columns, n) -> {
-                LongInput count = Kernels.integers(columns, a, 0);
-                return Kernels.strings(n, (row, out) -> {
-                    long spaces = repetitions(count.at(row));
-                    for (long i = 0; i < spaces; i++) {
-                        out.put(' ');
-                    }
-                });
-            });
-        }, Trait.ANY_CASE);
         r.add("startsWith",
                 (a, c) -> Kernels.compareStrings("startsWith", a, Kernels.UINT8, (x, y, i) -> matchesAt(x, x.start(i),
                         y, i)));
@@ -316,60 +298,6 @@ public final class StringFunctions implements FunctionFamily {
                 out.put(in.bytes(), left ? in.start(row) : in.end(row) - size, size);
             });
         });
-    }
-
-    private static Resolved pad(String name, List<Argument> a, boolean left) {
-        Signatures.count(name, a, 2, 3);
-        Signatures.string(name, a, 0);
-        Signatures.integer(name, a, 1);
-        String fill = a.size() == 3 ? Signatures.constantString(name, a, 2) : " ";
-        byte[] padding = (fill.isEmpty() ? " " : fill).getBytes(StandardCharsets.UTF_8);
-        return new Resolved(StringType.STRING, (columns, n) -> {
-            StringInput in = StringInput.of(columns[0]);
-            LongInput length = Kernels.integers(columns, a, 1);
-            return Kernels.strings(n, (row, out) -> {
-                long wanted = length.at(row);
-                if (wanted > 1_000_000) {
-                    throw new UserException(ErrorCode.TOO_LARGE_STRING_SIZE,
-                            "Too large padded string size in function " + name + ": "
-                                    + wanted);
-                }
-                int kept = (int) Math.min(in.length(row), Math.max(0, wanted));
-                if (!left) {
-                    out.put(in.bytes(), in.start(row), kept);
-                }
-                for (int i = 0; i < wanted - kept; i++) {
-                    out.put(padding[i % padding.length]);
-                }
-                if (left) {
-                    out.put(in.bytes(), in.start(row), kept);
-                }
-            });
-        });
-    }
-
-    private static Resolved repeat(List<Argument> a) {
-        Signatures.count("repeat", a, 2);
-        Signatures.string("repeat", a, 0);
-        Signatures.integer("repeat", a, 1);
-        return new Resolved(StringType.STRING, (columns, n) -> {
-            StringInput in = StringInput.of(columns[0]);
-            LongInput times = Kernels.integers(columns, a, 1);
-            return Kernels.strings(n, (row, out) -> {
-                long count = repetitions(times.at(row));
-                for (long i = 0; i < count; i++) {
-                    out.put(in.bytes(), in.start(row), in.length(row));
-                }
-            });
-        });
-    }
-
-    private static long repetitions(long count) {
-        if (count > MAX_REPETITIONS) {
-            throw new UserException(ErrorCode.TOO_LARGE_STRING_SIZE,
-                    "Too many times to repeat (" + count + "), maximum is: " + MAX_REPETITIONS);
-        }
-        return count;
     }
 
     private static Resolved character(List<Argument> a) {

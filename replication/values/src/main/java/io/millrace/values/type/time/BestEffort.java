@@ -1,8 +1,6 @@
 package io.millrace.values.type.time;
 
-import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.calendar.ZoneClock;
-import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.Integers;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
@@ -14,35 +12,19 @@ import java.time.ZoneId;
  * what follows them. The SQL functions read times with it too. Owned by one thread.
  */
 public final class BestEffort {
-    private static final long DAY_SECONDS = 86_400;
-
-    private final ZoneClock local;
+    private final TimeParts parts;
     private final boolean monthFirst;
-    private final InstantSource clock;
 
     long seconds;
     long fraction;
     int fractionDigits;
-
-    private int year;
-    private int month;
-    private int day;
-    private int hour;
-    private int minute;
-    private int second;
-    private boolean hasWholeDate;
-    private boolean hasTime;
-    private boolean hasOffset;
-    private int offsetSeconds;
-    private int halfOfDay;
     private int at;
     private int digitCount;
     private long digits;
 
     BestEffort(ZoneClock local, boolean monthFirst, InstantSource clock) {
-        this.local = local;
+        this.parts = new TimeParts(local, clock);
         this.monthFirst = monthFirst;
-        this.clock = clock;
     }
 
     /**
@@ -65,11 +47,11 @@ public final class BestEffort {
 
     /** Whether the text named year, month and day. */
     public boolean hasWholeDate() {
-        return hasWholeDate;
+        return parts.hasWholeDate;
     }
 
     public boolean hasTime() {
-        return hasTime;
+        return parts.hasTime;
     }
 
     public boolean hasFraction() {
@@ -95,7 +77,7 @@ public final class BestEffort {
         reset(p);
         while (at < end) {
             digitCount = 0;
-            if (year == 0 || !hasTime) {
+            if (parts.year == 0 || !parts.hasTime) {
                 readDigits(b, end, 19);
                 if (digitCount > 0) {
                     if (number(b, end)) {
@@ -108,23 +90,13 @@ public final class BestEffort {
                 break;
             }
         }
-        finish();
+        seconds = parts.finish(at);
         return at;
     }
 
     private void reset(int p) {
         at = p;
-        year = 0;
-        month = 0;
-        day = 0;
-        hour = 0;
-        minute = 0;
-        second = 0;
-        hasWholeDate = false;
-        hasTime = false;
-        hasOffset = false;
-        offsetSeconds = 0;
-        halfOfDay = -1;
+        parts.clear();
         fraction = 0;
         fractionDigits = 0;
     }
@@ -151,7 +123,7 @@ public final class BestEffort {
 
     /** Handles the digits just read; true when they are unix time and all is done. */
     private boolean number(byte[] b, int end) {
-        boolean fresh = year == 0 && !hasTime;
+        boolean fresh = parts.year == 0 && !parts.hasTime;
         switch (digitCount) {
             case 13, 16, 19 -> {
                 return unix(digitCount - 10);
@@ -170,16 +142,16 @@ public final class BestEffort {
                 if (!fresh) {
                     throw count("");
                 }
-                date((int) (digitCount == 8 ? digits : digits / 1_000_000));
+                parts.setDate((int) (digitCount == 8 ? digits : digits / 1_000_000));
                 if (digitCount == 14) {
-                    time((int) (digits % 1_000_000));
+                    parts.setTime((int) (digits % 1_000_000));
                 } else if (at + 7 <= end && b[at] == '-' && JsonScan.isDigit(b[at + 1])) {
                     at++; // 20230917-184205, as cameras write it
                     readDigits(b, end, 19);
                     if (digitCount != 6) {
                         throw count(" after date");
                     }
-                    time((int) digits);
+                    parts.setTime((int) digits);
                 }
             }
             case 6 -> sixDigits();
@@ -198,35 +170,22 @@ public final class BestEffort {
         return true;
     }
 
-    private void date(int yyyymmdd) {
-        year = yyyymmdd / 10_000;
-        month = yyyymmdd / 100 % 100;
-        day = yyyymmdd % 100;
-    }
-
-    private void time(int hhmmss) {
-        hour = hhmmss / 10_000;
-        minute = hhmmss / 100 % 100;
-        second = hhmmss % 100;
-        hasTime = true;
-    }
-
     private void sixDigits() {
-        if (year == 0 && month == 0) {
-            year = (int) (digits / 100);
-            month = (int) (digits % 100);
-        } else if (!hasTime) {
-            time((int) digits);
+        if (parts.year == 0 && parts.month == 0) {
+            parts.year = (int) (digits / 100);
+            parts.month = (int) (digits % 100);
+        } else if (!parts.hasTime) {
+            parts.setTime((int) digits);
         } else {
             throw bad("ambiguous 6 digits, it can be YYYYMM or hhmmss");
         }
     }
 
     private void fourDigits(byte[] b, int end) {
-        if (year != 0) {
+        if (parts.year != 0) {
             throw count("");
         }
-        year = (int) digits;
+        parts.year = (int) digits;
         if (at >= end) {
             return;
         }
@@ -235,10 +194,10 @@ public final class BestEffort {
             return;
         }
         at++;
-        month = oneOrTwo(b, end, " after year");
+        parts.month = oneOrTwo(b, end, " after year");
         if (at < end && b[at] == delimiter) {
             at++;
-            day = oneOrTwo(b, end, " after year and month");
+            parts.day = oneOrTwo(b, end, " after year and month");
         }
     }
 
@@ -254,76 +213,76 @@ public final class BestEffort {
         int value = (int) digits;
         byte next = at < end ? b[at] : 0;
         if (next == ':') {
-            if (hasTime) {
+            if (parts.hasTime) {
                 throw bad("time component is duplicated");
             }
-            hour = value;
-            hasTime = true;
+            parts.hour = value;
+            parts.hasTime = true;
             at++;
-            minute = oneOrTwo(b, end, " after hour");
+            parts.minute = oneOrTwo(b, end, " after hour");
             if (at < end && b[at] == ':') {
                 at++;
-                second = oneOrTwo(b, end, " after hour and minute");
+                parts.second = oneOrTwo(b, end, " after hour and minute");
                 if (at < end && b[at] == '.') {
                     readFraction(b, end);
                 }
             }
         } else if (next == ',') {
-            if (month == 0 || day != 0) {
+            if (parts.month == 0 || parts.day != 0) {
                 throw bad("unexpected number before comma");
             }
-            day = value;
+            parts.day = value;
             at++;
         } else if (next == '/' || next == '.' || next == '-') {
             dayMonthYear(b, end, value, next);
-        } else if (day != 0) {
-            if (hasTime) {
+        } else if (parts.day != 0) {
+            if (parts.hasTime) {
                 throw bad("time component is duplicated");
             }
-            hour = value;
-            hasTime = true;
+            parts.hour = value;
+            parts.hasTime = true;
         } else {
-            day = value;
+            parts.day = value;
         }
     }
 
     private void dayMonthYear(byte[] b, int end, int first, byte delimiter) {
-        if (day != 0) {
+        if (parts.day != 0) {
             throw bad("day of month is duplicated");
         }
-        if (month != 0) {
+        if (parts.month != 0) {
             throw bad("month is duplicated");
         }
         at++;
         readDigits(b, end, 19);
         if (digitCount == 0) {
-            day = first;
-            month = TimeWords.month(b, at, end);
-            if (month == 0) {
+            parts.day = first;
+            parts.month = TimeWords.month(b, at, end);
+            if (parts.month == 0) {
                 throw bad("unexpected word");
             }
             at += 3;
         } else if (digitCount <= 2) {
-            day = monthFirst ? (int) digits : first;
-            month = monthFirst ? first : (int) digits;
+            parts.day = monthFirst ? (int) digits : first;
+            parts.month = monthFirst ? first : (int) digits;
         } else {
             throw count(" after day of month");
         }
-        if (month > 12) {
-            int swapped = month;
-            month = day;
-            day = swapped;
+        if (parts.month > 12) {
+            int swapped = parts.month;
+            parts.month = parts.day;
+            parts.day = swapped;
         }
         if (at < end && b[at] == delimiter) {
-            if (year != 0) {
+            if (parts.year != 0) {
                 throw bad("year component is duplicated");
             }
             at++;
             readDigits(b, end, 19);
             if (digitCount == 4) {
-                year = (int) digits;
+                parts.year = (int) digits;
             } else if (digitCount == 2) {
-                year = (int) digits + (digits >= 70 ? 1900 : 2000);
+                parts.year = (int) digits + (digits >= 70 ? 1900 : 2000);
             } else {
                 throw count(" after day of month and month");
             }
@@ -337,8 +296,8 @@ public final class BestEffort {
             at++;
         } else if (c == 'Z') {
             at++;
-            hasOffset = true;
-        } else if (c == '.' && fractionDigits == 0 && hasTime) {
+            parts.hasOffset = true;
+        } else if (c == '.' && fractionDigits == 0 && parts.hasTime) {
             readFraction(b, end);
         } else if (c == '+' || c == '-') {
             offset(b, end, c == '-');
@@ -361,7 +320,7 @@ public final class BestEffort {
 
     private void offset(byte[] b, int end, boolean negative) {
         at++;
-        hasOffset = true;
+        parts.hasOffset = true;
         readDigits(b, end, 19);
         int hours;
         int minutes = 0;
@@ -381,7 +340,7 @@ public final class BestEffort {
             }
             minutes = (int) digits;
         }
-        offsetSeconds = (hours * 60 + minutes) * 60 * (negative ? -1 : 1);
+        parts.offsetSeconds = (hours * 60 + minutes) * 60 * (negative ? -1 : 1);
     }
 
     private void word(byte[] b, int end) {
@@ -398,13 +357,13 @@ public final class BestEffort {
             if (!pm && (b[at] | 0x20) != 'a' || (b[at + 1] | 0x20) != 'm') {
                 throw bad("unexpected word");
             }
-            halfOfDay = pm ? 1 : 0;
+            parts.halfOfDay = pm ? 1 : 0;
             at = q;
             return;
         }
         int found = TimeWords.month(b, at, end);
         if (found > 0) {
-            month = found;
+            parts.month = found;
         } else if (TimeWords.isDay(b, at, end)) {
             if (q < end && b[q] == ',') {
                 q++;
@@ -416,38 +375,10 @@ public final class BestEffort {
             if (hours == TimeWords.NO_ZONE) {
                 throw bad("unexpected word");
             }
-            hasOffset = true;
-            offsetSeconds = hours * 3600;
+            parts.hasOffset = true;
+            parts.offsetSeconds = hours * 3600;
         }
         at = q;
-    }
-
-    private void finish() {
-        hasWholeDate = year != 0 && month != 0 && day != 0;
-        if (year == 0 && month == 0 && day == 0 && !hasTime) {
-            throw bad("neither Date nor Time was parsed successfully");
-        }
-        if (day == 0) {
-            day = 1;
-        }
-        if (month == 0) {
-            month = 1;
-        }
-        if (year == 0) {
-            int today = CivilDate
-                    .yyyymmdd((int) Math.floorDiv(local.toLocal(clock.instant().getEpochSecond()), DAY_SECONDS));
-            year = today / 10_000 - (month * 100 + day > today % 10_000 ? 1 : 0);
-        }
-        if (!CivilDate.exists(year, month, day)) {
-            throw bad("unexpected date: " + year + "-" + month + "-" + day);
-        }
-        if (halfOfDay == 0 && hour == 12) {
-            hour = 0;
-        } else if (halfOfDay == 1 && hour < 12) {
-            hour += 12;
-        }
-        long wall = CivilDate.days(year, month, day) * DAY_SECONDS + hour * 3600L + minute * 60L + second;
-        seconds = hasOffset ? wall - offsetSeconds : local.toUnix(wall);
     }
 
     private ParseFailure count(String where) {
@@ -455,6 +386,6 @@ public final class BestEffort {
     }
 
     private ParseFailure bad(String what) {
-        return new ParseFailure(ErrorCode.CANNOT_PARSE_DATETIME, "Cannot read DateTime: " + what, at);
+        return TimeParts.failure(what, at);
     }
 }
