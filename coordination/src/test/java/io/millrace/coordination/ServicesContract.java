@@ -30,18 +30,14 @@ import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
-import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.memory.MultiFault;
 import io.millrace.coordination.replica.ReplicaOwner;
 import io.millrace.coordination.replica.ReplicaRegistry;
 import io.millrace.coordination.replica.ReplicaState;
 import io.millrace.coordination.replica.ReplicaStatus;
-import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.thread.Threads;
-import io.millrace.coordination.time.Deadline;
-import io.millrace.coordination.znode.FaultyZnodes;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znodes;
 import java.time.Duration;
@@ -50,49 +46,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Ledgers, members, replicas, leases and the DDL log; run in memory and against a real ZooKeeper. */
-public abstract class ServicesContract {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    private static final LedgerKey KEY = new LedgerKey("a/group", "topic.1", 3);
-    private static final TablePath TABLE = new TablePath("/tables/t/01");
-
-    private final ManualTicker ticker = new ManualTicker();
-    private FaultyZnodes znodes;
-    private Ledgers ledgers;
-    private int tokens;
-
-    /** A new client of the same tree. */
-    protected abstract Znodes connect();
-
-    /** The service ends the client's session; the client has a new one when this returns. */
-    protected abstract void expire(Znodes client);
-
-    @BeforeEach
-    void prepare() {
-        znodes = new FaultyZnodes(connect());
-        ledgers = new Ledgers(znodes, ticker, TIMEOUT, this::newToken);
-    }
-
-    private String newToken() {
-        return "token-" + ++tokens;
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long endNs = System.nanoTime() + Duration.ofMinutes(2).toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > endNs) {
-                throw new AssertionError("the condition did not come true in time");
-            }
-            Thread.onSpinWait();
-        }
-    }
-
+public abstract class ServicesContract extends ServicesFixture {
     // --- ledgers
 
     @Test
@@ -114,11 +73,6 @@ public abstract class ServicesContract {
         ledgers.deleteTopic("a/group", "topic.1");
         ledgers.deleteTopic("a/group", "topic.1");
         assertThat(ledgers.topics("a/group")).isEmpty();
-    }
-
-    private Optional<LedgerKey> claim(String cluster, boolean isOfTopic, boolean isSure) {
-        return ledgers.names()
-                .claim(cluster, KEY.group(), KEY.topic(), KEY.topicPartition(), _ -> isOfTopic, isSure);
     }
 
     @Test
@@ -241,14 +195,6 @@ public abstract class ServicesContract {
 
     // --- the DDL log
 
-    private LoggedStatement statement() {
-        return LoggedStatement.of(newToken(), "n1", "CREATE TABLE t", Map.of("database", "default"));
-    }
-
-    private Deadline deadline() {
-        return Deadline.after(ticker, TIMEOUT);
-    }
-
     @ParameterizedTest
     @EnumSource(MultiFault.class)
     void aStatementIsAppendedOnceWhateverBecomesOfTheReply(MultiFault fault) {
@@ -319,15 +265,6 @@ public abstract class ServicesContract {
     }
 
     // --- members
-
-    private static NodeInfo node(String name, String installation, String instance) {
-        return NodeInfo.of(name, installation, instance, "0.1.0", 1, Map.of("http", name + ":8123"),
-                Map.of("shard", "01"));
-    }
-
-    private Ephemerals ephemerals(Znodes of) {
-        return new Ephemerals(of, Duration.ofSeconds(1), Threads.PLATFORM);
-    }
 
     @Test
     void membersComeAndGo() {

@@ -13,120 +13,27 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.fence.WriterFence;
-import io.millrace.coordination.ledger.Counters;
-import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
-import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.log.BlockHash;
-import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.coordination.log.IndexedEntry;
 import io.millrace.coordination.log.LogEntry;
-import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.log.TableLog;
-import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.memory.MultiFault;
 import io.millrace.coordination.table.LogHead;
-import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.TableSchema;
-import io.millrace.coordination.table.Tables;
-import io.millrace.coordination.znode.FaultyZnodes;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeOp;
-import io.millrace.coordination.znode.Znodes;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The commit of a block, with every way to lose a reply; run in memory and against a real ZooKeeper. */
-public abstract class CommitContract {
-    private static final TablePath T1 = new TablePath("/tables/t1/01");
-    private static final TablePath T2 = new TablePath("/clickhouse/tables/01/t2");
-    private static final LedgerKey P0 = new LedgerKey("group", "topic", 0);
-    private static final LedgerKey P1 = new LedgerKey("group", "topic", 1);
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
-
-    private final ManualTicker ticker = new ManualTicker();
-    private FaultyZnodes znodes;
-    private Znodes other;
-    private Tables tables;
-    private Ledgers ledgers;
-    private WriterFence fence;
-    private Committer committer;
-    private int tokens;
-    private final List<String> reached = new ArrayList<>();
-
-    /** A new client of the same tree. */
-    protected abstract Znodes connect();
-
-    /** Gives the client a new session, at once. */
-    protected abstract void renewSession(Znodes client);
-
-    @BeforeEach
-    void prepare() {
-        Znodes inner = connect();
-        znodes = new FaultyZnodes(inner);
-        other = connect();
-        tables = new Tables(other);
-        assertThat(tables.create(T1, "i1", new TableSchema(0, "a"))).isTrue();
-        assertThat(tables.create(T2, "i2", new TableSchema(0, "b"))).isTrue();
-        ledgers = new Ledgers(other, ticker, TIMEOUT, this::newToken);
-        fence = WriterFence.open(znodes, ticker, "n1", "inst", "run1", TIMEOUT);
-        committer = new Committer(znodes, fence, TIMEOUT, reached::add);
-    }
-
-    private String newToken() {
-        return "token-" + ++tokens;
-    }
-
-    private Versioned<LedgerState> own(LedgerKey key) {
-        return ledgers.takeOwnership(key, "n1/c1", "topic-id", 0);
-    }
-
-    private static LedgerAdvance advance(String token, LedgerKey key, Versioned<LedgerState> from, int messages) {
-        LedgerState state = from.value();
-        return new LedgerAdvance(key, from.version(),
-                state.advanced(token, state.nextOffset() + messages, 1, new Counters(messages, messages, 0, 0, 0, 0)));
-    }
-
-    private static TargetCommit target(String token, TablePath table, long hash) {
-        return new TargetCommit(table, new LogEntry.PartsAdded(token, "r1", "", 0,
-                hash < 0 ? Optional.empty() : Optional.of(new BlockHash(0, hash)), List.of(part(token, hash))));
-    }
-
-    private static PartFact part(String token, long hash) {
-        return PartFact.inserted(new PartId(token.hashCode(), hash), "all", 1, 1, new ContentChecksum(1, 1), "f", 0,
-                List.of(new SourceRange("topic-id", "topic", 0, 0, 1)));
-    }
-
-    private BlockCommit kafkaBlock(Versioned<LedgerState> p0, long hash) {
-        String token = newToken();
-        return new BlockCommit(token, List.of(advance(token, P0, p0, 10)),
-                List.of(target(token, T1, hash), target(token, T2, hash)));
-    }
-
-    private List<IndexedEntry> log(TablePath table) {
-        TableLog log = new TableLog(other, table);
-        return log.newReader().read(log.firstKeptIndex() - 1, 1000);
-    }
-
-    private List<String> tokensIn(TablePath table) {
-        return log(table).stream().map(each -> each.entry().token()).toList();
-    }
-
-    private static long indexOf(CommitOutcome outcome, int target) {
-        return ((Logged) ((Committed) outcome).targets().get(target)).logIndex();
-    }
-
+public abstract class CommitContract extends CommitFixture {
     @Test
     void commitsDataHashesAndLedgersTogether() {
         Versioned<LedgerState> p0 = own(P0);
@@ -162,9 +69,6 @@ public abstract class CommitContract {
         }
         assertThat(log(T1)).extracting(IndexedEntry::index).isSorted().doesNotHaveDuplicates().hasSize(8);
     }
-
-    /** Makes the next log index of a table skip some, where the implementation can. */
-    protected void skipSequence(TablePath table) {}
 
     @Test
     void twoOwnersNeverBothAdvance() {
@@ -253,45 +157,6 @@ public abstract class CommitContract {
                 .isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** The kinds of commit that differ in how their token is found. */
-    enum Shape {
-        LEDGER_AND_HASHES, HASH_ONLY, LEDGER_ONLY, LEDGER_WITHOUT_HASH, NEITHER, TWICE_THE_SAME_TABLE;
-    }
-
-    private BlockCommit block(Shape shape) {
-        String token = newToken();
-        return switch (shape) {
-            case LEDGER_AND_HASHES -> kafkaBlock(own(P0), 1);
-            case HASH_ONLY -> new BlockCommit(token, List.of(), List.of(target(token, T1, 1)));
-            case LEDGER_ONLY -> new BlockCommit(token, List.of(advance(token, P0, own(P0), 10)), List.of());
-            case LEDGER_WITHOUT_HASH -> new BlockCommit(token, List.of(advance(token, P0, own(P0), 10)),
-                    List.of(target(token, T1, -1)));
-            case NEITHER -> new BlockCommit(token, List.of(), List.of(target(token, T1, -1)));
-            case TWICE_THE_SAME_TABLE -> new BlockCommit(token, List.of(),
-                    List.of(target(token, T1, -1), target(token, T1, -1)));
-        };
-    }
-
-    private void assertAppliedOnce(BlockCommit block, CommitOutcome outcome) {
-        Committed committed = (Committed) outcome;
-        for (TablePath table : List.of(T1, T2)) {
-            List<Long> expected = new ArrayList<>();
-            for (int i = 0; i < block.targets().size(); i++) {
-                if (block.targets().get(i).table().equals(table)) {
-                    expected.add(((Logged) committed.targets().get(i)).logIndex());
-                }
-            }
-            assertThat(log(table)).filteredOn(each -> each.entry().token().equals(block.token()))
-                    .extracting(IndexedEntry::index)
-                    .containsExactlyElementsOf(expected);
-        }
-        for (LedgerAdvance advance : block.ledgers()) {
-            Versioned<LedgerState> now = ledgers.read(advance.key()).orElseThrow();
-            assertThat(now.value()).isEqualTo(advance.next());
-            assertThat(committed.ledgerVersions()).containsEntry(advance.key(), now.version());
-        }
-    }
-
     @ParameterizedTest
     @EnumSource(Shape.class)
     void aLostReplyIsFoundApplied(Shape shape) {
@@ -361,13 +226,6 @@ public abstract class CommitContract {
             tables.drop(T2);
             tables.create(T1, newToken(), new TableSchema(0, ""));
             tables.create(T2, newToken(), new TableSchema(0, ""));
-        }
-    }
-
-    private void cutConnectionAfter(MultiFault first) {
-        znodes.failNext(first);
-        for (int i = 0; i < 200; i++) {
-            znodes.failNext(MultiFault.NOT_SENT);
         }
     }
 
@@ -495,11 +353,6 @@ public abstract class CommitContract {
                 Map.of("all", seen), OptionalInt.empty(), List.of());
         assertThat(committer.append(merge)).isEqualTo(new ChangeOutcome.StructureMoved(T1.structure("all")));
         assertThat(log(T1)).hasSize(2);
-    }
-
-    private TableChange drop(int structure) {
-        return new TableChange(T1, new LogEntry.PartsDropped(newToken(), "r1", List.of(), "test"),
-                Map.of("all", structure), OptionalInt.empty(), List.of());
     }
 
     @Test

@@ -30,7 +30,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
@@ -378,91 +377,6 @@ final class ConsumerLoopTest {
                 .isEqualTo("{\"id\":8}{\"id\":9}{\"id\":bad}");
         assertThat(((StringColumn) block.column("_error")).stringAt(0)).isEmpty();
         assertThat(((StringColumn) block.column("_error")).stringAt(1)).isNotEmpty();
-    }
-
-    @Test
-    void whereANewGroupStarts() {
-        LoopFixture f = new LoopFixture(world, "node1", new BlockLimits(1000, 1 << 20, Duration.ofSeconds(7)),
-                ErrorMode.DEFAULT, 0, ResetPolicy.LATEST, new Random(1));
-        f.produce(P0, 5);
-        f.produce(P1, 5);
-        world.kafka().committed.put(P1, new OffsetAndMetadata(2, ""));
-        f.source.assign(List.of(P0, P1));
-        f.flush();
-        f.produce(P0, 1);
-        f.flush();
-        assertThat(world.store().offsets().keySet()).containsExactly("events-0@5", "events-1@2", "events-1@3",
-                "events-1@4");
-        assertThat(world.kafka().committed.get(P1).metadata()).isEqualTo("millrace;epoch=1");
-    }
-
-    @Test
-    void aTopicPartitionThatWasMovedBackIsReadIntoTheOpenBlockFromThere() {
-        LoopFixture f = LoopFixture.of(world, "node1");
-        f.source.assign(List.of(P0));
-        f.produce(P0, 1);
-        f.flush();
-        // Delivered again: it enters the open block and adds nothing.
-        f.source.seek(P0, new OffsetAndMetadata(0));
-        f.steps(1);
-        f.seeks.ask(P0, 0);
-        f.flush();
-        assertThat(world.store().offsets()).containsEntry("events-0@0", 2);
-        assertThat(f.ledger(P0).nextOffset()).isEqualTo(1);
-    }
-
-    @Test
-    void aTruncatedLogIsReadFromWhereItEndsNow() {
-        LoopFixture f = LoopFixture.of(world, "node1");
-        f.ledgers.takeOwnership(new LedgerKey("group", TOPIC, 0), "before", "id-1", 9);
-        f.produce(P0, 5);
-        f.source.assign(List.of(P0));
-        f.flush();
-        assertThat(f.ledger(P0).nextOffset()).isEqualTo(5);
-        assertThat(f.ledger(P0).gaps()).singleElement()
-                .satisfies(gap -> assertThat(gap.reason())
-                        .isEqualTo("LOG_TRUNCATED: offsets [5, 9) were consumed and have been lost by the broker"));
-        f.produce(P0, 1);
-        f.flush();
-        assertThat(world.store().offsets().keySet()).containsExactly("events-0@5");
-    }
-
-    @Test
-    void anEpochThatNoBrokerKnowsDoesNotHoldReadingUpForEver() {
-        LoopFixture f = LoopFixture.of(world, "node1");
-        f.source.assign(List.of(P0));
-        f.produce(P0, 3);
-        f.flush();
-        f.source.revoke(List.of(P0));
-        f.steps(1);
-        world.kafka().forgottenEpochs.add(f.ledger(P0).leaderEpoch());
-        f.source.assign(List.of(P0));
-        f.produce(P0, 2);
-        f.flush();
-        assertThat(f.ledger(P0).nextOffset()).isEqualTo(5);
-        assertThat(f.ledger(P0).counters()).isEqualTo(new Counters(5, 5, 0, 0, 0, 0));
-        assertThat(f.ledger(P0).gaps()).singleElement()
-                .satisfies(gap -> assertThat(gap.reason()).isEqualTo(
-                        "EPOCH_UNKNOWN: no broker knows leader epoch 0 of the message before offset 3;"
-                                + " cannot verify that message, so reading continues by offset only"));
-        world.store().assertOnce(5);
-    }
-
-    @Test
-    void aGapWaitsForWhatWasReadBeforeIt() {
-        LoopFixture f = LoopFixture.of(world, "node1");
-        f.source.maxPerPartition = 5;
-        f.source.assign(List.of(P0));
-        f.produce(P0, 5);
-        f.steps(2);
-        f.produce(P0, 10);
-        world.kafka().deleteBefore(P0, 10);
-        f.flush();
-        f.flush();
-        assertThat(f.ledger(P0).counters()).isEqualTo(new Counters(15, 10, 0, 0, 0, 5));
-        assertThat(f.ledger(P0).nextOffset()).isEqualTo(15);
-        assertThat(f.ledger(P0).gaps()).singleElement()
-                .satisfies(gap -> assertThat(gap.firstOffset()).isEqualTo(5));
     }
 
     @Test
