@@ -15,14 +15,15 @@ import java.util.List;
  * @param partitions the table partitions that the block went into; empty if not known
  * @param dropped    the table partitions where its rows were dropped since
  * @param firstTxn   the transaction that inserted the block; kept only with {@code dropped}, since that rewrites the znode
+ * @param viewPath   only for {@link GatheredHashes}: with the token, it names the log entry that has the block's rows
  */
-record BlockRecord(String token, List<String> partitions, List<String> dropped, long firstTxn) {
+record BlockRecord(String token, List<String> partitions, List<String> dropped, long firstTxn, String viewPath) {
 
     private static final ValueFormat FORMAT = new ValueFormat("block", 1);
 
     static BlockRecord of(LogEntry.PartsAdded entry) {
         return new BlockRecord(entry.token(), entry.parts().stream().map(PartFact::tablePartition).toList(), List.of(),
-                0);
+                0, "");
     }
 
     static String path(TablePath table, BlockHash hash) {
@@ -42,6 +43,9 @@ record BlockRecord(String token, List<String> partitions, List<String> dropped, 
         if (!dropped.isEmpty()) {
             fields.withStrings("dropped", dropped).with("firstTxn", firstTxn);
         }
+        if (!viewPath.isEmpty()) {
+            fields.with("view", viewPath);
+        }
         return FORMAT.encode(fields);
     }
 
@@ -49,6 +53,7 @@ record BlockRecord(String token, List<String> partitions, List<String> dropped, 
         Fields fields = FORMAT.decode(text, where);
         return new BlockRecord(fields.string("token"),
                 fields.has("partitions") ? fields.strings("partitions") : List.of(),
-                fields.has("dropped") ? fields.strings("dropped") : List.of(), fields.longValue("firstTxn", 0));
+                fields.has("dropped") ? fields.strings("dropped") : List.of(), fields.longValue("firstTxn", 0),
+                fields.optionalString("view").orElse(""));
     }
 }

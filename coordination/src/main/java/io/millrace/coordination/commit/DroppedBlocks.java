@@ -34,7 +34,23 @@ public final class DroppedBlocks {
     private final WriterFence fence;
     private final TablePath table;
 
-    private record Hash(String path, BlockRecord block, int version, long insertedTxn) {}
+    private record Hash(String path, BlockRecord block, int version, long insertedTxn) {
+        /** Where the block's rows were dropped; empty if its log entry is not among these. */
+        Optional<List<String>> droppedIn(Map<EntryName, List<String>> logged) {
+            return Optional.ofNullable(logged.get(new EntryName(block.token(), path, "")))
+                    .or(() -> Optional.ofNullable(logged.get(new EntryName(block.token(), "", block.viewPath())))
+                            .map(gone -> gone.stream().filter(block.partitions()::contains).toList()));
+        }
+    }
+
+    /** Names a log entry by its hash. An entry of gathered inserts has none, and is named by its view path. */
+    private record EntryName(String token, String hashPath, String viewPath) {
+        static EntryName of(TablePath table, LogEntry.PartsAdded entry) {
+            return entry.blockHash()
+                    .map(hash -> new EntryName(entry.token(), BlockRecord.path(table, hash), ""))
+                    .orElseGet(() -> new EntryName(entry.token(), "", entry.viewPath()));
+        }
+    }
 
     public DroppedBlocks(Znodes znodes, WriterFence fence, TablePath table) {
         this.znodes = znodes;
@@ -53,13 +69,13 @@ public final class DroppedBlocks {
     public void forgetPartition(Optional<String> partition, long upToIndex, List<PartFact> dropped) {
         // The window first: then the log has the entry of every hash that was read.
         List<Hash> hashes = window();
-        Map<List<String>, List<String>> later = droppedOfLogged(upToIndex, dropped);
+        Map<EntryName, List<String>> later = droppedOfLogged(upToIndex, dropped);
         List<ZnodeOp> ops = new ArrayList<>();
         for (Hash hash : hashes) {
             List<String> all = hash.block().partitions();
-            List<String> gone = later.get(List.of(hash.path(), hash.block().token()));
-            if (gone != null) {
-                forget(hash, gone, ops);
+            Optional<List<String>> gone = hash.droppedIn(later);
+            if (gone.isPresent()) {
+                forget(hash, gone.get(), ops);
             } else if (partition.isEmpty()) {
                 ops.add(new ZnodeOp.Delete(hash.path(), hash.version()));
             } else if (all.isEmpty() || all.contains(partition.get())) {
@@ -72,7 +88,7 @@ public final class DroppedBlocks {
     /** After a drop of one part. Only the log tells which blocks it had, so hashes that are older than the log stay. */
     public void forgetPart(PartFact part) {
         List<Hash> hashes = window();
-        Map<List<String>, List<String>> logged;
+        Map<EntryName, List<String>> logged;
         try {
             logged = droppedOfLogged(part.minBlock() - 1, List.of(part));
         } catch (LogTruncatedException e) {
@@ -80,7 +96,7 @@ public final class DroppedBlocks {
         }
         List<ZnodeOp> ops = new ArrayList<>();
         for (Hash hash : hashes) {
-            forget(hash, logged.getOrDefault(List.of(hash.path(), hash.block().token()), List.of()), ops);
+            forget(hash, hash.droppedIn(logged).orElse(List.of()), ops);
         }
         write(ops);
     }
@@ -96,7 +112,8 @@ public final class DroppedBlocks {
         } else {
             List<String> dropped = Stream.concat(block.dropped().stream(), gone.stream()).distinct().toList();
             ops.add(new ZnodeOp.SetData(hash.path(),
-                    new BlockRecord(block.token(), block.partitions(), dropped, hash.insertedTxn()).encode(),
+                    new BlockRecord(block.token(), block.partitions(), dropped, hash.insertedTxn(), block.viewPath())
+                            .encode(),
                     hash.version()));
         }
     }
@@ -117,16 +134,16 @@ public final class DroppedBlocks {
         return hashes;
     }
 
-    /** For each later insert, by the path of its hash and its token: the table partitions where the dropped parts had its rows. */
-    private Map<List<String>, List<String>> droppedOfLogged(long fromIndexExclusive, List<PartFact> dropped) {
+    /** For each later insert: the table partitions where the dropped parts had its rows. */
+    private Map<EntryName, List<String>> droppedOfLogged(long fromIndexExclusive, List<PartFact> dropped) {
         List<PartFact> recent = dropped.stream().filter(part -> part.maxBlock() > fromIndexExclusive).toList();
-        Map<List<String>, List<String>> found = new HashMap<>();
+        Map<EntryName, List<String>> found = new HashMap<>();
         LogReader log = new TableLog(znodes, table).newReader();
         List<IndexedEntry> entries = log.read(fromIndexExclusive, BATCH);
         while (!entries.isEmpty()) {
             for (IndexedEntry each : entries) {
-                if (each.entry() instanceof LogEntry.PartsAdded added && added.blockHash().isPresent()) {
-                    found.put(List.of(BlockRecord.path(table, added.blockHash().get()), added.token()),
+                if (each.entry() instanceof LogEntry.PartsAdded added) {
+                    found.put(EntryName.of(table, added),
                             recent.stream()
                                     .filter(part -> part.minBlock() <= each.index() && each.index() <= part.maxBlock())
                                     .map(PartFact::tablePartition)

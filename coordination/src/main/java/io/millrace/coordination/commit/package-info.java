@@ -7,7 +7,7 @@
  *
  * <h2>Layout</h2>
  * <pre>
- * &lt;table&gt;/blocks/&lt;hash&gt;   persistent   block/1: token; optional: partitions, dropped, firstTxn.
+ * &lt;table&gt;/blocks/&lt;hash&gt;   persistent   block/1: token; optional: partitions, dropped, firstTxn, view.
  *                                      The dedup window, oldest first by the transaction that inserted the block
  * </pre>
  * and the ledgers, log heads, log entries, structure and schema of the packages of those names.
@@ -35,6 +35,7 @@
  * and stops the topic partition. No decision ever rests on a read, a lock held in memory, or a live session.</li>
  * <li>block hash: this target has the block already. It is left out and the others, and the ledgers, are sent again:
  * each target deduplicates by itself. If its hash is gone by then, it gets the block like the others.</li>
+ * <li>one of {@link GatheredHashes}, which come last in the multi: nothing is written. The caller makes new parts without that insert.</li>
  * <li>log head: the table is gone: {@code TableGone}, nothing is written; or it rolled: sent again.</li>
  * </ul>
  *

@@ -73,7 +73,7 @@ class DroppedBlocksTest {
 
     @Test
     void aMarkedHashHasTheBytesOfItsGoldenFile() throws IOException {
-        BlockRecord block = new BlockRecord("t", List.of("a", "b"), List.of("a"), 7);
+        BlockRecord block = new BlockRecord("t", List.of("a", "b"), List.of("a"), 7, "");
         try (InputStream file = getClass().getResourceAsStream("/golden/block-dropped-v1.txt")) {
             String golden = new String(file.readAllBytes(), StandardCharsets.UTF_8).strip();
             assertThat(block.encode()).isEqualTo(golden);

@@ -1,0 +1,66 @@
+package io.millrace.coordination.commit;
+
+import io.millrace.coordination.log.BlockHash;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.coordination.znode.Znode;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * The block hashes of several inserts that share their parts. They go into {@link BlockCommit#others} of a commit whose log entries have
+ * no hash. Format level 6: an older node would not find them when it drops a part. Owned by the committing thread.
+ */
+public final class GatheredHashes {
+    private final Znodes znodes;
+    private final String token;
+    private final List<Hash> hashes = new ArrayList<>();
+    private boolean wasSent;
+
+    private record Hash(int insert, String path, BlockRecord block) {}
+
+    /** @param token of the commit */
+    public GatheredHashes(Znodes znodes, String token) {
+        this.znodes = znodes;
+        this.token = token;
+    }
+
+    /**
+     * Adds a hash that no other insert of the commit has in this table.
+     *
+     * @param insert a number for the insert
+     * @param viewPath of the log entry that has its rows
+     * @param partitions the table partitions that have its rows
+     */
+    public void add(int insert, TablePath table, String viewPath, BlockHash hash, List<String> partitions) {
+        hashes.add(new Hash(insert, BlockRecord.path(table, hash),
+                new BlockRecord(token, partitions, List.of(), 0, viewPath)));
+    }
+
+    /**
+     * The operations for the next try. The first try expects no duplicate, and reads nothing.
+     *
+     * @throws HashTakenException if the try would fail
+     */
+    public List<ZnodeOp> nextTry() {
+        if (wasSent && !hashes.isEmpty()) {
+            List<Optional<Znode>> found = znodes.readAll(hashes.stream().map(Hash::path).toList());
+            BitSet taken = new BitSet();
+            IntStream.range(0, found.size())
+                    .filter(i -> found.get(i).isPresent())
+                    .forEach(i -> taken.set(hashes.get(i).insert()));
+            if (!taken.isEmpty()) {
+                throw new HashTakenException(taken);
+            }
+        }
+        wasSent = true;
+        return hashes.stream()
+                .<ZnodeOp> map(
+                        hash -> new ZnodeOp.Create(hash.path(), hash.block().encode(), ZnodeOp.CreateMode.PERSISTENT))
+                .toList();
+    }
+}
