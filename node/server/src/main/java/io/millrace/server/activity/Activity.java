@@ -19,6 +19,7 @@ public final class Activity {
     private final Predicate<String> seesAll;
     private final Map<String, RunningQuery> running = new ConcurrentHashMap<>();
     private final NewestItems<QueryEvent> log;
+    private final AsyncInsertLog asyncInserts;
     private final Map<ErrorCode, ErrorCount> errors = new ConcurrentHashMap<>();
 
     /** A statement between its start and its end. */
@@ -31,6 +32,7 @@ public final class Activity {
     public Activity(Predicate<String> seesAll, long maxLogBytes) {
         this.seesAll = seesAll;
         this.log = new NewestItems<>(maxLogBytes, QueryEvent::sizeBytes);
+        this.asyncInserts = new AsyncInsertLog(this::maySee, maxLogBytes / 4);
     }
 
     /** With a log that fits the heap. Users whose profile is read-only see only their own statements. */
@@ -46,6 +48,10 @@ public final class Activity {
     /** The caller must {@linkplain TrackedQuery#end end} it. */
     public TrackedQuery track(QueryRequest request) {
         return new TrackedQuery(this, request);
+    }
+
+    public AsyncInsertLog asyncInserts() {
+        return asyncInserts;
     }
 
     public int runningCount() {

@@ -24,6 +24,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -51,6 +52,7 @@ public final class DdlApplier implements Runnable {
     private final CatalogStore store;
     private final UnfinishedDrops drops;
     private final TableHost host;
+    private Executor changes = Runnable::run;
     private final FaultHandler faults;
     private final Failpoints failpoints;
     private final Semaphore wakes = new Semaphore(0);
@@ -81,6 +83,11 @@ public final class DdlApplier implements Runnable {
         this.host = host;
         this.faults = faults;
         this.failpoints = failpoints;
+    }
+
+    /** Call this before the start. The executor must run each change of the tables at once, on the caller's thread. */
+    public void runChangesIn(Executor executor) {
+        changes = executor;
     }
 
     /** Makes it look at the log now. */
@@ -227,7 +234,7 @@ public final class DdlApplier implements Runnable {
         failpoints.reach(DdlFailpoints.AFTER_STORE);
         holder.replace(step.next());
         try {
-            host.follow(step);
+            changes.execute(() -> host.follow(step));
             drops.finish(step);
             failpoints.reach(DdlFailpoints.AFTER_EFFECTS);
             return DdlResult.OK;

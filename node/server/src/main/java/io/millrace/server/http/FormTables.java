@@ -3,7 +3,6 @@ package io.millrace.server.http;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.input.InputFormats;
-import io.millrace.server.query.ClientLink;
 import io.millrace.server.query.QueryService;
 import io.millrace.server.query.TemporaryTable;
 import io.millrace.values.allowance.Allowance;
@@ -27,7 +26,7 @@ import java.util.stream.IntStream;
  * The external tables of a request: each file of its form, described by the parameters {@code NAME_structure} or {@code NAME_types}, and
  * {@code NAME_format}. Owned by the request's worker.
  */
-final class FormTables implements ClientLink, AutoCloseable {
+final class FormTables implements AutoCloseable {
     private record Described(Schema schema, String format, byte[] bytes) {}
 
     private final Map<String, Described> files = new LinkedHashMap<>();
@@ -90,8 +89,7 @@ final class FormTables implements ClientLink, AutoCloseable {
         files.clear();
     }
 
-    @Override
-    public Collection<TemporaryTable> externalTables() {
+    Collection<TemporaryTable> tables() {
         return tables;
     }
 

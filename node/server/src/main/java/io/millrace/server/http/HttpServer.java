@@ -231,13 +231,14 @@ public final class HttpServer {
 
     /** Event loop: a worker takes over. @return the answer if none does, else empty */
     List<HttpObject> run(HttpExchange exchange, HttpConnection connection) {
+        Admission.Slot slot;
         try {
-            admission.beginStatement();
+            slot = admission.beginStatement();
         } catch (UserException e) {
             return refusal(exchange, e);
         }
         StatementExchange statement = new StatementExchange(exchange, options, queries, encodings, sessions,
-                admission::endStatement);
+                slot);
         try {
             workers.execute(() -> {
                 Duration delay = Duration.ZERO;
@@ -255,7 +256,7 @@ public final class HttpServer {
             });
             return List.of();
         } catch (RejectedExecutionException e) {
-            admission.endStatement();
+            slot.release();
             return refusal(exchange, new UserException(ErrorCode.ABORTED, "The server is stopping", e));
         }
     }

@@ -4,11 +4,14 @@ import io.millrace.formats.output.OutputStatistics;
 import io.millrace.server.access.Authentication;
 import io.millrace.server.access.Verdict;
 import io.millrace.server.query.ClientFacts;
+import io.millrace.server.query.ClientLink;
 import io.millrace.server.query.EffectiveSettings;
 import io.millrace.server.query.QueryProgress;
 import io.millrace.server.query.QueryRequest;
 import io.millrace.server.query.QueryResult;
 import io.millrace.server.query.QueryService;
+import io.millrace.server.query.TemporaryTable;
+import io.millrace.server.wire.Admission;
 import io.millrace.server.wire.ClientGoneException;
 import io.millrace.server.wire.ErrorReport;
 import io.millrace.server.wire.NativeFrames;
@@ -31,6 +34,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +44,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One statement from request to answer. Runs on one worker at a time. */
-final class StatementExchange {
+final class StatementExchange implements ClientLink {
     private static final Logger LOG = LoggerFactory.getLogger(StatementExchange.class);
     private static final String DEFAULT_FORMAT = "TabSeparated";
 
@@ -49,7 +53,7 @@ final class StatementExchange {
     private final OutputEncodings encodings;
     private final Authentication authentication;
     private final SessionRegistry sessions;
-    private final Runnable onOver;
+    private final Admission.Slot slot;
     private final AnswerHeaders headers;
     private final AnswerBody answer;
     private final ZoneId zone;
@@ -66,15 +70,15 @@ final class StatementExchange {
     private @Nullable Throwable failure;
     private Duration delay = Duration.ZERO;
 
-    /** @param onOver called once when nothing of the statement runs any more, before the end of its answer */
+    /** @param slot released when nothing of the statement runs any more, before the end of its answer */
     StatementExchange(HttpExchange exchange, HttpServerOptions options, QueryService queries, OutputEncodings encodings,
-            SessionRegistry sessions, Runnable onOver) {
+            SessionRegistry sessions, Admission.Slot slot) {
         this.exchange = exchange;
         this.queries = queries;
         this.encodings = encodings;
         this.authentication = options.authentication();
         this.sessions = sessions;
-        this.onOver = onOver;
+        this.slot = slot;
         this.zone = options.zone();
         this.headers = new AnswerHeaders(options);
         this.answer = new AnswerBody(exchange.responses(), this::head, exchange.chunkedAllowed(), exchange.isHead(),
@@ -96,7 +100,7 @@ final class StatementExchange {
                 failure = giveBack(failure);
                 exchange.body().discard();
             } finally {
-                onOver.run();
+                slot.release();
             }
         }
         return delay;
@@ -169,7 +173,7 @@ final class StatementExchange {
             exchange.running(headers.queryId());
             QueryResult opened = queries
                     .execute(new QueryRequest(headers.queryId(), session.session(), known.name(), text,
-                            parameters.settings(), parameters.parameters(), readOnly, externalTables));
+                            parameters.settings(), parameters.parameters(), readOnly, this));
             result = opened;
             switch (opened) {
                 case QueryResult.Done done -> progress = done.progress();
@@ -179,6 +183,16 @@ final class StatementExchange {
                 });
             }
         }
+    }
+
+    @Override
+    public Collection<TemporaryTable> externalTables() {
+        return externalTables.tables();
+    }
+
+    @Override
+    public void releaseSlot() {
+        slot.release();
     }
 
     private Verdict.Known known() {

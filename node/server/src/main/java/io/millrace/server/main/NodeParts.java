@@ -1,5 +1,6 @@
 package io.millrace.server.main;
 
+import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlProgress;
@@ -50,6 +51,7 @@ import io.millrace.server.statement.StatementRunner;
 import io.millrace.server.system.StorageFacts;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.LiveTables;
+import io.millrace.server.table.async.AsyncInserts;
 import io.millrace.server.table.definition.KafkaSetup;
 import io.millrace.server.table.definition.Macros;
 import io.millrace.server.table.definition.MergeServices;
@@ -236,6 +238,9 @@ final class NodeParts {
         queries.waitingFor("the tables are being opened");
         keep.accept(tables);
         DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, stored, tables, end, failpoints);
+        AsyncInserts asyncInserts = new AsyncInserts(() -> level.has(FormatLevel.SIXTH), memory,
+                activity.asyncInserts(), meters);
+        applier.runChangesIn(asyncInserts::change);
         znodes.addSessionListener(applier::sessionChanged);
         tables.consumption().holdBlocksUnless(applier::hasCaughtUp);
         // The disk may be full, and opening puts right what the last run has left.
@@ -267,6 +272,7 @@ final class NodeParts {
         keep.accept(retention);
         retention.start();
         keep.accept(history.start());
+        keep.accept(asyncInserts);
 
         failpoints.reach(StartFailpoints.AFTER_TABLES);
         MergeStatements mergeStatements = new MergeStatements(catalog, tables, merges, members);
@@ -276,7 +282,7 @@ final class NodeParts {
                 new NodeCommands(inForce, schemas, catalog, replicas, mergeStatements, retentionStatements,
                         new ReplicaDrops(catalog::catalog, replicas, new Macros(config.macros()), znodes), tables,
                         ticker),
-                mergeStatements, retentionStatements, memory, meters, schemas, activity);
+                mergeStatements, retentionStatements, memory, meters, schemas, activity, asyncInserts);
         FirstStart first = new FirstStart(config.nodeName(), znodes, new Leases(znodes, ephemerals), log,
                 () -> catalog.catalog().ddlIndex(), statements);
         patient.untilDone("the initial statements are running", () -> {

@@ -23,6 +23,9 @@ public interface ClientLink {
     /** The statement starts to run. Another thread may read the context's counters and cancel it. */
     default void started(QueryContext context) {}
 
+    /** From now on the statement only waits, and does not count for {@code max_concurrent_queries}. */
+    default void releaseSlot() {}
+
     /**
      * Asks for the rows of an INSERT that has none in its text.
      *

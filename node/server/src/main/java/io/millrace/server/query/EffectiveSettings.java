@@ -1,5 +1,6 @@
 package io.millrace.server.query;
 
+import io.millrace.sql.settings.KnownSettings;
 import java.util.Map;
 import java.util.Optional;
 
@@ -11,5 +12,14 @@ public record EffectiveSettings(Map<String, String> values) {
 
     public Optional<String> text(String name) {
         return Optional.ofNullable(values.get(name));
+    }
+
+    /** The value of a numeric setting, or its default. */
+    public double number(String name) {
+        return Double.parseDouble(text(name).orElseGet(() -> KnownSettings.get().defaultText(name)));
+    }
+
+    public boolean isOn(String name) {
+        return number(name) != 0;
     }
 }

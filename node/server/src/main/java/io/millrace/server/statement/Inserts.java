@@ -15,6 +15,8 @@ import io.millrace.server.query.QueryProgress;
 import io.millrace.server.query.QueryResult;
 import io.millrace.server.query.TemporaryTable;
 import io.millrace.server.table.LiveTables;
+import io.millrace.server.table.async.AsyncInserts;
+import io.millrace.server.table.async.AsyncWriter;
 import io.millrace.server.table.insert.InsertWriter;
 import io.millrace.server.table.insert.TableWriter;
 import io.millrace.server.table.mergetree.InsertLimits;
@@ -59,11 +61,13 @@ final class Inserts {
     private final CatalogHolder catalog;
     private final LiveTables tables;
     private final ExternalSchemas schemas;
+    private final AsyncInserts queues;
 
-    Inserts(CatalogHolder catalog, LiveTables tables, ExternalSchemas schemas) {
+    Inserts(CatalogHolder catalog, LiveTables tables, ExternalSchemas schemas, AsyncInserts queues) {
         this.catalog = catalog;
         this.tables = tables;
         this.schemas = schemas;
+        this.queues = queues;
     }
 
     QueryResult run(Statement.Insert insert, SentStatement text, ClientLink client, EffectiveSettings settings,
@@ -81,6 +85,9 @@ final class Inserts {
                         : client.requestRows(writer.definition(), schema(columns), settings);
                 blocks.ifPresentOrElse(sent -> fromClient(sent, columns, writer, settings, context),
                         () -> fromData(d.format(), text, columns, writer, settings, context));
+                if (writer instanceof AsyncWriter async) {
+                    async.finish(blocks.isPresent() ? "Native" : d.format(), context, client);
+                }
             }
         }
         return new QueryResult.Done(new QueryProgress(context.readRows(), context.readBytes(), writer.writtenRows(),
@@ -96,7 +103,16 @@ final class Inserts {
         }
         TableEntry table = catalog.catalog().require(name.inDatabase(context.currentDatabase()));
         context.usage().addTable(table.name());
-        TableWriter writer = tables.writer(table, options(source, settings));
+        TableWriter.Options options = options(source, settings);
+        if (source instanceof Statement.InsertSource.InlineData && AsyncWriter.isWanted(table, settings, options)) {
+            return new AsyncWriter(queues, table, settings, options, changed -> writer(table, changed, settings));
+        }
+        queues.flushAnswered(table);
+        return writer(table, options, settings);
+    }
+
+    private TableWriter writer(TableEntry table, TableWriter.Options options, EffectiveSettings settings) {
+        TableWriter writer = tables.writer(table, options);
         writer.setIgnoresViewErrors(text(settings, ViewErrorMode.IGNORE_ERRORS).equals("1"));
         writer.setKeeperMapStrict(text(settings, "keeper_map_strict_mode").equals("1"));
         return writer;

@@ -12,6 +12,7 @@ import io.millrace.server.query.QueryRequest;
 import io.millrace.server.query.QueryResult;
 import io.millrace.server.query.QueryService;
 import io.millrace.server.table.LiveTables;
+import io.millrace.server.table.async.AsyncInserts;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.explain.Explanation;
 import io.millrace.sql.settings.KnownSettings;
@@ -49,6 +50,7 @@ public final class StatementRunner implements QueryService {
     private final LiveTables tables;
     private final Shows shows;
     private final Inserts inserts;
+    private final InsertFlushes flushes;
     private final SystemCommands systemCommands;
     private final MergeStatements merges;
     private final RetentionStatements retention;
@@ -61,7 +63,7 @@ public final class StatementRunner implements QueryService {
 
     public StatementRunner(Supplier<NodeConfig> config, CatalogHolder catalog, DdlService ddl, LiveTables tables,
             SystemCommands systemCommands, MergeStatements merges, RetentionStatements retention, MemoryBudget memory,
-            Meters meters, ExternalSchemas schemas, Activity activity) {
+            Meters meters, ExternalSchemas schemas, Activity activity, AsyncInserts asyncInserts) {
         this.activity = activity;
         this.config = config;
         this.catalog = catalog;
@@ -73,7 +75,8 @@ public final class StatementRunner implements QueryService {
         this.memory = memory;
         this.tables = tables;
         this.shows = new Shows(catalog, tables);
-        this.inserts = new Inserts(catalog, tables, schemas);
+        this.inserts = new Inserts(catalog, tables, schemas, asyncInserts);
+        this.flushes = new InsertFlushes(catalog, asyncInserts);
         this.systemCommands = systemCommands;
         this.meters = new QueryMeters(meters);
         meters.gauge("ClickHouseMetrics_Query", "Running statements.", activity::runningCount);
@@ -245,6 +248,7 @@ public final class StatementRunner implements QueryService {
         String format = parsed.format();
         Statement statement = parsed.statement() instanceof DdlStatement s ? context.userFunctions().expand(s)
                 : parsed.statement();
+        flushes.before(statement, context);
         return switch (statement) {
             case Statement.SelectStatement s -> select(s.query(), format, effective, context);
             case Statement.Insert s -> inserts.run(s, text, request.link(), effective, context);
@@ -271,6 +275,11 @@ public final class StatementRunner implements QueryService {
                 rows(new Shows.Answer(Explanation.of(s, context, tables)), format, effective, context);
             case Statement.SystemCommand s when s.command().startsWith("RELOAD DICTIONAR") -> {
                 small.reload(s, context);
+                yield done(context);
+            }
+            case Statement.SystemCommand s when s.command().equals(InsertFlushes.COMMAND) -> {
+                retention.requireOneNode(s.cluster(), "SYSTEM " + s.command());
+                flushes.run(s, effective, context);
                 yield done(context);
             }
             case Statement.SystemCommand s -> {

@@ -1,6 +1,7 @@
 package io.millrace.server.system;
 
 import io.millrace.server.activity.Activity;
+import io.millrace.server.activity.AsyncInsertLog;
 import io.millrace.server.activity.MeterHistory;
 import io.millrace.server.activity.QueryEvent;
 import io.millrace.server.activity.QueryFacts;
@@ -20,13 +21,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** {@code system.processes}, {@code query_log}, {@code errors}, {@code metric_log} and {@code asynchronous_metric_log}. */
+/** The system tables of statements, asynchronous inserts, errors and sampled metrics. */
 final class ActivityTables {
     private ActivityTables() {}
 
     static List<RowTable> of(NodeFacts node, Activity activity, MeterHistory history) {
         return List.of(processes(activity), queryLog(node, activity), errors(activity), metricLog(node, history),
-                asynchronousMetricLog(node, history));
+                asynchronousMetricLog(node, history), asynchronousInserts(activity),
+                asynchronousInsertLog(node, activity));
     }
 
     private static RowTable processes(Activity activity) {
@@ -148,6 +150,61 @@ final class ActivityTables {
                         "InsertedBytes", p.writtenBytes(), "RealTimeMicroseconds", p.elapsedNs() / 1000));
         events.values().removeIf(count -> count == 0);
         return pairs(events);
+    }
+
+    private static RowTable asynchronousInserts(Activity activity) {
+        return new RowTable("asynchronous_inserts", """
+                query String
+                database String
+                table String
+                format String
+                first_update DateTime64(6)
+                total_bytes UInt64
+                entries.query_id Array(String)
+                entries.bytes Array(UInt64)
+                """, (sink, scan) -> {
+            for (List<AsyncInsertLog.Queued> batch : activity.asyncInserts().batches(scan.context().currentUser())) {
+                List<AsyncInsertLog.Sent> all = batch.stream().map(AsyncInsertLog.Queued::sent).toList();
+                AsyncInsertLog.Sent first = all.getFirst();
+                sink.row(first.query(), String.valueOf(first.table().database()), first.table().name(), first.format(),
+                        batch.getFirst().time(),
+                        all.stream().mapToLong(AsyncInsertLog.Sent::sizeBytes).sum(),
+                        all.stream().map(AsyncInsertLog.Sent::queryId).toList(),
+                        all.stream().map(AsyncInsertLog.Sent::sizeBytes).toList());
+            }
+        });
+    }
+
+    private static RowTable asynchronousInsertLog(NodeFacts node, Activity activity) {
+        return new RowTable("asynchronous_insert_log", """
+                hostname LowCardinality(String)
+                event_date Date
+                event_time DateTime
+                event_time_microseconds DateTime64(6)
+                query String
+                database LowCardinality(String)
+                table LowCardinality(String)
+                format LowCardinality(String)
+                query_id String
+                bytes UInt64
+                rows UInt64
+                exception String
+                status Enum8('Ok' = 0, 'ParsingError' = 1, 'FlushError' = 2)
+                flush_time DateTime
+                flush_time_microseconds DateTime64(6)
+                flush_query_id String
+                timeout_milliseconds UInt64
+                """, (sink, scan) -> {
+            for (AsyncInsertLog.Flushed flushed : activity.asyncInserts().flushed(scan.context().currentUser())) {
+                AsyncInsertLog.Queued queued = flushed.queued();
+                AsyncInsertLog.Sent sent = queued.sent();
+                sink.row(node.nodeName(), day(queued.time(), scan), queued.time(), queued.time(), sent.query(),
+                        String.valueOf(sent.table().database()), sent.table().name(), sent.format(), sent.queryId(),
+                        sent.sizeBytes(), sent.rowCount(),
+                        flushed.error(), flushed.error().isEmpty() ? 0 : 2, flushed.time(), flushed.time(),
+                        queued.batch().toString(), queued.timeoutMs());
+            }
+        });
     }
 
     private static RowTable errors(Activity activity) {

@@ -9,6 +9,7 @@ import io.millrace.server.query.QueryRequest;
 import io.millrace.server.query.QueryResult;
 import io.millrace.server.query.Session;
 import io.millrace.server.query.TemporaryTable;
+import io.millrace.server.wire.Admission;
 import io.millrace.server.wire.ClientGoneException;
 import io.millrace.server.wire.ErrorReport;
 import io.millrace.server.wire.RowWindow;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -49,6 +51,7 @@ final class TcpStatement implements ClientLink {
     private final StatementOutput output;
     private final Map<String, TemporaryTable> externalTables = new HashMap<>();
     private volatile @Nullable QueryContext running;
+    private Admission.@Nullable Slot slot;
     private String queryId = "";
     private boolean hasRequestedRows;
     private boolean canContinue;
@@ -126,14 +129,14 @@ final class TcpStatement implements ClientLink {
             session.client(new ClientFacts(ClientFacts.Door.TCP, socket.clientAddress(), hello.clientName(),
                     query.sender().osUser(), query.sender().hostName(), ""));
             readExternalTables();
-            services.admission().beginStatement();
+            slot = services.admission().beginStatement();
             try (QueryResult result = services.queries()
                     .execute(new QueryRequest(queryId, session, user.name(), new ByteArrayInputStream(query.text()),
                             query.settings(), query.parameters(), user.user().isReadOnly(), this))) {
                 return result instanceof QueryResult.Rows rows ? rows.during(() -> sendUntilCancelled(rows))
                         : result.progress();
             } finally {
-                services.admission().endStatement();
+                releaseSlot();
             }
         } finally {
             externalTables.values().forEach(TemporaryTable::close);
@@ -163,6 +166,11 @@ final class TcpStatement implements ClientLink {
         TcpTimeouts timeouts = new TcpTimeouts(context::setting);
         socket.limitWaits(timeouts.receive(), timeouts.send());
         running = context;
+    }
+
+    @Override
+    public void releaseSlot() {
+        Objects.requireNonNull(slot).release();
     }
 
     // step 3

@@ -27,15 +27,26 @@ public final class Admission {
     }
 
     /** @throws UserException TOO_MANY_SIMULTANEOUS_QUERIES (202) */
-    public void beginStatement() {
+    public Slot beginStatement() {
         if (!statements.tryAcquire()) {
             throw new UserException(ErrorCode.TOO_MANY_SIMULTANEOUS_QUERIES,
                     "Too many simultaneous queries. Maximum: " + limits.maxStatements());
         }
+        return new Slot();
     }
 
-    /** Call this before the end of the answer is sent: a client that has seen the end may ask again. */
-    public void endStatement() {
-        statements.release();
+    /** The place of one running statement. Used by one thread at a time. */
+    public final class Slot {
+        private boolean isReleased;
+
+        private Slot() {}
+
+        /** Call this before the end of the answer is sent: a client that has seen the end may ask again. Idempotent. */
+        public void release() {
+            if (!isReleased) {
+                isReleased = true;
+                statements.release();
+            }
+        }
     }
 }

@@ -16,7 +16,7 @@ public final class MemoryBudget {
         return new MemoryBudget(Runtime.getRuntime().maxMemory() / 2);
     }
 
-    long limitBytes() {
+    public long limitBytes() {
         return limitBytes;
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.server.table.insert;
 
 import io.millrace.coordination.commit.CommitOutcome;
+import io.millrace.coordination.commit.GatheredHashes;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.SourceRange;
@@ -168,6 +169,11 @@ final class PreparedWrites implements PreparedInsert {
     /** Waits until the block's messages have left their outboxes. A consumer does not wait. */
     void awaitSent(CommitOutcome outcome) {
         outboxes.awaitSent(parts.placed(outcome));
+    }
+
+    /** Only for a block without rows for a KeeperMap. */
+    void alsoCommit(GatheredHashes hashes) {
+        parts.alsoCommit(hashes::nextTry);
     }
 
     KeeperWrites keeper() {

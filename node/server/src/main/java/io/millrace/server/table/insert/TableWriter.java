@@ -1,6 +1,7 @@
 package io.millrace.server.table.insert;
 
 import io.millrace.coordination.commit.CommitOutcome;
+import io.millrace.coordination.commit.HashTakenException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
@@ -24,6 +25,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -65,6 +68,10 @@ public final class TableWriter implements InsertWriter {
         public Options(boolean deduplicate, String token, long maxPartitions, boolean optimize, Duration timeout) {
             this(deduplicate, token, maxPartitions, optimize, timeout, true, InsertLimits.NONE);
         }
+
+        public Options withDeduplication(boolean isOn, String otherToken) {
+            return new Options(isOn, otherToken, maxPartitions, optimize, timeout, deduplicateInViews, limits);
+        }
     }
 
     public TableWriter(InsertPlan plan, BlockInserter inserter, Options options,
@@ -84,6 +91,11 @@ public final class TableWriter implements InsertWriter {
      */
     @Override
     public void write(Block block, @Nullable OmittedMask omitted) {
+        write(block, omitted, null);
+    }
+
+    /** @param later if the block can share parts, this gets it instead of the table, and must commit it */
+    public void write(Block block, @Nullable OmittedMask omitted, @Nullable Consumer<SmallInsert> later) {
         if (block.rowCount() == 0) {
             return;
         }
@@ -100,10 +112,22 @@ public final class TableWriter implements InsertWriter {
         } else {
             plan.insert(block, omitted, routed::add);
         }
-        try (PreparedWrites insert = PreparedWrites.prepare(UUID.randomUUID().toString(), routed, List.of(),
-                (viewPath, isDeduplicating) -> hash(viewPath, isDeduplicating, source, number),
-                new PreparedWrites.Rules(options.maxPartitions(), options.optimize(), options::limits, Stream::empty),
-                inserter)) {
+        BiFunction<String, Boolean, Optional<BlockHash>> hashes = (viewPath, isDeduplicating) -> hash(viewPath,
+                isDeduplicating, source, number);
+        Optional<SmallInsert> small = later == null ? Optional.empty() : SmallInsert.of(this, routed, hashes);
+        if (later != null && small.isPresent()) {
+            later.accept(small.get());
+        } else {
+            commitAlone(routed, hashes, options.optimize());
+        }
+        blockNumber++;
+        rows.addAndGet(block.rowCount());
+        bytes.addAndGet(block.sizeBytes());
+    }
+
+    void commitAlone(List<InsertPlan.Routed> routed, BiFunction<String, Boolean, Optional<BlockHash>> hashes,
+            boolean optimize) {
+        try (PreparedWrites insert = prepare(UUID.randomUUID().toString(), routed, hashes, optimize)) {
             CommitOutcome outcome = commit(insert);
             insert.prepareDropped(outcome, inserter).ifPresent(dropped -> {
                 try (dropped) {
@@ -112,9 +136,20 @@ public final class TableWriter implements InsertWriter {
             });
             insert.awaitSent(outcome);
         }
-        blockNumber++;
-        rows.addAndGet(block.rowCount());
-        bytes.addAndGet(block.sizeBytes());
+    }
+
+    PreparedWrites prepare(String token, List<InsertPlan.Routed> routed,
+            BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
+        return PreparedWrites.prepare(token, routed, List.of(), hashes,
+                new PreparedWrites.Rules(options.maxPartitions(), optimize, options::limits, Stream::empty), inserter);
+    }
+
+    public Options options() {
+        return options;
+    }
+
+    BlockInserter inserter() {
+        return inserter;
     }
 
     private Optional<BlockHash> hash(String viewPath, boolean isDeduplicating, String source, long number) {
@@ -123,7 +158,7 @@ public final class TableWriter implements InsertWriter {
         return isWanted ? Optional.of(BlockHashes.ofInsert(source, number, viewPath)) : Optional.empty();
     }
 
-    private CommitOutcome commit(PreparedWrites insert) {
+    CommitOutcome commit(PreparedWrites insert) {
         insert.keeper().setStrict(isKeeperMapStrict);
         Deadline deadline = Deadline.after(ticker, options.timeout());
         Retry retry = Retry.doubling(FIRST_PAUSE, LAST_PAUSE);
@@ -136,6 +171,8 @@ public final class TableWriter implements InsertWriter {
                 }
                 awaitCopies(insert);
                 return outcome;
+            } catch (HashTakenException e) {
+                throw e; // the same parts would fail again
             } catch (RetriableException | UnknownOutcomeException e) {
                 failure = e;
             } catch (SupersededException e) {
