@@ -85,6 +85,8 @@ class GoldenTest {
                                 true)),
                 entry("parts-dropped", new LogEntry.PartsDropped("tok-4", "r1", List.of(new PartId(1, 2)), "TTL")),
                 entry("schema-changed", new LogEntry.SchemaChanged("tok-5", "r1", 4, "a UInt8,\nb String")),
+                entry("swap-started", new LogEntry.SwapMark("tok-7", "r1", false)),
+                entry("swap-ended", new LogEntry.SwapMark("tok-7", "r1", true)),
                 entry("part-lost", new LogEntry.PartLost("tok-6", "r3", new PartId(1, 2), "disk gone")),
                 of("ledger",
                         new LedgerState("Zr8kXq2tQ0yWc3fJ5uVbNw", 8292, 6, "node1/c-1", 3,

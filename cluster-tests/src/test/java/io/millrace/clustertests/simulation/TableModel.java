@@ -145,6 +145,7 @@ final class TableModel {
             }
             case LogEntry.PartLost e -> lose(e.part());
             case LogEntry.PartsReplaced e -> replace(e);
+            case LogEntry.SwapMark e -> throw new IllegalStateException("the workload swaps no rows: " + e);
             case LogEntry.MutationChanged e -> mutations.append(index, e);
             case LogEntry.SchemaChanged _ -> {
                 // Parts stay.

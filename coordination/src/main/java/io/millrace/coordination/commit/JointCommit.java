@@ -43,6 +43,26 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
             structureVersions = Map.copyOf(structureVersions);
             entries = List.copyOf(entries);
         }
+
+        /**
+         * The operations that append the entries.
+         *
+         * @throws TableGoneException the table was dropped
+         */
+        public List<ZnodeOp> plan(Znodes znodes) {
+            Versioned<LogHead> head = new Tables(znodes).head(table)
+                    .filter(found -> found.value().incarnation().equals(tableId.toString()))
+                    .orElseThrow(() -> new TableGoneException(table));
+            List<ZnodeOp> ops = new ArrayList<>();
+            ops.add(new ZnodeOp.Check(table.log(), head.version()));
+            structureVersions.forEach(
+                    (partition, version) -> ops.add(new ZnodeOp.SetData(table.structure(partition), "", version)));
+            for (LogEntry entry : entries) {
+                ops.add(new ZnodeOp.Create(head.value().directory(table) + "/" + LogIndexes.ENTRY_PREFIX,
+                        LogEntryCodec.encode(entry), CreateMode.PERSISTENT_SEQUENTIAL));
+            }
+            return ops;
+        }
     }
 
     /**
@@ -53,7 +73,7 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
      */
     public boolean commit(List<Entries> changes, Deadline deadline) {
         List<ZnodeOp> ops = new ArrayList<>();
-        changes.forEach(change -> addEntries(change, ops));
+        changes.forEach(change -> ops.addAll(change.plan(znodes)));
         addReceipt(ops);
         try {
             return fence.write(new FencedWrite<Boolean>() {
@@ -80,20 +100,6 @@ public record JointCommit(Znodes znodes, WriterFence fence, TablePath home, Stri
     /** Returns whether the commit was applied. If not, it never will be. */
     public boolean settle(Deadline deadline) {
         return fence.settle(this::findReceipt, deadline).isPresent();
-    }
-
-    private void addEntries(Entries change, List<ZnodeOp> ops) {
-        TablePath table = change.table();
-        Versioned<LogHead> head = new Tables(znodes).head(table)
-                .filter(found -> found.value().incarnation().equals(change.tableId().toString()))
-                .orElseThrow(() -> new TableGoneException(table));
-        ops.add(new ZnodeOp.Check(table.log(), head.version()));
-        change.structureVersions()
-                .forEach((partition, version) -> ops.add(new ZnodeOp.SetData(table.structure(partition), "", version)));
-        for (LogEntry entry : change.entries()) {
-            ops.add(new ZnodeOp.Create(head.value().directory(table) + "/" + LogIndexes.ENTRY_PREFIX,
-                    LogEntryCodec.encode(entry), CreateMode.PERSISTENT_SEQUENTIAL));
-        }
     }
 
     private void addReceipt(List<ZnodeOp> ops) {

@@ -101,6 +101,16 @@ public sealed interface LogEntry {
         }
     }
 
+    /**
+     * The start or end of a swap of all rows. The start drops every part. The entries up to the end, all of one transaction, add the
+     * new parts. Format level 6.
+     */
+    record SwapMark(String token, String replica, boolean isEnd) implements LogEntry {
+        public SwapMark {
+            requireNames(token, replica);
+        }
+    }
+
     private static void requireNames(String token, String replica) {
         if (token.isEmpty() || replica.isEmpty()) {
             throw new IllegalArgumentException("an entry has a token and a replica: token='" + token + "' replica='"

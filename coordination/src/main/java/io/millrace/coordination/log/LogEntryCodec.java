@@ -28,6 +28,7 @@ public final class LogEntryCodec {
                     .with("schema", e.schema());
             case LogEntry.MutationChanged e ->
                 start("mutation-changed", e).with("event", MutationCodec.fields(e.event()));
+            case LogEntry.SwapMark e -> start(e.isEnd() ? "swap-ended" : "swap-started", e);
             case LogEntry.PartLost e -> start("part-lost", e).with("part", e.part().toString())
                     .with("reason", e.reason());
         };
@@ -55,6 +56,8 @@ public final class LogEntryCodec {
                         f.string("schema"));
                 case "mutation-changed" ->
                     new LogEntry.MutationChanged(token, replica, MutationCodec.event(f.object("event")));
+                case "swap-started" -> new LogEntry.SwapMark(token, replica, false);
+                case "swap-ended" -> new LogEntry.SwapMark(token, replica, true);
                 case "part-lost" -> new LogEntry.PartLost(token, replica, PartId.parse(f.string("part")),
                         f.string("reason"));
                 default -> throw new CorruptionException("unreadable znode " + where + ": unknown fact '" + fact

@@ -147,7 +147,7 @@ final class Readiness implements NodeHealth {
         if (!wasReady) {
             now.replicas.all()
                     .stream()
-                    .filter(replica -> !replica.firstFill().isReadable()
+                    .filter(replica -> !replica.firstFill().isFilled()
                             && replica.view().phase() == ReplicaPhase.FOLLOWING)
                     .forEach(replica -> reasons.add(
                             "Not ready: " + name(now.catalog.catalog(), replica.tableId()) + " is still being copied"));

@@ -56,7 +56,8 @@ public final class SequentialRead {
                 .map(hidden -> List.of(BlockSpan.upTo(hidden.first() - 1), new BlockSpan(hidden.last() + 1, last)))
                 .orElse(List.of(BlockSpan.upTo(last)));
         Retry retry = Retry.doubling(Duration.ofMillis(1), Duration.ofMillis(50));
-        while (!needed.stream().allMatch(blocks -> here.holds(blocks.first(), blocks.last()))) {
+        while (table.replica().storage().swap().isPending()
+                || !needed.stream().allMatch(blocks -> here.holds(blocks.first(), blocks.last()))) {
             Allowance.checkCurrent();
             if (!retry.pause(deadline)) {
                 throw new RetriableException("it has not fetched all blocks up to " + last);

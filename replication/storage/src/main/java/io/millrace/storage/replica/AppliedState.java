@@ -72,7 +72,7 @@ final class AppliedState {
 
         List<PartRecord> parts = storage.partSet();
         MutationList mutations = storage.index().mutations();
-        if (storage.index().changeCount() != before) {
+        if (storage.swap().isOpen() || storage.index().changeCount() != before) {
             return Optional.empty();
         }
         return Optional

@@ -8,6 +8,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.table.PartSetChange;
+import io.millrace.storage.table.PendingSwap;
 import io.millrace.storage.table.TableStorage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,6 +49,7 @@ final class EntryApplication {
             case LogEntry.PartsReplaced e -> replace(e, indexed.loggedAtMs());
             case LogEntry.PartsDropped e -> removeAll(e.parts());
             case LogEntry.PartLost e -> { lost.add(e); removeAll(List.of(e.part())); }
+            case LogEntry.SwapMark e -> swap(e, indexed.index());
             case LogEntry.MutationChanged e -> changeMutations(e, indexed);
             case LogEntry.SchemaChanged e -> {
                 // The schema comes with DDL, which is ordered by its own log; here it only takes its place.
@@ -66,7 +68,7 @@ final class EntryApplication {
         progress = progress.plus(part);
     }
 
-    /** Ignores a replacement of parts that are not in the set. It can only be a late merge of an earlier table at this path. */
+    /** Ignores a replacement of parts that are not in the set. It is a late merge, after a swap or of an earlier table at this path. */
     private void replace(LogEntry.PartsReplaced entry, long loggedAtMs) {
         List<PartFact> sources = entry.sources().stream().flatMap(id -> find(id).stream()).toList();
         if (sources.size() == entry.sources().size()) {
@@ -79,6 +81,14 @@ final class EntryApplication {
             advance(entry.result().partId(), sources.stream().mapToLong(this::dataVersion).min().orElseThrow());
             sources.forEach(this::countOut);
             countIn(entry.result(), entry.replica(), loggedAtMs);
+        }
+    }
+
+    private void swap(LogEntry.SwapMark mark, long logIndex) {
+        change.swapUpTo(mark.isEnd() ? logIndex : PendingSwap.OPEN);
+        if (!mark.isEnd()) {
+            removeAll(List.copyOf(added.keySet()));
+            removeAll(storage.partSet().stream().map(PartRecord::partId).toList());
         }
     }
 

@@ -52,8 +52,13 @@ public final class FirstFill {
         }
     }
 
-    /** Whether queries may read this replica. */
+    /** Whether queries may read this replica. A restart during a swap makes it wait for parts like a new one. */
     public boolean isReadable() {
+        return isFilled() && storage.swap().isReadable();
+    }
+
+    /** Whether all parts that can still come have come. */
+    public boolean isFilled() {
         return stage.compareTo(Stage.READABLE) >= 0;
     }
 
@@ -77,6 +82,9 @@ public final class FirstFill {
     }
 
     void update(long appliedIndex) {
+        if (!isFilled()) {
+            storage.swap().releaseFormer(); // this replica has never had all of them
+        }
         if (isComplete() || appliedIndex < joinedAtIndex
                 || awaited.flatMap(storage.index()::find).filter(this::isMissing).filter(this::mayCome).isPresent()) {
             return;

@@ -6,6 +6,7 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartState;
 import io.millrace.storage.table.PartSetChange;
+import io.millrace.storage.table.PendingSwap;
 import io.millrace.storage.transfer.TableState;
 import java.util.HashMap;
 import java.util.List;
@@ -63,6 +64,9 @@ final class StateClone {
                     .stream()
                     .filter(mine -> mine.state() == PartState.KNOWN || !wanted.containsKey(mine.partId()))
                     .forEach(mine -> change.remove(mine.partId()));
+        }
+        if (table.changes().context().znodes().exists(table.path().structure(PendingSwap.STRUCTURE))) {
+            change.swapUpTo(peer.appliedIndex()); // the entries that are skipped may have a swap
         }
         change.reset(List.copyOf(wanted.values()), peer.appliedIndex(), table.replica());
         List<PartId> gone = state.partSet()

@@ -7,6 +7,7 @@
  *
  * <h2>Layout</h2> In the store, space {@code replica}, key {@code <table uuid>}: format u8 = 1, applied index i64, state hash
  * 2 × i64; written in the same batch as the part set. With the same key, one big-endian i64 each: in space
+ * {@code swaps} the log index at which a swap ends, until its parts are here; in
  * {@code first-fill} the end of the log when a new replica joined, until it has those parts; in {@code losses} the number of
  * part-lost entries applied. In ZooKeeper: see the coordination packages log, table and replica.
  *

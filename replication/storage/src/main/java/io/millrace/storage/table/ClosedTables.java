@@ -22,6 +22,7 @@ public final class ClosedTables {
                     store.retain(record.partId()).or(() -> store.openPart(record)).ifPresent(held::add);
                 }
             }
+            batch.delete(store.space(PendingSwap.SPACE), tableId.toString());
             store.commit(batch.delete(store.space(TableStorage.MUTATION_SPACE), tableId.toString()));
             held.forEach(StoredPart::doom);
         } finally {

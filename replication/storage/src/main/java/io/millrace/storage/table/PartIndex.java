@@ -221,6 +221,11 @@ public final class PartIndex {
         return changeCount;
     }
 
+    /** Queries see other parts now, although the set is the same. */
+    synchronized void countChange() {
+        changeCount++;
+    }
+
     synchronized int knownPartCount() {
         return members.size() - visible.size();
     }

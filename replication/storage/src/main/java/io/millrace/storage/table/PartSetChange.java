@@ -25,6 +25,8 @@ public final class PartSetChange {
 
     record Reset(List<PartRecord> partSet, long logIndex, String replica) implements Op {}
 
+    record Swap(long lastBlock) implements Op {}
+
     record Arrive(StoredPart part) implements Op {}
 
     record Remove(PartId part) implements Op {}
@@ -76,6 +78,12 @@ public final class PartSetChange {
     /** As {@link #replace}, but the result has other rows than the sources. */
     public PartSetChange overwrite(List<PartId> sources, PartFact result, String origin) {
         ops.add(new Overwrite(List.copyOf(sources), result, origin));
+        return this;
+    }
+
+    /** Queries go on reading the parts from before this change, until all parts up to this block are here. */
+    public PartSetChange swapUpTo(long lastBlock) {
+        ops.add(new Swap(lastBlock));
         return this;
     }
 

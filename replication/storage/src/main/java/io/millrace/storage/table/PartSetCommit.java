@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
@@ -33,6 +34,7 @@ final class PartSetCommit {
     /** Bytes that are no longer wanted. */
     private final List<StoredPart> gone = new ArrayList<>();
     private MutationList mutations;
+    private OptionalLong swappedUpTo = OptionalLong.empty();
 
     PartSetCommit(TableStorage table, PartStore store, PartCover cover, Map<PartId, TableStorage.Prepared> prepared,
             long nowMs) {
@@ -48,8 +50,10 @@ final class PartSetCommit {
     Set<String> run(List<PartSetChange.Op> ops, StoreBatch batch) {
         List<PartCover.Difference> differences = write(ops, batch);
         came.keySet().forEach(prepared::remove);
+        swappedUpTo.ifPresent(table.swap()::begin);
         show(differences);
         gone.forEach(StoredPart::doom);
+        cleanUp(table.swap()::settle);
         gone.forEach(part -> cleanUp(part::release));
         Set<String> partitions = new TreeSet<>();
         for (PartCover.Difference each : differences) {
@@ -68,6 +72,7 @@ final class PartSetCommit {
         try {
             ops.forEach(this::apply);
             table.record(mutations, batch);
+            swappedUpTo.ifPresent(lastBlock -> table.swap().record(lastBlock, batch));
             List<PartCover.Difference> differences = cover.differences();
             for (PartCover.Difference each : differences) {
                 if (each.after() == null) {
@@ -100,6 +105,7 @@ final class PartSetCommit {
                 cover.replace(replace.sources(), admit(replace.result(), replace.origin()));
             case PartSetChange.Overwrite overwrite ->
                 cover.overwrite(overwrite.sources(), admit(overwrite.result(), overwrite.origin()));
+            case PartSetChange.Swap swap -> swappedUpTo = OptionalLong.of(swap.lastBlock());
             case PartSetChange.Reset reset -> reset(reset);
             case PartSetChange.Advance advance -> cover.advance(advance.part(), advance.dataVersion());
             case PartSetChange.SetMutations set -> mutations = set.mutations();

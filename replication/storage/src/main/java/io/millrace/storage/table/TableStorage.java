@@ -56,6 +56,7 @@ public final class TableStorage implements AutoCloseable {
     private final PartIndex index = new PartIndex();
     private volatile Consumer<String> listener = _ -> {};
     private final DamagedParts damaged;
+    private final PendingSwap swap;
 
     record Prepared(StoredPart stored, PartRecord record) {}
 
@@ -67,6 +68,7 @@ public final class TableStorage implements AutoCloseable {
         this.clock = clock;
         this.partIds = partIds;
         this.damaged = new DamagedParts(store);
+        this.swap = new PendingSwap(store, tableId, index);
     }
 
     /** With the system's clock and random part ids. */
@@ -95,6 +97,7 @@ public final class TableStorage implements AutoCloseable {
             if (mutations != null) {
                 index.change(List.of(), List.of(), MutationList.decode(mutations));
             }
+            swap.settle();
         } catch (RuntimeException e) {
             close(); // whoever tries again must not find parts that seem to be in use
             throw e;
@@ -298,9 +301,13 @@ public final class TableStorage implements AutoCloseable {
         return index;
     }
 
+    public PendingSwap swap() {
+        return swap;
+    }
+
     /** The visible parts now; close it when done. */
     public PartSnapshot snapshot() {
-        return index.snapshot()
+        return swap.snapshot()
                 .orElseThrow(
                         () -> new RetriableException("table " + tableId + " is being dropped or the node is stopping"));
     }
@@ -322,7 +329,7 @@ public final class TableStorage implements AutoCloseable {
 
     /** Rows that queries see. */
     public long rowCount() {
-        return index.rowCount();
+        return swap.rowCount();
     }
 
     /**
@@ -331,7 +338,8 @@ public final class TableStorage implements AutoCloseable {
      */
     public void drop() {
         discard(List.copyOf(prepared.keySet()));
-        PartSetChange change = change().setMutations(MutationList.NONE);
+        PartSetChange change = change().setMutations(MutationList.NONE)
+                .delete(store.space(PendingSwap.SPACE), tableId.toString());
         partSet().forEach(part -> change.remove(part.partId()));
         change.commit();
         close();
@@ -341,6 +349,7 @@ public final class TableStorage implements AutoCloseable {
     @Override
     public void close() {
         index.close();
+        swap.releaseFormer();
         for (PartId part : List.copyOf(prepared.keySet())) {
             Prepared here = prepared.remove(part);
             if (here != null) {

@@ -36,7 +36,7 @@ public final class ReplicaCatchUp {
         long lastBlock = merges.get().sync(PATIENCE);
         Deadline deadline = Deadline.after(services.ticker(), PATIENCE);
         Retry retry = Retry.doubling(Duration.ofMillis(10), Duration.ofMillis(500));
-        while (storage.partSet()
+        while (storage.swap().isPending() || storage.partSet()
                 .stream()
                 .anyMatch(part -> part.state() == PartState.KNOWN && part.fact().minBlock() <= lastBlock
                         && storage.index().wholeCover(part.partId()).isEmpty())) {
