@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.server.config.ConfigException;
 import io.millrace.server.http.RawClient.Answer;
-import io.millrace.server.wire.NativeFrames;
 import io.millrace.server.wire.RequestBody;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -19,99 +18,19 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What happens to connections: long answers, slow and vanishing clients, many at once, the end of the server. */
-final class HttpConnectionIT {
-    private static final String ROW = "x".repeat(99);
-    private static final long WAIT_SECONDS = 120;
-    private static final Duration WAIT = Duration.ofSeconds(WAIT_SECONDS);
-    /** What a slow machine needs to send a request on a new connection, and no more: tests wait until it is over. */
-    private static final Duration SHORT = Duration.ofSeconds(2);
-    private HttpServerFixture fixture = new HttpServerFixture();
-
-    @AfterEach
-    void stop() {
-        fixture.close();
-    }
-
-    private void restart(HttpServerOptions options) {
-        fixture.close();
-        fixture = new HttpServerFixture(options);
-    }
-
-    private static FakeQueryService.FakeRows long100KiBBlocks(Map<String, String> settings, int blocks) {
-        String[] values = new String[1024];
-        Arrays.fill(values, ROW);
-        return new FakeQueryService.FakeRows(Optional.empty(), settings, () -> FakeQueryService.block(values), blocks);
-    }
-
-    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long end = System.nanoTime() + WAIT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as(what).isLessThan(end);
-            Thread.sleep(5);
-        }
-    }
-
-    @Test
-    void aLongAnswerIsStreamedWhole() throws IOException {
-        fixture.queries.behaviour = (request, text) -> long100KiBBlocks(Map.of(), 300);
-        try (RawClient client = fixture.connect()) {
-            for (int i = 0; i < 2; i++) {
-                Answer answer = client.post("/", "SELECT");
-                assertThat(answer.header("Transfer-Encoding")).isEqualTo("chunked");
-                assertThat(answer.header("X-ClickHouse-Exception-Tag")).matches("[a-z]{16}");
-                assertThat(answer.whole()).isTrue();
-                assertThat(answer.body()).hasSize(300 * 1024 * 100);
-            }
-        }
-    }
-
-    /** Of answers of so many sizes one is longer than what the system keeps, by less than what the server keeps. */
-    @Test
-    void whoTakesTheEndOfAnAnswerLateGetsItWhole() throws Exception {
-        int answers = 24;
-        Duration keepAlive = Duration.ofSeconds(1);
-        restart(HttpServerFixture.options(answers, keepAlive, WAIT));
-        fixture.queries.behaviour = (request, text) -> long100KiBBlocks(Map.of(), 3 * Integer.parseInt(text.strip()));
-        List<RawClient> clients = new ArrayList<>();
-        try {
-            for (int i = 1; i <= answers; i++) {
-                RawClient client = fixture.connect();
-                clients.add(client);
-                client.socket().setReceiveBufferSize(1 << 16);
-                client.send("GET /?query=" + i + " HTTP/1.1\r\nHost: h\r\n\r\n");
-            }
-            Thread.sleep(keepAlive.multipliedBy(3));
-            for (int i = 1; i <= answers; i++) {
-                assertThat(clients.get(i - 1).read(true).body()).hasSize(3 * i * 1024 * 100);
-            }
-        } finally {
-            for (RawClient client : clients) {
-                client.close();
-            }
-        }
-    }
-
+/** What happens to connections: slow and vanishing clients, many at once, the end of the server. */
+final class HttpConnectionIT extends WithHttpServer {
     @Test
     void metersThatTakeLongToReadHoldNobodyUp() throws Exception {
         CountDownLatch asked = new CountDownLatch(1);
@@ -137,82 +56,6 @@ final class HttpConnectionIT {
             assertThat(monitoring.read(true).text()).contains("millrace_slow 1\n");
             assertThat(monitoring.get("/ping").status()).isEqualTo(200);
         }
-    }
-
-    @Test
-    void aFailureInTheFirstMegabyteIsARealError() throws IOException {
-        fixture.queries.behaviour = (request, text) -> failingAfter(9, ROW, Map.of());
-        try (RawClient client = fixture.connect()) {
-            Answer answer = client.post("/", "SELECT");
-            assertThat(answer.status()).isEqualTo(500);
-            assertThat(answer.text()).startsWith("Code: 241.");
-            assertThat(client.get("/ping").status()).isEqualTo(200);
-        }
-    }
-
-    @Test
-    void aLaterFailureIsTaggedAndTheStreamHasNoEnd() throws IOException {
-        fixture.queries.behaviour = (request, text) -> failingAfter(20, ROW, Map.of());
-        try (RawClient client = fixture.connect()) {
-            Answer answer = client.post("/", "SELECT");
-            assertThat(answer.status()).isEqualTo(200);
-            assertThat(answer.whole()).isFalse();
-            String tag = answer.header("X-ClickHouse-Exception-Tag");
-            String text = answer.text();
-            int start = text.indexOf("\r\n__exception__\r\n" + tag + "\r\nCode: 241. DB::Exception: too much");
-            assertThat(start).isEqualTo(20 * 1024 * 100);
-            String message = text.substring(text.indexOf("Code: 241", start), text.lastIndexOf('\n',
-                    text.lastIndexOf(tag)) + 1);
-            assertThat(text).endsWith(message + message.length() + " " + tag + "\r\n__exception__\r\n");
-            assertThat(client.isClosedByServer()).isTrue();
-        }
-    }
-
-    @Test
-    void aLaterFailureOfAFramedAnswerIsInsideTheFrames() throws IOException {
-        fixture.queries.behaviour = (request, text) -> failingAfter(20, incompressible(), Map.of());
-        try (RawClient client = fixture.connect()) {
-            Answer answer = client.post("/?compress=1&buffer_size=1", "SELECT");
-            String text = new String(NativeFrames.reader(new ByteArrayInputStream(answer.body())).readAllBytes(),
-                    StandardCharsets.UTF_8);
-            assertThat(text).contains("Code: 241. DB::Exception: too much").endsWith("__exception__\r\n");
-        }
-    }
-
-    @Test
-    void aClientThatWaitsForTheEndGetsARealErrorHoweverLate() throws IOException {
-        fixture.queries.behaviour = (request, text) -> failingAfter(50, ROW, request.settings());
-        try (RawClient client = fixture.connect()) {
-            assertThat(client.post("/?wait_end_of_query=1", "SELECT").status()).isEqualTo(500);
-            fixture.queries.behaviour = (request, text) -> long100KiBBlocks(request.settings(), 50);
-            Answer answer = client.post("/?wait_end_of_query=1", "SELECT");
-            assertThat(answer.header("Content-Length")).isEqualTo(Integer.toString(50 * 1024 * 100));
-            assertThat(answer.header("X-ClickHouse-Summary")).contains("\"result_rows\":\"51200\"");
-            assertThat(answer.body()).hasSize(50 * 1024 * 100).doesNotContain(0);
-        }
-        try (var spilled = Files.list(Path.of("target", "http-spill"))) {
-            assertThat(spilled).isEmpty();
-        }
-    }
-
-    private static FakeQueryService.FakeRows failingAfter(int blocks, String row, Map<String, String> settings) {
-        AtomicInteger count = new AtomicInteger();
-        String[] values = new String[Math.max(1, 1024 * 100 / (row.length() + 1))];
-        Arrays.fill(values, row);
-        return new FakeQueryService.FakeRows(Optional.empty(), settings, () -> {
-            if (count.getAndIncrement() == blocks) {
-                throw new UserException(ErrorCode.MEMORY_LIMIT_EXCEEDED, "too much");
-            }
-            return FakeQueryService.block(values);
-        }, blocks + 1);
-    }
-
-    /** Longer than LZ4's window, and of random letters. */
-    private static String incompressible() {
-        return new Random(1).ints(100_000, 'a', 'z')
-                .collect(StringBuilder::new, StringBuilder::appendCodePoint,
-                        StringBuilder::append)
-                .toString();
     }
 
     @Test
@@ -357,28 +200,6 @@ final class HttpConnectionIT {
         await("the statement is killed", () -> fixture.queries.killed.contains("victim"));
         release.countDown();
         await("the result is closed", () -> rows.join().closed);
-    }
-
-    @Test
-    void aClientThatDoesNotReadHoldsTheStatementAndThenLosesIt() throws Exception {
-        restart(HttpServerFixture.options(8, Duration.ofSeconds(10), Duration.ofMillis(500)));
-        AtomicInteger pulled = new AtomicInteger();
-        CompletableFuture<FakeQueryService.FakeRows> rows = new CompletableFuture<>();
-        String[] values = new String[1024];
-        Arrays.fill(values, ROW);
-        fixture.queries.behaviour = (request, text) -> {
-            FakeQueryService.FakeRows result = new FakeQueryService.FakeRows(Optional.empty(), Map.of(), () -> {
-                pulled.incrementAndGet();
-                return FakeQueryService.block(values);
-            }, 100_000);
-            rows.complete(result);
-            return result;
-        };
-        try (RawClient client = fixture.connect()) {
-            client.send("GET /?query=SELECT HTTP/1.1\r\nHost: h\r\n\r\n");
-            await("the slow client loses its statement", () -> rows.isDone() && rows.join().closed);
-        }
-        assertThat(pulled).hasValueLessThan(1000);
     }
 
     @Test
