@@ -7,7 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shows how far a statement is. An HTTP answer carries no progress, so the thread {@code sql-progress} asks system.processes.
+ * Shows how far a statement is. Java's client gives headers only all at once, so the thread {@code sql-progress} asks system.processes.
  * The lock is held while drawing, so that nothing is drawn after {@link #close}.
  */
 final class ProgressLine implements AutoCloseable {
@@ -40,10 +40,11 @@ final class ProgressLine implements AutoCloseable {
     void update(NodeLookup node, String queryId) throws InterruptedException {
         try {
             for (List<String> row : node
-                    .rows("SELECT greatest(read_rows, written_rows), greatest(read_bytes, written_bytes), elapsed"
+                    .rows("SELECT greatest(read_rows, written_rows), greatest(read_bytes, written_bytes), elapsed,"
+                            + " if(total_rows_approx >= greatest(read_rows, 1), floor(read_rows / total_rows_approx * 100), -1)"
                             + " FROM system.processes WHERE elapsed > 0 AND query_id = " + SqlText.string(queryId))) {
                 draw("Progress: " + QuerySummary.throughput(Long.parseLong(row.get(0)), Long.parseLong(row.get(1)),
-                        Double.parseDouble(row.get(2))));
+                        Double.parseDouble(row.get(2))) + (row.get(3).equals("-1") ? "" : " " + row.get(3) + "%"));
             }
         } catch (ClientFailure e) {
             draw("Progress is not known: " + String.valueOf(e.getMessage()).replace('\n', ' '));

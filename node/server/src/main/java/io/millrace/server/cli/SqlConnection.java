@@ -79,7 +79,7 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
         while (true) {
             HttpResponse<InputStream> response = open(body, queryId, format);
             try (InputStream answer = response.body()) {
-                if (response.statusCode() == 200) {
+                if (isSuccess(response)) {
                     sessionKnown = true;
                     return copy(response, answer, out, startNs);
                 }
@@ -171,10 +171,15 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
     }
 
     private static String text(HttpResponse<String> answer) throws ClientFailure {
-        if (answer.statusCode() != 200) {
+        if (!isSuccess(answer)) {
             throw new ClientFailure(answer.body().stripTrailing());
         }
         return answer.body();
+    }
+
+    /** After a progress header, an error has the status 200. */
+    private static boolean isSuccess(HttpResponse<?> answer) {
+        return answer.statusCode() == 200 && errorCode(answer).isEmpty();
     }
 
     private static String errorCode(HttpResponse<?> answer) {

@@ -84,11 +84,11 @@ final class AnswerHeaders {
         return response;
     }
 
-    /** A failure as a whole answer. */
-    List<HttpObject> failure(HttpExchange exchange, ErrorReport report) {
+    /** A failure as a whole answer. With {@code isStatusSent}, the client has got the status 200 already. */
+    List<HttpObject> failure(HttpExchange exchange, ErrorReport report, boolean isStatusSent) {
         HttpResponseStatus status = HttpStatuses.of(report.code());
         byte[] text = report.text().getBytes(StandardCharsets.UTF_8);
-        if (wantsFrames(exchange) && FRAMED_STATUSES.contains(status.code())) {
+        if (wantsFrames(exchange) && (isStatusSent || FRAMED_STATUSES.contains(status.code()))) {
             ByteSink frames = new ByteSink(0);
             NativeFrames.pack(text, text.length, NativeFrames.Packing.LZ4, 0, frames);
             text = Arrays.copyOf(frames.array(), frames.length());
@@ -137,12 +137,12 @@ final class AnswerHeaders {
     }
 
     /** One flat object of texts, as clients cut it at commas and colons. */
-    static String summary(QueryProgress p, long rowsSent) {
+    static String summary(QueryProgress p, long rowsSent, long rowsToRead) {
         return String.format(Locale.ROOT,
                 "{\"read_rows\":\"%d\",\"read_bytes\":\"%d\",\"written_rows\":\"%d\",\"written_bytes\":\"%d\","
                         + "\"total_rows_to_read\":\"%d\",\"result_rows\":\"%d\",\"result_bytes\":\"%d\","
                         + "\"elapsed_ns\":\"%d\",\"memory_usage\":\"%d\"}",
-                p.readRows(), p.readBytes(), p.writtenRows(), p.writtenBytes(), p.readRows(),
+                p.readRows(), p.readBytes(), p.writtenRows(), p.writtenBytes(), rowsToRead,
                 Math.max(p.resultRows(), rowsSent), p.resultBytes(), p.elapsedNs(), p.peakMemoryBytes());
     }
 }

@@ -1,8 +1,6 @@
 package io.millrace.server.http;
 
 import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.HttpResponse;
-import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 
@@ -12,11 +10,4 @@ final class HeadOnlyResponse extends DefaultHttpResponse {
         super(HttpVersion.HTTP_1_1, status);
     }
 
-    /** Knows them, so that the codec need not remember methods across pipelined requests and 100 Continue. */
-    static final class Encoder extends HttpResponseEncoder {
-        @Override
-        protected boolean isContentAlwaysEmpty(HttpResponse message) {
-            return message instanceof HeadOnlyResponse || super.isContentAlwaysEmpty(message);
-        }
-    }
 }

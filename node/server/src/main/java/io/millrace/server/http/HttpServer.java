@@ -132,7 +132,7 @@ public final class HttpServer {
                             .setMaxInitialLineLength(options.limits().maxLineBytes())
                             .setMaxHeaderSize(options.limits().maxHeaderBytes())
                             .setMaxChunkSize(CHUNK_BYTES)))
-                    .addLast(new HeadOnlyResponse.Encoder())
+                    .addLast(new AnswerEncoder())
                     .addLast(requests.newHandler())
                     .addLast(new HttpConnection(HttpServer.this, pace));
         });
@@ -311,7 +311,7 @@ public final class HttpServer {
     }
 
     private List<HttpObject> refusal(HttpExchange exchange, UserException why) {
-        return new AnswerHeaders(options).failure(exchange, ErrorReport.of(why, false));
+        return new AnswerHeaders(options).failure(exchange, ErrorReport.of(why, false), false);
     }
 
     /** Event loop: nobody waits for this statement any more. */

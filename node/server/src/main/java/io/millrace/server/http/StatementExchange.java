@@ -16,6 +16,7 @@ import io.millrace.server.wire.ClientGoneException;
 import io.millrace.server.wire.ErrorReport;
 import io.millrace.server.wire.NativeFrames;
 import io.millrace.server.wire.RowWindow;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,6 +59,7 @@ final class StatementExchange implements ClientLink {
     private final AnswerHeaders headers;
     private final AnswerBody answer;
     private final ZoneId zone;
+    private final ProgressHeaders progressHeaders;
     private final FormTables externalTables = new FormTables();
 
     private Map<String, String> reserved = Map.of();
@@ -67,6 +70,7 @@ final class StatementExchange implements ClientLink {
     private @Nullable OutputStream out;
     private QueryProgress progress = QueryProgress.NONE;
     private long rowsSent;
+    private LongSupplier rowsToRead = () -> 0;
     private @Nullable Throwable failure;
     private Duration delay = Duration.ZERO;
 
@@ -80,6 +84,7 @@ final class StatementExchange implements ClientLink {
         this.sessions = sessions;
         this.slot = slot;
         this.zone = options.zone();
+        this.progressHeaders = new ProgressHeaders(exchange);
         this.headers = new AnswerHeaders(options);
         this.answer = new AnswerBody(exchange.responses(), this::head, exchange.chunkedAllowed(), exchange.isHead(),
                 options.holdBackBytes(), options.spillDirectory());
@@ -97,6 +102,7 @@ final class StatementExchange implements ClientLink {
             failure = e;
         } finally {
             try {
+                progressHeaders.stop();
                 failure = giveBack(failure);
                 exchange.body().discard();
             } finally {
@@ -188,6 +194,12 @@ final class StatementExchange implements ClientLink {
     @Override
     public Collection<TemporaryTable> externalTables() {
         return externalTables.tables();
+    }
+
+    @Override
+    public void started(QueryContext context) {
+        rowsToRead = context.usage()::expectedRows;
+        progressHeaders.start(context);
     }
 
     @Override
@@ -306,7 +318,7 @@ final class StatementExchange implements ClientLink {
             breakOff(report);
         } else {
             answer.release();
-            headers.failure(exchange, report).forEach(exchange.responses()::send);
+            headers.failure(exchange, report, progressHeaders.isStatusSent()).forEach(exchange.responses()::send);
             keep = true;
         }
         if (failure instanceof Error fatal && !(failure instanceof StackOverflowError)) {
@@ -328,6 +340,7 @@ final class StatementExchange implements ClientLink {
     }
 
     private HttpResponse head(boolean streaming) {
+        progressHeaders.stop();
         HttpResponse response = headers.head(exchange, HttpResponseStatus.OK);
         OutputEncoding rows = encoding;
         if (rows != null) {
@@ -344,7 +357,9 @@ final class StatementExchange implements ClientLink {
                 response.headers().set(HttpHeaderNames.CONNECTION, "close");
             }
         }
-        response.headers().set(AnswerHeaders.SUMMARY, AnswerHeaders.summary(progress, rowsSent));
+        response.headers()
+                .set(AnswerHeaders.SUMMARY, AnswerHeaders.summary(progress, rowsSent,
+                        Math.max(progress.readRows(), rowsToRead.getAsLong())));
         return response;
     }
 }

@@ -67,7 +67,8 @@ final class ActivityTables {
                 Allowance allowance = context.allowance();
                 sink.row(true, q.user(), q.id(), client.address(), q.user(), q.id(), client.address(),
                         client.door().number(), client.osUser(), client.hostName(), client.name(), client.userAgent(),
-                        context.elapsedNs() / 1e9, allowance.isCancelled(), context.readRows(), context.readBytes(), 0,
+                        context.elapsedNs() / 1e9, allowance.isCancelled(), context.readRows(), context.readBytes(),
+                        context.usage().expectedRows(),
                         context.usage().writtenRows(), context.usage().writtenBytes(),
                         allowance.recentBytes(), allowance.peakBytes(), q.text().text(),
                         RowSink.lazy(q.text()::shapeHash), q.kind(), pairs(q.settings()), q.database());

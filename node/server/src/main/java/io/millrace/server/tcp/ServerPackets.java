@@ -90,11 +90,11 @@ record ServerPackets(int revision) {
     }
 
     /** Clients add these up. */
-    ByteSink progress(QueryProgress before, QueryProgress now) {
+    ByteSink progress(QueryProgress before, QueryProgress now, long moreRowsToRead) {
         ByteSink out = of(PROGRESS);
         out.putVarint(Math.max(0, now.readRows() - before.readRows()));
         out.putVarint(Math.max(0, now.readBytes() - before.readBytes()));
-        out.putVarint(0); // the rows still to be read are not known
+        out.putVarint(moreRowsToRead);
         if (revision >= Revisions.WRITTEN_ROWS) {
             out.putVarint(now.writtenRows() - before.writtenRows());
             out.putVarint(now.writtenBytes() - before.writtenBytes());

@@ -11,6 +11,7 @@ final class StatementOutput {
     /** Keeps packets whole, and guards the fields below. The other thread never waits for it. */
     private final ReentrantLock sending = new ReentrantLock();
     private QueryProgress reported = QueryProgress.NONE;
+    private long reportedRowsToRead;
     private boolean hasBegun;
     private boolean isProgressOver;
 
@@ -30,12 +31,11 @@ final class StatementOutput {
     }
 
     /** Sends Progress if there is room. A statement that has neither read nor sent anything may be an INSERT, which must not get it. */
-    void offerProgress(QueryProgress now) {
+    void offerProgress(QueryProgress now, long rowsToRead) {
         if (sending.tryLock()) {
             try {
                 if (!isProgressOver && (hasBegun || now.readRows() > 0) && socket.hasRoom()) {
-                    send(packets.progress(reported, now));
-                    reported = now;
+                    sendProgress(now, rowsToRead);
                 }
             } finally {
                 sending.unlock();
@@ -43,12 +43,18 @@ final class StatementOutput {
         }
     }
 
-    /** No Progress is sent after this. @return what the client was told so far */
-    QueryProgress stopProgress() {
+    /** Sends what has changed. The worker may call this only after {@link #stopProgress}. */
+    void sendProgress(QueryProgress now, long rowsToRead) {
+        send(packets.progress(reported, now, rowsToRead - reportedRowsToRead));
+        reported = now;
+        reportedRowsToRead = rowsToRead;
+    }
+
+    /** The other thread sends no Progress after this. */
+    void stopProgress() {
         sending.lock();
         try {
             isProgressOver = true;
-            return reported;
         } finally {
             sending.unlock();
         }

@@ -97,7 +97,8 @@ final class TcpStatement implements ClientLink {
         try {
             output.offerProgress(
                     new QueryProgress(context.readRows(), context.readBytes(), 0, 0, 0, 0, context.elapsedNs(),
-                            context.allowance().peakBytes()));
+                            context.allowance().peakBytes()),
+                    context.usage().expectedRows());
         } catch (ClientGoneException e) {
             context.cancel();
         }
@@ -245,9 +246,10 @@ final class TcpStatement implements ClientLink {
     }
 
     private void sendEnd(QueryProgress progress) {
-        QueryProgress reported = output.stopProgress();
+        output.stopProgress();
         if (!hasRequestedRows) {
-            output.send(packets.progress(reported, progress));
+            output.sendProgress(progress,
+                    Optional.ofNullable(running).map(context -> context.usage().expectedRows()).orElse(0L));
         }
         if (hello.revision() >= (hasRequestedRows ? Revisions.PROFILE_EVENTS_IN_INSERT : Revisions.PROFILE_EVENTS)) {
             sendEvents(progress);

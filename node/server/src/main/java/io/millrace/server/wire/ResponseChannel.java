@@ -6,6 +6,8 @@ import io.netty.util.ReferenceCountUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -38,6 +40,20 @@ public final class ResponseChannel {
             throw e;
         }
         channel.writeAndFlush(message).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+    }
+
+    /** Sends a message that needs no release, unless that would have to wait. */
+    public boolean offer(Object message) {
+        if (!hasRoom()) {
+            return false;
+        }
+        channel.writeAndFlush(message).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        return true;
+    }
+
+    /** Runs a short task on the event loop. */
+    public Future<?> later(Runnable task, long delayMs) {
+        return channel.eventLoop().schedule(task, delayMs, TimeUnit.MILLISECONDS);
     }
 
     /** The client's; the loopback address where a channel has none, as within one process. */

@@ -12,13 +12,13 @@ final class ProgressLineTest {
     @Test
     void showsTheRateAndLeavesNothingBehind() throws InterruptedException {
         ByteArrayOutputStream screen = new ByteArrayOutputStream();
-        NodeLookup node = _ -> List.of(List.of("3000000", "24000000", "2"));
+        NodeLookup node = _ -> List.of(List.of("3000000", "24000000", "2", "75"));
         ProgressLine line = new ProgressLine(new PrintStream(screen, false, StandardCharsets.UTF_8));
         line.update(node, "id");
         line.close();
         line.update(node, "id");
         assertThat(screen.toString(StandardCharsets.UTF_8))
-                .containsOnlyOnce("Progress: 3.00 million rows, 24.00 MB (1.50 million rows/s., 12.00 MB/s.)")
+                .containsOnlyOnce("Progress: 3.00 million rows, 24.00 MB (1.50 million rows/s., 12.00 MB/s.) 75%")
                 .endsWith("\r\033[K");
     }
 }

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 /** Says exactly what a test wants on one connection, and reads answers one by one. */
 final class RawClient implements AutoCloseable {
     private final Socket socket;
+    private volatile boolean hasStatus;
 
     RawClient(int port) throws IOException {
         this.socket = new Socket(InetAddress.getLoopbackAddress(), port);
@@ -37,6 +38,7 @@ final class RawClient implements AutoCloseable {
     }
 
     RawClient send(byte[] bytes) throws IOException {
+        hasStatus = false;
         socket.getOutputStream().write(bytes);
         socket.getOutputStream().flush();
         return this;
@@ -59,6 +61,7 @@ final class RawClient implements AutoCloseable {
     Answer read(boolean withBody) throws IOException {
         InputStream in = socket.getInputStream();
         String status = line(in);
+        hasStatus = true;
         Map<String, String> headers = new TreeMap<>();
         for (String line = line(in); !line.isEmpty(); line = line(in)) {
             int colon = line.indexOf(':');
@@ -109,6 +112,11 @@ final class RawClient implements AutoCloseable {
     /** Whether the server closes, within the socket's time-out. */
     boolean isClosedByServer() throws IOException {
         return socket.getInputStream().read() < 0;
+    }
+
+    /** Whether an answer has begun since the last send. Any thread. */
+    boolean hasStatus() {
+        return hasStatus;
     }
 
     Socket socket() {

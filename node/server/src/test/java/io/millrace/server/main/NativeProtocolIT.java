@@ -106,6 +106,7 @@ final class NativeProtocolIT {
                 .containsExactly("[k UInt8, c UInt64]", "(0,4),(1,3)", "totals (0,10)", "extremes (0,3),(1,4)",
                         "profile 2 of 3", "[]", "events", "end");
         assertThat(client.readRows).isEqualTo(10);
+        assertThat(client.rowsToRead).isEqualTo(10);
     }
 
     @Test

@@ -36,6 +36,7 @@ public final class WireClient implements AutoCloseable {
     public Optional<NativeFrames.Packing> packing = Optional.empty();
     /** Sums of all Progress packets. */
     public long readRows;
+    public long rowsToRead;
     public long writtenRows;
 
     public WireClient(Socket socket) throws IOException {
@@ -151,6 +152,7 @@ public final class WireClient implements AutoCloseable {
             case 3 -> {
                 long[] counters = numbers();
                 readRows += counters[0];
+                rowsToRead += counters[2];
                 writtenRows += counters[3];
                 yield "progress";
             }

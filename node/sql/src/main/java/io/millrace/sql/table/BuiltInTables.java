@@ -148,6 +148,7 @@ public final class BuiltInTables {
         @Override
         public BlockStream scan(ScanRequest request, QueryContext context) {
             long most = Math.min(count, request.limitHint().orElse(Long.MAX_VALUE));
+            context.usage().expectRows(most == Long.MAX_VALUE ? 0 : most);
             long blockRows = Math.clamp(context.settingLong("max_block_size", BLOCK_ROWS), 1, BLOCK_ROWS);
             return new BlockStream() {
                 private long done;

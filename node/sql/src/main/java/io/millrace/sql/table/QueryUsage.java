@@ -4,12 +4,14 @@ import io.millrace.sql.syntax.QualifiedName;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** The tables that a statement uses, and how much it has written. Thread-safe. */
 public final class QueryUsage {
     private final Set<QualifiedName> tables = ConcurrentHashMap.newKeySet();
+    private final AtomicLong expectedRows = new AtomicLong();
     private volatile LongSupplier writtenRows = () -> 0;
     private volatile LongSupplier writtenBytes = () -> 0;
     private volatile Consumer<QualifiedName> beforeFirstUse = _ -> {};
@@ -30,6 +32,16 @@ public final class QueryUsage {
     public void followWrites(LongSupplier rows, LongSupplier bytes) {
         writtenRows = rows;
         writtenBytes = bytes;
+    }
+
+    /** A scan begins that will read this many rows, unless it is ended early. */
+    public void expectRows(long count) {
+        expectedRows.updateAndGet(sum -> sum + Math.min(count, Long.MAX_VALUE - sum));
+    }
+
+    /** Of the scans that have begun; 0 if none knows. */
+    public long expectedRows() {
+        return expectedRows.get();
     }
 
     public List<QualifiedName> tables() {

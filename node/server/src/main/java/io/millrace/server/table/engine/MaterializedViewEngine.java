@@ -20,7 +20,8 @@ import java.util.Set;
 /** Reads as its target. Insert plans run its query, and send rows that are inserted into it to the target. */
 record MaterializedViewEngine(TableEntry entry) implements TableEngine {
     /** ClickHouse inserts into these. Here they are lists in memory. */
-    private static final Set<String> LOGS = Set.of("query_log", "metric_log", "asynchronous_metric_log", "asynchronous_insert_log");
+    private static final Set<String> LOGS = Set.of("query_log", "metric_log", "asynchronous_metric_log",
+            "asynchronous_insert_log");
 
     @Override
     public void check(Catalog after, boolean isNew) {

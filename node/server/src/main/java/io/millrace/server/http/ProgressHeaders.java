@@ -1,0 +1,73 @@
+package io.millrace.server.http;
+
+import io.millrace.server.query.QueryProgress;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.QueryUsage;
+import java.util.concurrent.Future;
+import org.jspecify.annotations.Nullable;
+
+/** Sends X-ClickHouse-Progress while a statement has not begun its answer. The event loop sends; the worker starts and stops it. */
+final class ProgressHeaders {
+    /** A client that sets at least this interval wants to keep its connection alive. */
+    private static final long KEEP_ALIVE_MS = 1000;
+    private static final long SHORTEST_MS = 10;
+    /** Python reads at most 100 headers, and Node.js 16 KiB of them. So a short interval grows after this many. */
+    private static final int EVEN_COUNT = 30;
+    private static final long LONGEST_GROWN_MS = 30_000;
+
+    private final HttpExchange exchange;
+    /** Guarded by this, as are the next two. */
+    private @Nullable Future<?> timer;
+    private int sentCount;
+    private boolean isStopped;
+
+    ProgressHeaders(HttpExchange exchange) {
+        this.exchange = exchange;
+    }
+
+    synchronized void start(QueryContext context) {
+        if (context.settingLong("send_progress_in_http_headers", 0) != 0) {
+            schedule(context, Math.max(SHORTEST_MS, context.settingLong("http_headers_progress_interval_ms", 0)));
+        }
+    }
+
+    private void schedule(QueryContext context, long intervalMs) {
+        timer = exchange.responses().later(() -> send(context, intervalMs), pauseMs(intervalMs, sentCount));
+    }
+
+    static long pauseMs(long intervalMs, int sentCount) {
+        return intervalMs >= KEEP_ALIVE_MS ? intervalMs
+                : (long) Math.min(LONGEST_GROWN_MS, intervalMs * Math.pow(1.5, Math.max(0, sentCount - EVEN_COUNT)));
+    }
+
+    private synchronized void send(QueryContext context, long intervalMs) {
+        if (isStopped) {
+            return;
+        }
+        // After the first header an error has the status 200. DDL and plain INSERTs pay that price only to stay alive.
+        if ((context.readRows() > 0 || intervalMs >= KEEP_ALIVE_MS) && exchange.body().isComplete()) {
+            QueryUsage usage = context.usage();
+            QueryProgress now = new QueryProgress(context.readRows(), context.readBytes(), usage.writtenRows(),
+                    usage.writtenBytes(), 0, 0,
+                    context.elapsedNs(), context.allowance().peakBytes());
+            if (exchange.responses()
+                    .offer(new AnswerEncoder.EarlyHeader("X-ClickHouse-Progress",
+                            AnswerHeaders.summary(now, 0, usage.expectedRows())))) {
+                sentCount++;
+            }
+        }
+        schedule(context, intervalMs);
+    }
+
+    /** Call this before the head of the answer is sent. Idempotent. */
+    synchronized void stop() {
+        isStopped = true;
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+
+    synchronized boolean isStatusSent() {
+        return sentCount > 0;
+    }
+}
