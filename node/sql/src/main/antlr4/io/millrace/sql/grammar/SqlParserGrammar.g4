@@ -48,6 +48,7 @@ statement
     | CREATE INDEX ifNotExists? identifier ON qualifiedName onCluster? indexBody # createIndex
     | DROP INDEX ifExists? identifier ON qualifiedName onCluster? # dropIndex
     | DELETE FROM qualifiedName onCluster? (IN PARTITION partition)? WHERE aliasedExpression # deleteFrom
+    | UPDATE qualifiedName onCluster? SET assignment (COMMA assignment)* (IN PARTITION partition)? WHERE aliasedExpression # updateSet
     | USE identifier # use
     | SET settingList # set
     | SHOW FULL? TEMPORARY? TABLES ((FROM | IN) identifier)? showFilter? # showTables
@@ -60,7 +61,7 @@ statement
     | SHOW (SETTING | CLUSTER) (identifier | STRING) # showNamed
     | SHOW EXTENDED? subject=identifier (FROM | IN) qualifiedName ((FROM | IN) database=identifier)? (WHERE aliasedExpression)? # showIndexes
     | SHOW identifier showFilter? # showOther
-    | (DESCRIBE | DESC) TABLE? tableItem # describe
+    | (DESCRIBE | DESC) TABLE? (tableItem | selectUnion) # describe
     | EXISTS TEMPORARY? (TABLE | VIEW | DICTIONARY | DATABASE)? qualifiedName # exists
     | EXPLAIN explainKind? settingList? statement # explain
     | KILL (QUERY | MUTATION) onCluster? WHERE aliasedExpression (SYNC | ASYNC | TEST)? # kill
@@ -279,11 +280,14 @@ setOperator: op=(UNION | EXCEPT | INTERSECT) (ALL | DISTINCT)?;
 selectMember: select | LPAREN selectUnion RPAREN;
 
 select
-    : withClause? SELECT (DISTINCT | ALL)? selectList (FROM tables)? (PREWHERE prewhere=aliasedExpression)?
+    : withClause? SELECT (distinctOn | DISTINCT | ALL)? top? selectList (FROM tables)? (PREWHERE prewhere=aliasedExpression)?
         (WHERE where=aliasedExpression)? groupBy? (HAVING having=aliasedExpression)?
         (WINDOW namedWindow (COMMA namedWindow)*)? (QUALIFY qualify=aliasedExpression)?
         (ORDER BY orderElement (COMMA orderElement)* interpolate?)? limitClause* settingsClause?
     ;
+
+distinctOn: DISTINCT ON LPAREN expressionList RPAREN;
+top: TOP NUMBER (WITH TIES)?;
 
 withClause: WITH RECURSIVE?? withElement (COMMA withElement)* COMMA?;
 
@@ -353,13 +357,17 @@ joinSide: INNER | LEFT | RIGHT | FULL;
 joinConstraint: ON aliasedExpression | USING (LPAREN expressionList RPAREN | expressionList);
 
 // PASTE and NATURAL are aliases only where they cannot begin a join.
-tableItem: tablePrimary (AS anyIdentifier | implicitAlias)?? FINAL? sample?;
+tableItem: tablePrimary (AS anyIdentifier | implicitAlias)?? columnAliases? FINAL? sample?;
+columnAliases: LPAREN columnName (COMMA columnName)* RPAREN;
+valuesRow: LPAREN expressionList RPAREN;
 
 tablePrimary
     : (namePart DOT)? functionCall # functionTable
     | NULL LPAREN expressionList? RPAREN # nullTable
     | qualifiedName # namedTable
     | VIEW? LPAREN selectUnion RPAREN # subqueryTable
+    | LPAREN VALUES valuesRow (COMMA valuesRow)* RPAREN # valuesTable
+    | LPAREN EXPLAIN explainKind? settingList? selectUnion RPAREN # explainTable
     | LPAREN tables RPAREN # nestedTables
     ;
 
@@ -395,13 +403,18 @@ operand
     | MINUS operand # negation
     | PLUS operand # unaryPlus
     | operand op=(STAR | SLASH | PERCENT | DIV | MOD) operand # multiplication
+    | operand AT identifier ZONE operand # atTimeZone
     | operand op=(PLUS | MINUS) operand # addition
     | operand CONCAT operand # concatenation
     | operand op=(EQUALS | NOT_EQUALS | LESS | LESS_OR_EQUALS | GREATER | GREATER_OR_EQUALS | SPACESHIP) operand # comparison
+    | operand op=(EQUALS | NOT_EQUALS | LESS | LESS_OR_EQUALS | GREATER | GREATER_OR_EQUALS)
+        (ANY | SOME | ALL) LPAREN selectUnion RPAREN # quantified
     | operand NOT? op=(LIKE | ILIKE | REGEXP) operand # matching
+    | operand ESCAPE STRING # escaped
     | operand GLOBAL? NOT? IN operand # membership
     | operand NOT? BETWEEN operand AND operand # range
     | operand IS NOT? NULL # nullTest
+    | operand IS NOT? (TRUE | FALSE | IDENTIFIER) # truthTest
     | operand IS NOT? DISTINCT FROM operand # distinctTest
     | primary # primaryOperand
     ;
@@ -493,7 +506,7 @@ typeWord
     | TOTALS | TRAILING | TRIM | TRUNCATE | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
     | CURRENT | FETCH | FILL | FOLLOWING | GROUPING | GROUPS | IGNORE | INTERPOLATE | NEXT | ONLY | PRECEDING
     | QUALIFY | RANGE | RESPECT | ROW | ROWS | SETS | STALENESS | STEP | TIES | UNBOUNDED | WINDOW
-    | NATURAL | PASTE | RECURSIVE | STRICT | APPEND | DEPENDS | RANDOMIZE
+    | NATURAL | PASTE | RECURSIVE | STRICT | AT | ESCAPE | SOME | TOP | ZONE | APPEND | DEPENDS | RANDOMIZE
     | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE | CHANGED | DICTIONARIES | EXTENDED
     ;
 
@@ -517,7 +530,7 @@ freeWord
     | TO | TOTALS | TRAILING | TRIM | TRUNCATE | TTL | TYPE | UNSIGNED | UPDATE | USE | UUID | VARYING | VIEW
     | CURRENT | FETCH | FILL | FOLLOWING | GROUPING | GROUPS | IGNORE | INTERPOLATE | NEXT | ONLY | PRECEDING
     | QUALIFY | RANGE | RESPECT | ROW | ROWS | SETS | STALENESS | STEP | TIES | UNBOUNDED | WINDOW
-    | NATURAL | PASTE | RECURSIVE | STRICT | APPEND | DEPENDS | RANDOMIZE
+    | NATURAL | PASTE | RECURSIVE | STRICT | AT | ESCAPE | SOME | TOP | ZONE | APPEND | DEPENDS | RANDOMIZE
     | APPLY | DELETED | DETACHED | FREEZE | MASK | MOVE | NAME | UNDROP | UNFREEZE | CHANGED | DICTIONARIES | EXTENDED
     ;
 

@@ -34,6 +34,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.RenameContext;
 import io.millrace.sql.grammar.SqlParserGrammar.StatementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TruncateContext;
 import io.millrace.sql.grammar.SqlParserGrammar.UndropContext;
+import io.millrace.sql.grammar.SqlParserGrammar.UpdateSetContext;
 import io.millrace.sql.grammar.SqlParserGrammar.UuidClauseContext;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
@@ -130,6 +131,11 @@ final class DdlReader {
             case ExchangeContext exchange -> new DdlStatement.Exchange(tree.name(exchange.qualifiedName(0)),
                     tree.name(exchange.qualifiedName(1)), cluster(exchange.onCluster()));
             case OptimizeContext optimize -> optimize(optimize);
+            case UpdateSetContext update ->
+                new DdlStatement.AlterTable(tree.name(update.qualifiedName()), cluster(update.onCluster()),
+                        List.of(new AlterAction.UpdateRows(definitions.assignments(update.assignment()),
+                                update.partition() == null ? null : alterations.partition(update.partition()),
+                                tree.expressions().aliased(update.aliasedExpression()))));
             case DeleteFromContext delete -> new DdlStatement.DeleteFrom(tree.name(delete.qualifiedName()),
                     cluster(delete.onCluster()),
                     delete.partition() == null ? null : alterations.partition(delete.partition()),

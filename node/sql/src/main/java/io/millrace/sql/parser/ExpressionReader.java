@@ -3,12 +3,14 @@ package io.millrace.sql.parser;
 import io.millrace.sql.grammar.SqlLexer;
 import io.millrace.sql.grammar.SqlParserGrammar.AdditionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.AliasedExpressionContext;
+import io.millrace.sql.grammar.SqlParserGrammar.AtTimeZoneContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ComparisonContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ConcatenationContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ConditionalContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ConjunctionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DisjunctionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.DistinctTestContext;
+import io.millrace.sql.grammar.SqlParserGrammar.EscapedContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ExpressionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ExpressionListContext;
 import io.millrace.sql.grammar.SqlParserGrammar.IdentifierPrimaryContext;
@@ -26,8 +28,10 @@ import io.millrace.sql.grammar.SqlParserGrammar.NumberLiteralContext;
 import io.millrace.sql.grammar.SqlParserGrammar.OperandContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ParameterPrimaryContext;
 import io.millrace.sql.grammar.SqlParserGrammar.PrimaryOperandContext;
+import io.millrace.sql.grammar.SqlParserGrammar.QuantifiedContext;
 import io.millrace.sql.grammar.SqlParserGrammar.RangeContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SubscriptContext;
+import io.millrace.sql.grammar.SqlParserGrammar.TruthTestContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TupleIndexContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TypeCastContext;
 import io.millrace.sql.grammar.SqlParserGrammar.UnaryPlusContext;
@@ -57,10 +61,12 @@ final class ExpressionReader {
     /** Of expressions in expressions, as ClickHouse's {@code max_ast_depth}. */
     private static final int MAX_DEPTH = 1000;
 
+    private final TreeReader tree;
     private final PrimaryReader primaries;
     private int depth;
 
     ExpressionReader(TreeReader tree) {
+        this.tree = tree;
         primaries = new PrimaryReader(tree, this);
     }
 
@@ -164,6 +170,14 @@ final class ExpressionReader {
             case ComparisonContext x ->
                 FunctionCall.of(comparison(x.op.getType()), operand(x.operand(0)), operand(x.operand(1)));
             case MatchingContext x -> matching(x);
+            case EscapedContext x ->
+                StandardForms.escaped(operand(x.operand()), LiteralReader.text(x.STRING().getText()));
+            case QuantifiedContext x -> StandardForms.quantified(operand(x.operand()), comparison(x.op.getType()),
+                    x.ALL() != null, tree.queries().union(x.selectUnion()));
+            case TruthTestContext x ->
+                StandardForms.truthTest(operand(x.operand()), x.NOT() != null, x.getStop().getText());
+            case AtTimeZoneContext x ->
+                StandardForms.atTimeZone(operand(x.operand(0)), x.identifier().getText(), operand(x.operand(1)));
             case MembershipContext x -> {
                 String name = x.NOT() == null ? "in" : "notIn";
                 yield FunctionCall.of(x.GLOBAL() == null ? name : x.NOT() == null ? "globalIn" : "globalNotIn",

@@ -5,6 +5,8 @@ import io.millrace.sql.syntax.Expression.FunctionCall;
 import io.millrace.sql.syntax.Literal.IntegerLiteral;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -14,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Units of time: {@code INTERVAL 1 DAY} is {@code toIntervalDay(1)}, {@code EXTRACT(DAY FROM d)} a function of d. */
 final class Interval {
 
-    private static final Pattern TEXT = Pattern.compile("\\s*([+-]?\\d+)\\s*([A-Za-z]+)\\s*");
+    private static final Pattern TEXT = Pattern.compile("\\s*([+-]?\\d{1,18})\\s*([A-Za-z]+)\\s*");
 
     private static final Map<String, String> SHORT_FORMS = Map.ofEntries(Map.entry("NS", "NANOSECOND"),
             Map.entry("US", "MICROSECOND"), Map.entry("MS", "MILLISECOND"), Map.entry("S", "SECOND"),
@@ -48,20 +50,35 @@ final class Interval {
         return FunctionCall.of("toInterval" + FUNCTIONS.get(unit(unit)), count);
     }
 
-    /** {@code '1 day'}. */
+    /** {@code '1 day'}. Several, as in {@code '1 day 2 hours'}, make a tuple. */
     static FunctionCall parse(String text) {
+        List<FunctionCall> parts = new ArrayList<>();
         Matcher matcher = TEXT.matcher(text);
-        if (!matcher.matches()) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR,
-                    "Syntax error: INTERVAL '" + text + "' is not a number and a unit such as '1 day'");
+        for (int at = 0; at == 0 || at < text.length(); at = matcher.end()) {
+            if (!matcher.region(at, text.length()).lookingAt()) {
+                throw new UserException(ErrorCode.SYNTAX_ERROR,
+                        "Syntax error: INTERVAL '" + text + "' is not a number and a unit such as '1 day'");
+            }
+            parts.add(of(matcher.group(2), IntegerLiteral.of(Long.parseLong(matcher.group(1)))));
         }
-        return of(matcher.group(2), IntegerLiteral.of(Long.parseLong(matcher.group(1))));
+        return parts.size() == 1 ? parts.getFirst() : FunctionCall.of("tuple", List.<Expression> copyOf(parts));
     }
 
-    static String extraction(String unit) {
+    static FunctionCall extraction(String part, Expression time) {
+        return switch (part.toUpperCase(Locale.ROOT)) {
+            case "EPOCH" -> FunctionCall.of("toUnixTimestamp", time);
+            case "DOW" -> FunctionCall.of("toDayOfWeek", time, IntegerLiteral.of(2));
+            case "ISODOW" -> FunctionCall.of("toDayOfWeek", time);
+            case "DOY" -> FunctionCall.of("toDayOfYear", time);
+            case "ISOYEAR" -> FunctionCall.of("toISOYear", time);
+            default -> FunctionCall.of(extractor(part), time);
+        };
+    }
+
+    private static String extractor(String unit) {
         return switch (unit(unit)) {
             case "DAY" -> "toDayOfMonth";
-            case "WEEK" -> "toRelativeWeekNum";
+            case "WEEK" -> "toISOWeek";
             case "NANOSECOND", "MICROSECOND" -> throw SyntaxErrors.notSupported("EXTRACT(" + unit + " FROM ...)");
             case String other -> "to" + FUNCTIONS.get(other);
         };

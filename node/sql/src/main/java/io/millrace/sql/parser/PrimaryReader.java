@@ -110,7 +110,7 @@ final class PrimaryReader {
             case CaseWhenContext caseWhen -> caseWhen(caseWhen);
             case CastContext cast ->
                 new Cast(expressions.aliased(cast.aliasedExpression()), TypeReader.read(cast.typeName()));
-            case ExtractContext extract -> FunctionCall.of(Interval.extraction(extract.identifier().getText()),
+            case ExtractContext extract -> Interval.extraction(extract.identifier().getText(),
                     expressions.read(extract.expression()));
             case SubstringContext substring ->
                 FunctionCall.of("substring", substring.expression().stream().map(expressions::read).toList());
@@ -154,6 +154,9 @@ final class PrimaryReader {
             name += "Distinct";
         }
         if (context.expression() != null) {
+            if (name.equalsIgnoreCase("count")) {
+                arguments.removeIf(Asterisk.class::isInstance);
+            }
             name += "If";
             arguments.add(expressions.read(context.expression()));
         }

@@ -2,6 +2,7 @@ package io.millrace.sql.parser;
 
 import io.millrace.sql.grammar.SqlParserGrammar.ArrayJoinStepContext;
 import io.millrace.sql.grammar.SqlParserGrammar.CommaStepContext;
+import io.millrace.sql.grammar.SqlParserGrammar.ExplainTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ExpressionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.FetchContext;
 import io.millrace.sql.grammar.SqlParserGrammar.FunctionTableContext;
@@ -30,6 +31,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.SubqueryTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TableItemContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TableStepContext;
 import io.millrace.sql.grammar.SqlParserGrammar.TablesContext;
+import io.millrace.sql.grammar.SqlParserGrammar.ValuesTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.WithElementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.WithExpressionContext;
 import io.millrace.sql.grammar.SqlParserGrammar.WithQueryContext;
@@ -42,6 +44,7 @@ import io.millrace.sql.syntax.FromItem.JoinKind;
 import io.millrace.sql.syntax.FromItem.JoinStrictness;
 import io.millrace.sql.syntax.FromItem.QuerySource;
 import io.millrace.sql.syntax.FromItem.Sample;
+import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Query.GroupBy;
 import io.millrace.sql.syntax.Query.LimitBy;
@@ -162,20 +165,22 @@ final class QueryReader {
 
     /** {@code LIMIT offset, limit} and {@code LIMIT limit OFFSET offset} are the same. */
     private Limits limits(SelectContext context) {
-        LimitBy by = null;
-        Expression limit = null;
+        LimitBy by = context.distinctOn() == null ? null
+                : new LimitBy(Literal.IntegerLiteral.of(1), null,
+                        expressions().list(context.distinctOn().expressionList()));
+        Expression limit = context.top() == null ? null : LiteralReader.number(context.top().NUMBER().getText(), false);
         Expression offset = null;
-        boolean withTies = false;
+        boolean withTies = context.top() != null && context.top().TIES() != null;
         for (LimitClauseContext clause : context.limitClause()) {
             switch (clause) {
                 case LimitByContext limitBy -> {
-                    refuseSecond(by, "LIMIT BY");
+                    refuseSecond(by, context.distinctOn() == null ? "LIMIT BY" : "DISTINCT ON or LIMIT BY");
                     List<Expression> pair = pair(limitBy.expression(), limitBy.COMMA() != null);
                     by = new LimitBy(pair.getFirst(), pair.size() == 1 ? null : pair.get(1),
                             expressions().list(limitBy.expressionList()));
                 }
                 case LimitContext plain -> {
-                    refuseSecond(limit, "LIMIT");
+                    refuseSecond(limit, context.top() == null ? "LIMIT" : "TOP or LIMIT");
                     List<Expression> pair = pair(plain.expression(), plain.COMMA() != null);
                     limit = pair.getFirst();
                     withTies = plain.TIES() != null;
@@ -264,6 +269,13 @@ final class QueryReader {
     FromItem table(TableItemContext context) {
         String alias = TreeReader.identifierOrNull(
                 context.anyIdentifier() != null ? context.anyIdentifier() : context.implicitAlias());
+        FromItem source = source(context, alias);
+        return context.columnAliases() == null ? source
+                : StandardForms.renamed(source, alias,
+                        context.columnAliases().columnName().stream().map(TreeReader::columnName).toList());
+    }
+
+    private FromItem source(TableItemContext context, @Nullable String alias) {
         boolean isFinal = context.FINAL() != null;
         if ((isFinal || context.sample() != null) && !(context.tablePrimary() instanceof NamedTableContext)) {
             throw SyntaxErrors.notSupported((isFinal ? "FINAL" : "SAMPLE") + " of anything but a table");
@@ -277,6 +289,9 @@ final class QueryReader {
             case NullTableContext function -> new FromItem.Function(
                     Expression.FunctionCall.of("null", expressions().list(function.expressionList())), alias);
             case SubqueryTableContext subquery -> new QuerySource(union(subquery.selectUnion()), alias);
+            case ValuesTableContext values -> StandardForms.values(
+                    values.valuesRow().stream().map(row -> expressions().list(row.expressionList())).toList(), alias);
+            case ExplainTableContext explain -> new FromItem.Function(viewExplain(explain), alias);
             case NestedTablesContext nested -> {
                 if (alias != null) {
                     throw SyntaxErrors.notSupported("An alias of tables in parentheses");
@@ -285,6 +300,14 @@ final class QueryReader {
             }
             default -> throw LiteralReader.unknown(context.tablePrimary());
         };
+    }
+
+    private Expression.FunctionCall viewExplain(ExplainTableContext context) {
+        return Expression.FunctionCall.of("viewExplain",
+                new Literal.StringLiteral(
+                        context.explainKind() == null ? "EXPLAIN" : "EXPLAIN " + context.explainKind().getText()),
+                new Literal.StringLiteral(context.settingList() == null ? "" : context.settingList().getText()),
+                new Expression.Subquery(union(context.selectUnion())));
     }
 
     private static Sample sample(SampleContext context) {

@@ -29,7 +29,10 @@ import io.millrace.sql.grammar.SqlParserGrammar.ShowOtherContext;
 import io.millrace.sql.grammar.SqlParserGrammar.ShowTablesContext;
 import io.millrace.sql.grammar.SqlParserGrammar.StatementContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SystemContext;
+import io.millrace.sql.grammar.SqlParserGrammar.UpdateSetContext;
 import io.millrace.sql.grammar.SqlParserGrammar.UseContext;
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Setting;
@@ -79,6 +82,10 @@ final class StatementReader {
         }
         Statement statement = statement(context.statement());
         settings.addAll(0, ddl.querySettings());
+        if (context.statement() instanceof UpdateSetContext) {
+            // It is ALTER TABLE … UPDATE, but the next query on any live node must see the new values.
+            settings.addFirst(new Setting("mutations_sync", Literal.IntegerLiteral.of(3)));
+        }
         return new ParsedStatement(statement, format, settings, dataOffset);
     }
 
@@ -89,7 +96,9 @@ final class StatementReader {
             case InsertStatementContext insert -> insert(insert.insert());
             case UseContext use -> new Statement.Use(TreeReader.identifier(use.identifier()));
             case SetContext set -> new Statement.SetSettings(TreeReader.settings(set.settingList()));
-            case DescribeContext describe -> new Statement.Describe(tree.queries().table(describe.tableItem()));
+            case DescribeContext describe -> new Statement.Describe(describe.tableItem() == null
+                    ? new FromItem.QuerySource(tree.queries().union(describe.selectUnion()), null)
+                    : tree.queries().table(describe.tableItem()));
             case CheckTableContext check -> ddl.checkTable(check);
             case ExistsContext exists -> new Statement.Exists(
                     exists.VIEW() != null ? EntityKind.VIEW

@@ -14,7 +14,7 @@ final class Unsupported {
             "DROP ROLE", "GRANT", "REVOKE", "BACKUP", "RESTORE",
             "CHECK ALL", "CHECK GRANT", "CHECK DATABASE", "WATCH", "BEGIN", "COMMIT", "ROLLBACK", "SET ROLE",
             "SET DEFAULT ROLE", "EXECUTE AS",
-            "UPDATE", "MOVE", "RENAME DATABASE", "EXCHANGE DICTIONARIES", "TRUNCATE DATABASE",
+            "MOVE", "RENAME DATABASE", "EXCHANGE DICTIONARIES", "TRUNCATE DATABASE",
             "TRUNCATE ALL TABLES", "EXPLAIN QUERY TREE",
             "EXPLAIN TABLE OVERRIDE");
 
@@ -24,9 +24,9 @@ final class Unsupported {
             "MODIFY SQL SECURITY", "FETCH PARTITION", "MOVE PART", "TO DISK", "TO VOLUME",
             "FORGET PARTITION");
 
-    private static final List<String> CLAUSES = List.of("INTO OUTFILE", "FROM INFILE", "DISTINCT ON", "PROJECTION",
+    private static final List<String> CLAUSES = List.of("INTO OUTFILE", "FROM INFILE", "PROJECTION",
             "TO INNER UUID", "CLONE AS",
-            "PARALLEL WITH", "TOP", "IF EMPTY", "AT TIME ZONE", "UNIQUE KEY", "STATISTICS");
+            "PARALLEL WITH", "IF EMPTY", "UNIQUE KEY", "STATISTICS");
 
     /** In tokens: how far before the refused token its clause may begin. */
     private static final int LONGEST_PHRASE = 3;
