@@ -53,6 +53,7 @@
     <helm-java.version>0.0.19</helm-java.version>
     <housepower.version>2.7.1</housepower.version>
     <jackson.version>2.22.1</jackson.version>
+    <jedis.version>5.2.0</jedis.version>
     <jline.version>3.30.13</jline.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -349,6 +350,18 @@
         <groupId>org.antlr</groupId>
         <artifactId>antlr4-runtime</artifactId>
         <version>${antlr.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>redis.clients</groupId>
+        <artifactId>jedis</artifactId>
+        <version>${jedis.version}</version>
+        <exclusions>
+          <!-- gRPC brings a newer one. -->
+          <exclusion>
+            <groupId>com.google.code.gson</groupId>
+            <artifactId>gson</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.jline</groupId>

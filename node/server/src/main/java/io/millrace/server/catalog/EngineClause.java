@@ -59,6 +59,13 @@ public record EngineClause(TableEntry table) {
                 .toList();
     }
 
+    public String singleKey() {
+        if (primaryKey().size() != 1) {
+            throw error(ErrorCode.BAD_ARGUMENTS, "The PRIMARY KEY must be one column");
+        }
+        return primaryKey().getFirst();
+    }
+
     List<String> primaryKey() {
         DdlStatement.Key key = table.storage().primaryKey();
         if (key == null || key.elements().isEmpty()) {

@@ -31,6 +31,7 @@ public enum EngineName {
     JOIN("Join", TableKind.JOIN),
     EMBEDDED_ROCKSDB("EmbeddedRocksDB", TableKind.KEY_VALUE),
     KEEPER_MAP("KeeperMap", TableKind.KEEPER_MAP),
+    REDIS("Redis", TableKind.REDIS),
     DICTIONARY(DictionaryClauses.ENGINE, TableKind.DICTIONARY),
     BUFFER("Buffer", TableKind.BUFFER),
     DISTRIBUTED("Distributed", TableKind.DISTRIBUTED);

@@ -32,12 +32,9 @@ public record KeeperMapDefinition(String path, UUID mapId, String key, int maxKe
         if (clause.text(0).isEmpty()) {
             throw clause.error(ErrorCode.BAD_ARGUMENTS, "The path is empty");
         }
-        if (clause.primaryKey().size() != 1) {
-            throw clause.error(ErrorCode.BAD_ARGUMENTS, "The PRIMARY KEY must be one column");
-        }
         return new KeeperMapDefinition(clause.text(0).replaceAll("^/|/$", ""),
                 clause.setting(MAP_ID).map(UUID::fromString).orElse(table.uuid()),
-                clause.primaryKey().getFirst(),
+                clause.singleKey(),
                 clause.number(1) == 0 ? ZnodeMap.MAX_KEYS : Math.clamp(clause.number(1), 1, ZnodeMap.MAX_KEYS),
                 new Schema(clause.storedColumns()
                         .stream()

@@ -22,6 +22,8 @@ public enum TableKind {
     KEY_VALUE(Feature.REPLICA, Feature.PRIMARY_KEY, Feature.SETTINGS),
     /** The last row of each key, in ZooKeeper. */
     KEEPER_MAP(Feature.PRIMARY_KEY, Feature.SETTINGS),
+    /** The last row of each key, in a Redis server. */
+    REDIS(Feature.PRIMARY_KEY),
     /** Reads and writes another table. */
     BUFFER(Feature.ADD_COLUMN),
     /** Reads and writes another table, on a cluster of one shard. */

@@ -66,10 +66,10 @@ public final class CollectionArguments {
                 "After the name of a collection, each argument must be key = literal. A list of brokers needs quotes");
     }
 
-    /** The engine with the secrets among its overrides hidden. */
+    /** The engine with the secrets among its arguments and overrides hidden. */
     public static DdlStatement.@Nullable Engine shown(DdlStatement.@Nullable Engine engine) {
         if (engine == null || name(engine).isEmpty()) {
-            return engine;
+            return engine == null ? null : SecretText.shown(engine);
         }
         List<Expression> arguments = new ArrayList<>(List.of(engine.argumentList().getFirst()));
         for (Setting setting : overrides(engine)) {

@@ -135,7 +135,7 @@ final class CatalogMachineTest {
     @CsvSource(delimiter = '|', value = {
         "DROP TABLE x | UNKNOWN_TABLE", "DROP TABLE d.x | UNKNOWN_DATABASE", "DROP DATABASE d | UNKNOWN_DATABASE",
         "DROP VIEW t | INCORRECT_QUERY", "CREATE DATABASE default | DATABASE_ALREADY_EXISTS",
-        "CREATE TABLE u (a UInt8) ENGINE = Redis | UNKNOWN_STORAGE",
+        "CREATE TABLE u (a UInt8) ENGINE = MongoDB | UNKNOWN_STORAGE",
         "CREATE TABLE u (a UInt8) ENGINE = Memory ORDER BY a | BAD_ARGUMENTS",
         "CREATE TABLE u (a UInt8, a String) ENGINE = Null | DUPLICATE_COLUMN",
         "CREATE TABLE u (a) | SYNTAX_ERROR",

@@ -325,6 +325,26 @@ final class KafkaPipelinesIT {
         assertThat(answer("SELECT count() FROM d")).isEqualTo("70000");
     }
 
+    @Test
+    void messagesWaitForARedisServerThatIsAway() throws Exception {
+        try (RedisProcess redis = new RedisProcess()) {
+            broker.createTopic("cards", 1);
+            send("cards", "\t1,a", "\t2,b", "\t1,c");
+            run("CREATE TABLE r (k UInt8, s String)" + redis.engine(0, RedisProcess.PASSWORD),
+                    "CREATE TABLE t AS r ENGINE = MergeTree ORDER BY k",
+                    "CREATE MATERIALIZED VIEW last TO r AS SELECT * FROM t",
+                    "CREATE TABLE q AS r ENGINE = Kafka('" + broker.bootstrap() + "', 'cards', 'cards', 'CSV')",
+                    "CREATE MATERIALIZED VIEW v TO t AS SELECT * FROM q SETTINGS materialized_view_error_mode = 'skip'");
+            await("SELECT count() FROM system.kafka_consumers WHERE toString(exceptions.text) LIKE '%of Redis at%'",
+                    "1");
+            assertThat(answer("SELECT count() FROM t")).isEqualTo("0");
+
+            redis.restart();
+            await("SELECT count() FROM t", "3");
+            assertThat(answer("SELECT s FROM r ORDER BY k")).isEqualTo("c\nb");
+        }
+    }
+
     private static void replace(Path file, String text) throws IOException {
         Files.move(Files.writeString(dir.resolve("next"), text), file, StandardCopyOption.ATOMIC_MOVE);
     }

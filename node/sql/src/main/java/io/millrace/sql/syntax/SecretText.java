@@ -1,7 +1,9 @@
 package io.millrace.sql.syntax;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -12,7 +14,8 @@ public final class SecretText {
     /** The name, and the content of the literal behind it, up to its end or the text's. Possessive: a text may be long. */
     private static final Pattern SECRET = Pattern
             .compile(
-                    "(?is)((?:kafka_sasl_password|schema_registry_url)[`\"]?[\\s=]*+'|\\bpassword\\s++')((?:[^'\\\\]++|\\\\.|'')++)");
+                    "(?is)((?:kafka_sasl_password|schema_registry_url)[`\"]?[\\s=]*+'|\\bpassword\\s++'"
+                            + "|\\bRedis[`\"]?\\s*+\\([^,()]*+,[^,()]*+,\\s*+')((?:[^'\\\\]++|\\\\.|'')++)");
 
     /** Scheme and user of a URL, and then all up to the last {@code @}. */
     private static final Pattern URL_PASSWORD = Pattern.compile("(?s)^((?:\\w++://)?+(?:[^:@]*+:)?).*@");
@@ -51,6 +54,16 @@ public final class SecretText {
             return shown.equals(text.value()) ? setting : new Setting(setting.name(), new Literal.StringLiteral(shown));
         }
         return isSecret(setting.name()) ? new Setting(setting.name(), new Literal.StringLiteral("[HIDDEN]")) : setting;
+    }
+
+    /** The third argument of Redis is a password. */
+    public static DdlStatement.Engine shown(DdlStatement.Engine engine) {
+        if (!engine.name().equals("Redis") || engine.argumentList().size() < 3) {
+            return engine;
+        }
+        List<Expression> arguments = new ArrayList<>(engine.argumentList());
+        arguments.set(2, new Literal.StringLiteral("[HIDDEN]"));
+        return new DdlStatement.Engine(engine.name(), arguments);
     }
 
     /** Whether nobody may see the value of a setting of that name. */

@@ -14,6 +14,7 @@ final class SecretTextTest {
     void hidesThePasswordAloneWithItsQuotesAndEscapes() {
         assertThat(SecretText.hide("SETTINGS kafka_sasl_username = 'u', `KAFKA_sasl_password`='a\\'b''c', x = 'y'"))
                 .isEqualTo("SETTINGS kafka_sasl_username = 'u', `KAFKA_sasl_password`='[HIDDEN]', x = 'y'");
+        assertThat(SecretText.hide("Redis('h:1', 0, 'a''b', 4)")).isEqualTo("Redis('h:1', 0, '[HIDDEN]', 4)");
         assertThat(SecretText.hide("kafka_sasl_password = 'with no end")).isEqualTo("kafka_sasl_password = '[HIDDEN]");
         assertThat(SecretText.hide("kafka_sasl_password = '" + "\\\\a''".repeat(1_000_000) + "'"))
                 .isEqualTo("kafka_sasl_password = '[HIDDEN]'");

@@ -9,7 +9,7 @@ import java.util.List;
 
 /** An engine that runs OPTIMIZE, UPDATE and DELETE by itself, on the statement's thread. */
 public sealed interface SmallEngine extends TableEngine
-        permits BackedEngine, DictionaryEngine, KeeperMapEngine, ForwardingEngine {
+        permits BackedEngine, DictionaryEngine, KeeperMapEngine, RedisEngine, ForwardingEngine {
     default void optimize(QueryContext context) {
         throw unsupported("OPTIMIZE");
     }

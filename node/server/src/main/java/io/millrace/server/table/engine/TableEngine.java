@@ -37,6 +37,7 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
             case LOG, SET, JOIN, KEY_VALUE -> new BackedEngine(entry, services);
             case DICTIONARY -> new DictionaryEngine(entry, services, resolver);
             case KEEPER_MAP -> new KeeperMapEngine(entry, services);
+            case REDIS -> new RedisEngine(entry, services);
             case BUFFER, DISTRIBUTED -> new ForwardingEngine(entry, services, resolver);
             case NULL -> new NullEngine(entry, services);
             case KAFKA -> new KafkaEngine(entry, services);

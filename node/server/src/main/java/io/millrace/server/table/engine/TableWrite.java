@@ -25,6 +25,9 @@ public sealed interface TableWrite {
     /** The rows become messages: in the outbox, with the same commit; or sent before the commit, at least once. */
     record Messages(KafkaAccess topic, Outbox outbox) implements TableWrite {}
 
+    /** The rows go to another system before the commit: at least once. */
+    record BeforeCommit(Runnable send) implements TableWrite {}
+
     /** The table keeps the block itself once the commit has succeeded: at most once. */
     record AfterCommit(Runnable keep) implements TableWrite {}
 

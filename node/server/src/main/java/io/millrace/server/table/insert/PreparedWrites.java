@@ -95,6 +95,7 @@ final class PreparedWrites implements PreparedInsert {
                             messages -> targets.add(outboxes.add(outbox, messages, r, targets, hashes)),
                             () -> beforeCommit.add(() -> topic.produce(r.block())));
                 }
+                case TableWrite.BeforeCommit write -> beforeCommit.add(write.send());
                 case TableWrite.AfterCommit write -> afterCommit.add(write.keep());
                 case TableWrite.None write -> {
                     // Only its views see the rows.

@@ -7,11 +7,7 @@ import io.millrace.coordination.keyvalue.MapKey;
 import io.millrace.coordination.keyvalue.ZnodeMap;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.formats.input.BlockBuilder;
-import io.millrace.formats.input.InputFormats;
 import io.millrace.formats.input.RowDecoder;
-import io.millrace.formats.output.BlockEncoder;
-import io.millrace.formats.output.OutputFormats;
-import io.millrace.formats.output.OutputStatistics;
 import io.millrace.server.catalog.KeeperMapDefinition;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
@@ -23,12 +19,9 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.text.ByteSink;
-import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.time.Duration;
-import java.time.ZoneOffset;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,8 +39,6 @@ public final class KeeperRows implements TableSource {
 
     private static final int MAX_ROW_BYTES = 64 << 10;
     private static final int KEYS_PER_READ = 256;
-    private static final String FORMAT = "RowBinary";
-    private static final FormatSettings SETTINGS = FormatSettings.defaults(ZoneOffset.UTC);
 
     private final TableDefinition definition;
     private final KeeperMapDefinition meaning;
@@ -61,8 +52,7 @@ public final class KeeperRows implements TableSource {
 
     /** @throws UserException when the columns cannot be stored */
     public static void check(KeeperMapDefinition meaning) {
-        OutputFormats.encoder(FORMAT, meaning.schema(), SETTINGS);
-        InputFormats.decoder(FORMAT, meaning.schema(), SETTINGS);
+        RowBytes.check(meaning.schema());
     }
 
     @Override
@@ -148,8 +138,8 @@ public final class KeeperRows implements TableSource {
 
     private Map<MapKey, byte[]> encode(Block rows) {
         Map<MapKey, byte[]> encoded = new LinkedHashMap<>();
-        IntFunction<byte[]> keys = bytesOf(keyBlock(rows.column(meaning.key())));
-        IntFunction<byte[]> values = bytesOf(rows);
+        IntFunction<byte[]> keys = RowBytes.of(keyBlock(rows.column(meaning.key())));
+        IntFunction<byte[]> values = RowBytes.of(rows);
         for (int row = 0; row < rows.rowCount(); row++) {
             byte[] value = values.apply(row);
             if (value.length > MAX_ROW_BYTES) {
@@ -166,7 +156,7 @@ public final class KeeperRows implements TableSource {
     }
 
     private List<MapKey> keysOf(Column values) {
-        return IntStream.range(0, values.rowCount()).mapToObj(bytesOf(keyBlock(values))).map(MapKey::of).toList();
+        return IntStream.range(0, values.rowCount()).mapToObj(RowBytes.of(keyBlock(values))).map(MapKey::of).toList();
     }
 
     private Block keyBlock(Column values) {
@@ -174,20 +164,8 @@ public final class KeeperRows implements TableSource {
                 values.rowCount());
     }
 
-    private static IntFunction<byte[]> bytesOf(Block block) {
-        BlockEncoder encoder = OutputFormats.encoder(FORMAT, block.schema(), SETTINGS);
-        ByteSink out = new ByteSink(256);
-        return row -> {
-            out.clear();
-            encoder.begin(out);
-            encoder.write(block.slice(row, row + 1), out);
-            encoder.end(OutputStatistics.NONE, out);
-            return out.copyBytes();
-        };
-    }
-
     private Block decode(List<byte[]> rows) {
-        RowDecoder decoder = InputFormats.decoder(FORMAT, meaning.schema(), SETTINGS);
+        RowDecoder decoder = RowBytes.decoder(meaning.schema());
         BlockBuilder block = new BlockBuilder(meaning.schema(), rows.size());
         rows.forEach(row -> decoder.decode(row, 0, row.length, block));
         return block.build();

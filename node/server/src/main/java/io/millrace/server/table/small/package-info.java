@@ -1,4 +1,4 @@
-/** How the engines for small tables read and change rows: Log, Set, Join, EmbeddedRocksDB, KeeperMap, Buffer and Distributed. */
+/** How the engines for small tables read and change rows: Log, Set, Join, EmbeddedRocksDB, KeeperMap, Redis, Buffer and Distributed. */
 @NullMarked
 package io.millrace.server.table.small;
 
