@@ -7,13 +7,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.management.ThreadMXBean;
 import io.millrace.formats.input.InputFormats;
 import io.millrace.formats.input.RowDecoder;
+import io.millrace.formats.output.BlockEncoder;
+import io.millrace.formats.output.OutputFormats;
+import io.millrace.formats.output.OutputStatistics;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.lang.management.ManagementFactory;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -53,6 +58,53 @@ final class AllTypesTest {
 
     static Stream<Arguments> outputs() {
         return inputs().filter(each -> !List.of("Regexp", "RowBinaryWithDefaults").contains((String) each.get()[0]));
+    }
+
+    /** The types that only some formats hold. The first format of a line is RowBinary. */
+    static Stream<Arguments> moreTypes() {
+        return Golden.resource("more-types.txt").lines().skip(1).map(line -> line.split("\\|", -1)).flatMap(cells -> {
+            Block rows = decode("RowBinary", Golden.schema(cells[0]), Golden.DEFAULTS,
+                    Golden.unpacked(cells[1].split(" ", 2)[1]));
+            return Stream.of(cells)
+                    .skip(1)
+                    .map(cell -> cell.split(" ", 2))
+                    .map(cell -> Arguments.argumentSet(cell[0] + ": " + cells[0], cell[0], Golden.unpacked(cell[1]),
+                            rows));
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("moreTypes")
+    void moreTypesHaveTheBytesOfClickHouse(String format, byte[] bytes, Block rows) {
+        ByteSink out = new ByteSink(64);
+        BlockEncoder encoder = OutputFormats.encoder(format, rows.schema(), SETTINGS);
+        encoder.begin(out);
+        encoder.write(rows, out);
+        encoder.end(OutputStatistics.NONE, out);
+        assertThat(out.copyBytes()).asString(StandardCharsets.ISO_8859_1)
+                .isEqualTo(new String(bytes, StandardCharsets.ISO_8859_1));
+        assertThat(encode("RowBinary", decode(format, rows.schema(), SETTINGS, bytes), SETTINGS))
+                .isEqualTo(encode("RowBinary", rows, SETTINGS));
+    }
+
+    @ParameterizedTest
+    @MethodSource("moreTypes")
+    void damagedValuesOfMoreTypesAreRefusedOrCanBeWritten(String format, byte[] good, Block rows) {
+        Random random = new Random(format.hashCode());
+        RowDecoder decoder = InputFormats.decoder(format, rows.schema(), SETTINGS);
+        int refused = 0;
+        for (int round = 0; round < Integer.getInteger("fuzz.rounds", 40); round++) {
+            byte[] bad = Arrays.copyOf(good, round % 3 == 0 ? 1 + random.nextInt(good.length) : good.length);
+            bad[random.nextInt(bad.length)] = round % 2 == 0 ? (byte) random.nextInt()
+                    : good[random.nextInt(good.length)];
+            try {
+                Golden.tsv(decode(decoder, rows.schema(), bad));
+            } catch (UserException e) {
+                refused++;
+            }
+        }
+        assertThat(refused).isPositive();
+        assertThat(Golden.tsv(decode(decoder, rows.schema(), good))).isEqualTo(Golden.tsv(rows));
     }
 
     private static Block rowBinary(String packed) {

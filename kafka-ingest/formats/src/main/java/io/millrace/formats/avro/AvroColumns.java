@@ -25,9 +25,11 @@ public final class AvroColumns {
     /** @param isEmpty whether a row takes no bytes */
     record Compiled(AvroStep row, boolean isEmpty) {}
 
-    private final FormatSettings settings;
+    final FormatSettings settings;
     private final List<AvroSlot> slots = new ArrayList<>();
     private final ColumnBuilder[] builders;
+    /** Of the Variant values that are being read. They have not reached their columns yet. */
+    final List<ColumnBuilder> pending = new ArrayList<>();
     private int valueCount;
     /** At the first check of this message and block, or -1. Small messages are never measured. */
     private long firstSizeBytes = -1;
@@ -73,6 +75,7 @@ public final class AvroColumns {
     }
 
     void resetGrowth() {
+        pending.clear();
         valueCount = 0;
         firstSizeBytes = -1;
     }
@@ -87,6 +90,9 @@ public final class AvroColumns {
         Allowance.checkCurrent();
         long sizeBytes = 0;
         for (ColumnBuilder builder : builders) {
+            sizeBytes += builder.sizeBytes();
+        }
+        for (ColumnBuilder builder : pending) {
             sizeBytes += builder.sizeBytes();
         }
         if (firstSizeBytes < 0) {

@@ -7,6 +7,7 @@ import io.millrace.values.input.TypedInput;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.array.ArrayType;
+import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
@@ -61,6 +62,9 @@ final class AvroCompiler {
     AvroStep value(AvroType from, AvroSlot slot) {
         count(from);
         TypedInput to = slot.input();
+        if (to.type() instanceof VariantType && from.kind != Kind.UNION) {
+            return from.kind == Kind.NULL ? _ -> to.putNull() : AvroVariants.step(from, slot, this, columns);
+        }
         if (from.inner.isEmpty() && from.kind != Kind.NULL && from.kind != Kind.RECORD
                 && !slot.plainType().innerTypes().isEmpty()) {
             throw slot.mismatch(from);

@@ -2,9 +2,12 @@ package io.millrace.formats.input;
 
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.DynamicType;
+import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleWriter;
 import java.util.ArrayList;
@@ -50,7 +53,9 @@ final class CsvTuples {
 
     /** Whether {@code ""} in the column's first field is a value. */
     boolean startsWithText(int column) {
-        return StringType.isStringLike(TypeTraits.plain(fieldsByColumn.get(column).getFirst().type()));
+        DataType type = TypeTraits.plain(fieldsByColumn.get(column).getFirst().type());
+        return StringType.isStringLike(type) || type instanceof DynamicType
+                || type instanceof VariantType variant && variant.holds(StringType.STRING);
     }
 
     /** How many fields the column takes; one if it is skipped. */

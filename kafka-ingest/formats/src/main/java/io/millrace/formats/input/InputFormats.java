@@ -125,7 +125,7 @@ public final class InputFormats {
         if (format == null) {
             throw new UserException(ErrorCode.UNKNOWN_FORMAT, "Unknown format " + name);
         }
-        SchemalessLayout.checkFormat(name, schema);
+        SchemalessLayout.checkFormat(name, schema, true);
         return format.open(schema, settings, fallback);
     }
 }

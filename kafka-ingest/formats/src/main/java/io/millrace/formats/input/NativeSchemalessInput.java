@@ -2,6 +2,7 @@ package io.millrace.formats.input;
 
 import io.millrace.formats.layout.SchemalessLayout;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.cast.Casts;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
@@ -18,12 +19,13 @@ import io.millrace.values.text.ValueReader;
 import io.millrace.values.text.ValueWriter;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
-import io.millrace.values.type.dynamic.DynamicCasts;
 import io.millrace.values.type.dynamic.DynamicGroups;
 import io.millrace.values.type.dynamic.DynamicType;
 import io.millrace.values.type.dynamic.JsonType;
+import io.millrace.values.type.dynamic.MixedType;
 import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.dynamic.TypedPath;
+import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.string.StringType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -33,7 +35,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
 
-/** Reads Dynamic and JSON columns as {@link SchemalessLayout} describes them. Used by one thread, for one block. */
+/** Reads Dynamic, Variant and JSON columns as {@link SchemalessLayout} describes them. Used by one thread, for one block. */
 final class NativeSchemalessInput {
     /** Flattened objects without paths take no bytes, so the size of the input does not bound their number. */
     private static final int MAX_ROWS_WITHOUT_BYTES = 1 << 22;
@@ -51,6 +53,11 @@ final class NativeSchemalessInput {
 
     /** Returns the types whose prefixes follow. */
     List<DataType> readPrefix(SchemalessType type) {
+        if (type instanceof VariantType variant) {
+            readMode();
+            announced.add(rows -> mixed(variant, variant.members(), -1, rows));
+            return variant.members();
+        }
         long version = in.unsigned(8);
         if (type instanceof JsonType && version == SchemalessLayout.JSON_AS_TEXT) {
             announced.add(rows -> texts(type, rows));
@@ -77,17 +84,22 @@ final class NativeSchemalessInput {
             variants.add(DataTypes.parse(names.stringAt(i)));
         }
         int shared = isFlattened ? -1 : addSharedVariant(variants);
-        announced.add(rows -> dynamic(variants, shared, rows));
+        announced.add(rows -> mixed(DynamicType.DYNAMIC, variants, shared, rows));
         return variants;
+    }
+
+    private void readMode() {
+        long mode = in.unsigned(8);
+        if (mode != SchemalessLayout.BYTE_FOR_EACH_ROW) {
+            throw in.incorrect("Unknown mode " + mode + " of variants");
+        }
     }
 
     private int addSharedVariant(List<DataType> variants) {
         if (variants.size() > DynamicType.MAX_TYPES) {
             throw in.incorrect("A Dynamic column has " + variants.size() + " types");
         }
-        if (in.unsigned(8) != SchemalessLayout.BYTE_FOR_EACH_ROW) {
-            throw in.incorrect("Unknown mode of the variants of Dynamic");
-        }
+        readMode();
         variants.sort(Comparator.comparing(DataType::text));
         int place = (int) variants.stream()
                 .filter(type -> type.text().compareTo(SchemalessLayout.SHARED_VARIANT) < 0)
@@ -96,18 +108,19 @@ final class NativeSchemalessInput {
         return place;
     }
 
-    /** @param shared the place of the shared variant, or -1 in the flattened version */
-    private Column dynamic(List<DataType> variants, int shared, int rows) {
+    /** @param shared the place of the shared variant, or -1 in a Variant and in the flattened version */
+    private Column mixed(MixedType type, List<DataType> variants, int shared, int rows) {
         int size = variants.size();
         int width = SchemalessLayout.indexBytes(size);
-        int nulls = shared < 0 ? size : SchemalessLayout.NULL_VARIANT;
+        int nulls = shared < 0 && type instanceof DynamicType ? size : SchemalessLayout.NULL_VARIANT;
         in.require(rows, width);
         int[] variantOfRow = new int[Allowance.arrayLength(rows, 4)];
         int[] counts = new int[size + 1];
         for (int row = 0; row < rows; row++) {
             long variant = in.unsigned(width);
             if (variant >= size && variant != nulls) {
-                throw in.incorrect("Variant " + variant + " is beyond the " + size + " of a Dynamic column");
+                throw in.incorrect(
+                        "Variant " + variant + " is beyond the " + size + " of a " + type.text() + " column");
             }
             variantOfRow[row] = (int) Math.min(variant, size);
             counts[variantOfRow[row]]++;
@@ -116,7 +129,7 @@ final class NativeSchemalessInput {
         for (int i = 0; i < size; i++) {
             Column values = in.values(variants.get(i), counts[i]);
             sources[i] = i == shared ? fromBinary((StringColumn) values)
-                    : DynamicCasts.toDynamic(variants.get(i)).apply(values);
+                    : Casts.of(variants.get(i), type, context.settings.zone()).apply(values);
         }
         sources[size] = Columns.defaults(DynamicType.DYNAMIC, counts[size]);
         return DynamicGroups.interleave(DynamicType.DYNAMIC, sources, variantOfRow);

@@ -6,18 +6,22 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.dynamic.SchemalessType;
+import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.string.StringType;
 import java.time.ZoneOffset;
 import java.util.regex.Pattern;
 
 /**
- * Dynamic and JSON in Native. A {@code u64} is little-endian; a list is a varint count and the strings.
+ * Dynamic, Variant and JSON in Native. A {@code u64} is little-endian; a list is a varint count and the strings.
  *
  * <pre>
  * Dynamic  prefix  u64 version, [varint limit, in the first version], list of types, u64 0, prefixes of the variants
  *          values  a byte for each row (the variant, 255 for NULL), then the values of each variant
+ * Variant  prefix  u64 0, prefixes of the members
+ *          values  as for Dynamic
  * JSON     prefix  u64 version, [varint limit, in the first version], list of dynamic paths, prefixes of all paths
  *          values  typed paths, dynamic paths, then a Map(String, String) of the other paths
  * </pre>
@@ -33,7 +37,7 @@ public final class SchemalessLayout {
     public static final int SECOND = 2;
     public static final int FLATTENED = 3;
     public static final int BYTE_FOR_EACH_ROW = 0;
-    public static final int NULL_VARIANT = 255;
+    public static final int NULL_VARIANT = VariantType.NULL_PLACE;
     public static final String SHARED_VARIANT = "SharedVariant";
     public static final DataType SHARED_PATHS = new MapType(StringType.STRING, StringType.STRING);
     /** For the RowBinary inside Native, which the settings of that format do not change. */
@@ -44,18 +48,25 @@ public final class SchemalessLayout {
 
     private SchemalessLayout() {}
 
+    private static boolean lacksLayout(DataType column, boolean readsAvro) {
+        return TypeTraits.contains(column, type -> readsAvro && type instanceof VariantType variant
+                ? variant.members().stream().anyMatch(member -> lacksLayout(member, true))
+                : type instanceof SchemalessType);
+    }
+
     /** Of the number that names the type of a row in the flattened version. */
     public static int indexBytes(int typeCount) {
         return typeCount <= 0xFF ? 1 : typeCount <= 0xFFFF ? 2 : 4;
     }
 
-    /** @throws UserException ILLEGAL_COLUMN (44) if there is a Dynamic or JSON column, and the format has no layout for it */
-    public static void checkFormat(String format, Schema schema) {
+    /** @throws UserException ILLEGAL_COLUMN (44) if the format has no layout for the type of a column */
+    public static void checkFormat(String format, Schema schema, boolean isInput) {
         if (!WITH_FIXED_TYPES.matcher(format).matches()) {
             return;
         }
+        boolean readsAvro = isInput && format.regionMatches(true, 0, "Avro", 0, "Avro".length());
         for (Field field : schema.fields()) {
-            if (SchemalessType.isIn(field.type())) {
+            if (lacksLayout(field.type(), readsAvro)) {
                 throw new UserException(ErrorCode.ILLEGAL_COLUMN, "The format " + format + " does not support the type "
                         + field.type().text() + " of column " + field.name() + ". Use a String and cast it");
             }

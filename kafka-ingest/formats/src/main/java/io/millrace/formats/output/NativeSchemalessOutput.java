@@ -15,6 +15,7 @@ import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.dynamic.PathColumns;
 import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.dynamic.TypedPath;
+import io.millrace.values.type.dynamic.VariantType;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -26,8 +27,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
-/** Writes a Dynamic or JSON column as {@link SchemalessLayout} describes it. Used by one thread, for one column. */
+/** Writes a Dynamic, Variant or JSON column as {@link SchemalessLayout} describes it. Used by one thread, for one column. */
 final class NativeSchemalessOutput {
     private static final int REVISION_WITH_SECOND_VERSION = 54_473;
 
@@ -53,10 +55,25 @@ final class NativeSchemalessOutput {
 
     void write(SchemalessType type, Column column) {
         switch (type) {
+            case VariantType variant -> variant(variant, column);
             case DynamicType dynamic -> dynamic(dynamic, column);
             case JsonType json when settings.isOn(FormatSetting.OUTPUT_FORMAT_NATIVE_WRITE_JSON_AS_STRING) ->
                 texts(json, column);
             case JsonType json -> objects(json, column);
+        }
+    }
+
+    private void variant(VariantType type, Column column) {
+        prefix.putLittleEndian(SchemalessLayout.BYTE_FOR_EACH_ROW, 8);
+        DynamicGroups groups = new DynamicGroups(column);
+        int[] places = type.places(groups);
+        for (int row = 0; row < column.rowCount(); row++) {
+            out.put(places[groups.groupAt(row)]);
+        }
+        List<DataType> present = IntStream.range(0, groups.size()).mapToObj(groups::type).toList();
+        for (DataType member : type.members()) {
+            int group = present.indexOf(member);
+            inner.accept(member, group < 0 ? member.newBuilder(0).build() : groups.unpack(group));
         }
     }
 

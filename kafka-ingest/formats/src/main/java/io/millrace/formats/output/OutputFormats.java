@@ -54,7 +54,7 @@ public final class OutputFormats {
      * @throws UserException UNKNOWN_FORMAT (73)
      */
     public static BlockEncoder encoder(String name, Schema schema, FormatSettings settings) {
-        SchemalessLayout.checkFormat(name, schema);
+        SchemalessLayout.checkFormat(name, schema, false);
         String lower = name.toLowerCase(Locale.ROOT);
         boolean names = lower.endsWith("withnames") || lower.endsWith("withnamesandtypes");
         boolean types = lower.endsWith("withnamesandtypes");

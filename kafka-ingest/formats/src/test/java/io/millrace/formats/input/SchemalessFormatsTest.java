@@ -28,6 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvFileSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Dynamic and JSON through the formats: against ClickHouse's bytes, in round trips, and with damaged input. */
 final class SchemalessFormatsTest {
@@ -139,6 +140,21 @@ final class SchemalessFormatsTest {
         String prefixes = "\1\1\1x\7Dynamic" + "\3\0\0\0\0\0\0\0\1\16Array(Dynamic)".repeat(10_000);
         assertThatThrownBy(() -> read("Dynamic", "Native", prefixes.getBytes(StandardCharsets.UTF_8)))
                 .hasMessageContaining("600 levels");
+    }
+
+    @Test
+    void aVariantKeepsTextThatOnlyALenientReaderWouldTake() {
+        byte[] rows = "[1] [true] [\"true\"] [\"\"] [\"May\"]".getBytes(StandardCharsets.UTF_8);
+        assertThat(write(read("Variant(Bool, Int64, DateTime, String)", "JSONCompactEachRow", rows), "Values"))
+                .asString()
+                .isEqualTo("(1),(true),('true'),(''),('May')");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1e2a011500"})
+    void dynamicRefusesTheTypesThatLevelFiveCannotRead(String hex) {
+        assertThatThrownBy(() -> read("Dynamic", "RowBinary", HexFormat.of().parseHex(hex)))
+                .hasMessageContaining("cannot hold the type");
     }
 
     @Test

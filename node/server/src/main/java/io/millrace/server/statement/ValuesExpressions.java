@@ -19,6 +19,8 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.VariantCasts;
+import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.tuple.TupleType;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -77,6 +79,10 @@ final class ValuesExpressions implements ValuesExpressionFallback {
     }
 
     private void appendConverted(DataType type, Column value, Field field, ColumnBuilder to) {
+        if (field.type() instanceof VariantType variant) {
+            to.appendFrom(VariantCasts.ofConstant(type, Columns.full(value), variant, context.serverZone()), 0);
+            return;
+        }
         Schema given = new Schema(List.of(new Field(field.name(), type)));
         Column converted = BlockCast.byPosition(given, new Schema(List.of(field)), CastSettings.of(context))
                 .apply(new Block(given, List.of(value), 1))

@@ -87,6 +87,13 @@ final class LevelCheckTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"if(1, 1, 'a')", "array(1, 'a')", "map(1, 1, 2, 'a')"})
+    void anOldFunctionWithAResultOfANewTypeWaitsForLevelSix(String value) {
+        register("n1", FormatLevel.FIFTH);
+        assertThatThrownBy(() -> requireView("SELECT toString(" + value + ")")).hasMessageContaining("format level 5");
+    }
+
     @Test
     void jsonAndDynamicWaitForLevelFive() {
         register("n1", FormatLevel.FOURTH);

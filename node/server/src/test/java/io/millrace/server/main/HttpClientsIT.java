@@ -47,6 +47,7 @@ final class HttpClientsIT {
     private static final String NODE_CLIENT = "@clickhouse/client@1.23.1";
     private static final String TYPES = NativeClientsIT.JDBC_TYPES + """
             Bool | true
+            Variant(Int64, String) | 'either'
             Int128 | -5
             UInt256 | 18446744073709551615
             IPv6 | '2001:db8::1'
@@ -133,7 +134,8 @@ final class HttpClientsIT {
             for (int i = 1; i <= read.getMetaData().getColumnCount(); i++) {
                 values.add(read.getObject(i));
             }
-            assertThat(values).contains(4_294_967_295L, new BigDecimal("1234567.75"), "zwölf", Map.of("k", 1));
+            assertThat(values).contains(4_294_967_295L, new BigDecimal("1234567.75"), "zwölf", Map.of("k", 1),
+                    "either");
             statement.execute("CREATE TABLE batch (id Int32, text String, at DateTime64(3, 'UTC')) ORDER BY id");
             try (PreparedStatement insert = connection.prepareStatement("INSERT INTO batch VALUES (?, ?, ?)")) {
                 for (int row = 0; row < 100; row++) {

@@ -12,7 +12,7 @@ import io.millrace.values.column.LongColumn;
 import io.millrace.values.column.ShortColumn;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.RowComparator;
-import io.millrace.values.type.dynamic.DynamicType;
+import io.millrace.values.type.dynamic.MixedType;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
@@ -94,7 +94,7 @@ public sealed interface Bound {
             this.declaredType = declaredType;
             this.kernel = kernel;
             this.mayThrow = function.has(Trait.MAY_THROW)
-                    || this.arguments.stream().anyMatch(a -> a.mayThrow() || a.type() instanceof DynamicType);
+                    || this.arguments.stream().anyMatch(a -> a.mayThrow() || a.type() instanceof MixedType);
             this.isVolatile = function.has(Trait.VOLATILE) && !function.name().equals("materialize")
                     || this.arguments.stream().anyMatch(Bound::isVolatile);
             this.hash = Objects.hash(function.name(), this.arguments);

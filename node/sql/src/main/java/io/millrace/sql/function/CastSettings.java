@@ -1,10 +1,17 @@
 package io.millrace.sql.function;
 
 import io.millrace.values.cast.Casts;
+import io.millrace.values.cast.Supertype;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.type.CastContext;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.dynamic.DynamicCasts;
+import io.millrace.values.type.dynamic.VariantType;
+import io.millrace.values.type.state.StateType;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The settings of a query that change how a cast reads text. */
@@ -14,6 +21,20 @@ public final class CastSettings {
     /** Whether a text that is not an IP address becomes the zero address. */
     public static boolean forgivesAddresses(FunctionContext context) {
         return context.setting("cast_ipv4_ipv6_default_on_conversion_error").orElse("0").equals("1");
+    }
+
+    /** The type of a choice among values. If they have no common type it is a Variant, unless the query turns that off. */
+    public static DataType commonOrVariant(List<DataType> types, FunctionContext context) {
+        try {
+            return Supertype.of(types);
+        } catch (UserException e) {
+            if (e.code() != ErrorCode.NO_COMMON_TYPE
+                    || context.setting("use_variant_as_common_type").orElse("1").equals("0")
+                    || types.stream().anyMatch(StateType::isIn)) {
+                throw e;
+            }
+            return VariantType.holding(types);
+        }
     }
 
     /** Casts as the query wants them. */
@@ -28,6 +49,7 @@ public final class CastSettings {
                     .filter(value -> !value.equals(setting.defaultText()))
                     .ifPresent(value -> changed.put(setting.settingName(), value));
         }
+        changed.put(Casts.VARIANT_INFERENCE, context.setting(Casts.VARIANT_INFERENCE).orElse("1"));
         return Casts.context(context.serverZone(), changed);
     }
 }

@@ -11,7 +11,9 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.dynamic.DynamicGroups;
 import io.millrace.values.type.dynamic.DynamicType;
+import io.millrace.values.type.dynamic.MixedType;
 import io.millrace.values.type.dynamic.SchemalessType;
+import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.nothing.NothingType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -23,7 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A call with a Dynamic argument. In each batch the function is bound to every type that occurs, and run on the rows of that type. */
+/** A call with a Dynamic or Variant argument. In each batch the function is bound to every type that occurs, and run on its rows. */
 final class DynamicCall implements Kernel {
     /** As CAST, these turn NULL into the default. */
     private static final Pattern CONVERSION = Pattern
@@ -43,6 +45,7 @@ final class DynamicCall implements Kernel {
                     "Array(Int64)", "Array(Float64)", "Array(String)")
             .map(DataTypes::parse)
             .toList();
+    private static final int MAX_COMBINATIONS = 10_000;
     private static final Set<ErrorCode> MISMATCHES = Set.of(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, ErrorCode.TYPE_MISMATCH,
             ErrorCode.NO_COMMON_TYPE, ErrorCode.CANNOT_CONVERT_TYPE);
 
@@ -61,8 +64,10 @@ final class DynamicCall implements Kernel {
         this.place = firstDynamic(arguments);
         this.answersNull = ATTEMPT.matcher(function.name()).matches();
         this.forgivesMismatch = answersNull
-                || context.setting("dynamic_throw_on_type_mismatch").orElse("1").equals("0");
-        this.type = resultType();
+                || context.setting(arguments.get(place).type() instanceof VariantType ? "variant_throw_on_type_mismatch"
+                        : "dynamic_throw_on_type_mismatch").orElse("1").equals("0");
+        this.type = arguments.get(place).type() instanceof VariantType variant ? variantResult(variant)
+                : dynamicResult();
     }
 
     static boolean isOne(FunctionDefinition function, List<Argument> arguments) {
@@ -82,12 +87,44 @@ final class DynamicCall implements Kernel {
 
     private static int firstDynamic(List<Argument> arguments) {
         return IntStream.range(0, arguments.size())
-                .filter(i -> arguments.get(i).type() instanceof DynamicType)
+                .filter(i -> arguments.get(i).type() instanceof MixedType)
                 .findFirst()
                 .orElse(-1);
     }
 
-    private DataType resultType() {
+    private DataType variantResult(VariantType variant) {
+        double combinations = arguments.stream()
+                .mapToDouble(a -> a.type() instanceof VariantType v ? v.members().size() : 1)
+                .reduce(1, (a, b) -> a * b);
+        if (combinations > MAX_COMBINATIONS) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "The Variant arguments of " + function.name()
+                    + " have more than " + MAX_COMBINATIONS + " combinations of types. Cast some of them");
+        }
+        List<DataType> found = new ArrayList<>();
+        for (DataType member : variant.members()) {
+            Resolved bound = bindIfTaken(member, true);
+            if (bound != null) {
+                found.add(TypeTraits.withoutLowCardinality(bound.type()));
+            }
+        }
+        if (found.isEmpty() && !forgivesMismatch) {
+            throw Signatures.illegal(function.name(), arguments, place);
+        }
+        if (found.stream().anyMatch(DynamicType.class::isInstance)) {
+            return DynamicType.DYNAMIC;
+        }
+        if (found.stream().map(TypeTraits::plain).distinct().count() > 1) {
+            return VariantType.holding(found);
+        }
+        return found.isEmpty() ? NothingType.NULL
+                : hasValueForNull() ? found.getFirst() : TypeTraits.asNullable(found.getFirst());
+    }
+
+    private boolean hasValueForNull() {
+        return answersNull || SEARCHES.contains(function.name()) || CONVERSION.matcher(function.name()).matches();
+    }
+
+    private DataType dynamicResult() {
         Set<DataType> found = new HashSet<>();
         List<UserException> refusals = new ArrayList<>();
         for (DataType sample : SAMPLES) {
@@ -108,7 +145,7 @@ final class DynamicCall implements Kernel {
             return DynamicType.DYNAMIC;
         }
         DataType only = found.iterator().next();
-        if (answersNull || SEARCHES.contains(function.name()) || CONVERSION.matcher(function.name()).matches()) {
+        if (hasValueForNull()) {
             return only;
         }
         return TypeTraits.asNullable(only).isNullable() ? TypeTraits.asNullable(only) : DynamicType.DYNAMIC;
@@ -119,7 +156,7 @@ final class DynamicCall implements Kernel {
         DynamicGroups groups = new DynamicGroups(columns[place]);
         return groups.map(type, group -> {
             Allowance.checkCurrent();
-            Resolved bound = groups.isNull(group) ? null : bindIfTaken(groups.type(group));
+            Resolved bound = groups.isNull(group) ? null : bindIfTaken(groups.type(group), forgivesMismatch);
             int count = groups.rowCount(group);
             if (bound == null && !answersNull) {
                 return Columns.defaults(type, count);
@@ -133,14 +170,14 @@ final class DynamicCall implements Kernel {
         });
     }
 
-    private @Nullable Resolved bindIfTaken(DataType actual) {
+    private @Nullable Resolved bindIfTaken(DataType actual, boolean forgives) {
         try {
             return bindTo(actual);
         } catch (UserException e) {
-            if (forgivesMismatch && MISMATCHES.contains(e.code())) {
+            if (forgives && MISMATCHES.contains(e.code())) {
                 return null;
             }
-            throw new UserException(e.code(), e.getMessage() + " (a Dynamic argument of " + function.name()
+            throw new UserException(e.code(), e.getMessage() + " (an argument of " + function.name()
                     + " has a value of type " + actual.text() + ")", e);
         }
     }

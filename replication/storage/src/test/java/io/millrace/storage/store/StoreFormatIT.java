@@ -73,13 +73,24 @@ class StoreFormatIT {
         List<String> rows = List.of("('{}', NULL)", "('{\"t\":{\"u\":7,\"v\":-1.5},\"l\":\"a\",\"x\":1}', [1, NULL])",
                 "('{\"r\":[{\"b\":[true,{}]}],\"d\":\"2020-01-02\",\"l\":\"\",\"s\":\"" + "s".repeat(200)
                         + "\"}', '2020-01-02 03:04:05.6')");
+        checkGoldenPart("json-part-1", schema, rows);
+    }
+
+    @Test
+    void aPartWithAVariantStaysReadable() throws Exception {
+        Schema schema = new Schema(List.of(new Field("n", NumberType.UINT64),
+                new Field("v", DataTypes.parse("Variant(UInt8, LowCardinality(String), Array(Variant(Date, Bool)))"))));
+        checkGoldenPart("variant-part-1", schema, List.of("NULL", "7", "x", "[true,NULL,'2020-01-02']"));
+    }
+
+    private void checkGoldenPart(String name, Schema schema, List<String> rows) throws Exception {
         ValueText text = new ValueText(schema.field(1).type(), FormatSettings.defaults(ZoneOffset.UTC));
         ColumnBuilder values = text.type().newBuilder(500);
         for (int row = 0; row < 500; row++) {
             byte[] bytes = rows.get(row % rows.size()).getBytes(StandardCharsets.UTF_8);
             text.parse(bytes, 0, bytes.length, values);
         }
-        checkGoldenPart("json-part-1", new Block(schema,
+        checkGoldenPart(name, new Block(schema,
                 List.of(ColumnFixtures.column(NumberType.UINT64, 500, Draw.GROWING, new Random(1)), values.build()),
                 500));
     }

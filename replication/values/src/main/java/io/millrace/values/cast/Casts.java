@@ -22,6 +22,8 @@ import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.dynamic.DynamicCasts;
 import io.millrace.values.type.dynamic.DynamicType;
 import io.millrace.values.type.dynamic.JsonType;
+import io.millrace.values.type.dynamic.VariantCasts;
+import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.enumeration.EnumType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.string.FixedStringType;
@@ -31,6 +33,9 @@ import java.util.Map;
 
 /** Finds the conversion between two types: what is around the values (constants, dictionaries, NULLs) is taken off here. */
 public final class Casts {
+    /** A context without this setting leaves a string a string if the Variant has that member, as a cast to a common type must. */
+    public static final String VARIANT_INFERENCE = FormatSetting.CAST_STRING_TO_VARIANT_USE_INFERENCE.settingName();
+
     private record Context(ZoneId serverZone, Map<String, String> formatSettings) implements CastContext {
         @Override
         public Conversion between(DataType from, DataType to) {
@@ -79,6 +84,14 @@ public final class Casts {
     }
 
     private static Conversion wrapped(DataType from, DataType to, Context context) {
+        if (to instanceof VariantType variant && !(from instanceof DynamicType)) {
+            return toVariant(from, variant, context);
+        }
+        if (from instanceof VariantType variant) {
+            // Each member must have a cast, whatever values come later.
+            variant.members().forEach(member -> of(member, to, context));
+            return DynamicCasts.fromDynamic(to, context);
+        }
         if (to instanceof DynamicType) {
             return toDynamic(from, to, context);
         }
@@ -119,6 +132,16 @@ public final class Casts {
                 context.formatSettings().get(FormatSetting.CAST_STRING_TO_DYNAMIC_USE_INFERENCE.settingName()))) {
             return DynamicCasts.toDynamic(from);
         }
+        return inferring(to, context);
+    }
+
+    private static Conversion toVariant(DataType from, VariantType to, Context context) {
+        String infers = context.formatSettings().getOrDefault(VARIANT_INFERENCE, to.holds(from) ? "0" : "1");
+        return StringType.isStringLike(TypeTraits.plain(from)) && infers.equals("1") ? inferring(to, context)
+                : VariantCasts.toVariant(from, to);
+    }
+
+    private static Conversion inferring(DataType to, Context context) {
         Conversion infer = TextCasts.fromText(to, context.serverZone(), context.formatSettings());
         return column -> skippingNulls(ColumnShapes.flat(column), infer, to);
     }

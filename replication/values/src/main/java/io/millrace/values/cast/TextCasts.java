@@ -73,8 +73,9 @@ public final class TextCasts {
 
     /** Text that is no value throws. */
     static Conversion fromText(DataType to, ZoneId zone, Map<String, String> formatSettings) {
+        FormatSettings settings = FormatSettings.defaults(zone).with(formatSettings);
         return column -> {
-            ValueText values = new ValueText(to, FormatSettings.defaults(zone).with(formatSettings));
+            ValueText values = new ValueText(to, settings);
             StringInput in = StringInput.of(column);
             int n = column.rowCount();
             ColumnBuilder out = to.newBuilder(n);

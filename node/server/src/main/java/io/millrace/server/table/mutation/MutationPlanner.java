@@ -24,7 +24,7 @@ import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
-import io.millrace.values.type.dynamic.DynamicType;
+import io.millrace.values.type.dynamic.MixedType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.number.NumberType;
@@ -83,7 +83,7 @@ public final class MutationPlanner {
                         "Cannot UPDATE column " + column.name() + ": it is MATERIALIZED");
             }
             if (each.value() instanceof Literal.NullLiteral && !column.type().isNullable()
-                    && !(column.type() instanceof DynamicType)) {
+                    && !(column.type() instanceof MixedType)) {
                 throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE,
                         "Cannot set column " + column.name() + " to NULL: its type is " + column.type().text());
             }

@@ -73,7 +73,7 @@ public final class CallBinder {
                 return arrayJoin(call);
             }
             case "array" -> {
-                return binder.array(call.arguments());
+                return binder.array(call.arguments(), true);
             }
             case "tuple" -> {
                 return binder.tuple(call.arguments());
@@ -194,6 +194,7 @@ public final class CallBinder {
         } catch (UserException e) {
             throw inScope(e);
         }
+        CompositeSyntax.noteResult(resolved.type());
         boolean constant = arguments.stream().allMatch(a -> a instanceof Bound.Constant);
         if (constant && !definition.has(Trait.VOLATILE)) {
             Column[] columns = arguments.stream().map(a -> ((Bound.Constant) a).value()).toArray(Column[]::new);

@@ -7,6 +7,7 @@ import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Literals;
+import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.plan.LimitNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
@@ -141,9 +142,16 @@ public final class ExpressionBinder {
                 : tuple;
     }
 
+    /** As in ClickHouse, literals in brackets need a common type. */
     Bound array(List<Expression> elements) {
+        return array(elements, !elements.stream().allMatch(Literal.class::isInstance));
+    }
+
+    Bound array(List<Expression> elements, boolean mayMixTypes) {
         List<Bound> values = bindAll(elements);
-        DataType element = Supertype.of(values.stream().map(Bound::type).toList());
+        List<DataType> types = values.stream().map(Bound::type).toList();
+        DataType element = mayMixTypes ? CastSettings.commonOrVariant(types, analyzer.context()) : Supertype.of(types);
+        CompositeSyntax.noteResult(element);
         if (values.stream().allMatch(v -> v instanceof Bound.Constant)) {
             var builder = element.newBuilder(values.size());
             for (Bound v : values) {

@@ -28,6 +28,8 @@ import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.dynamic.SchemalessType;
+import io.millrace.values.type.dynamic.VariantCasts;
+import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
@@ -271,6 +273,9 @@ final class Memberships {
         if (c.value().isNull(0) || NothingType.isNothing(type)) {
             return null;
         }
+        if (type instanceof VariantType variant) {
+            return VariantCasts.ofConstant(c.type(), c.value(), variant, analyzer.context().serverZone());
+        }
         DataType from = TypeTraits.plain(c.type());
         DataType plain = TypeTraits.withoutNullable(type);
         Column value = ColumnShapes.withoutNulls(ColumnShapes.flat(c.value()));
@@ -312,7 +317,7 @@ final class Memberships {
 
     /** In a set, a Dynamic 1 of one type would not find a 1 of another. */
     private static void requireOneType(DataType type) {
-        SchemalessType.refuseIn(type, "IN", ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT);
+        SchemalessType.refuseAsKey(type, "IN", ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT);
     }
 
     private Bound array(Bound value, Bound array, boolean negated) {

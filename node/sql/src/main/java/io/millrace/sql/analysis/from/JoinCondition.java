@@ -127,7 +127,7 @@ final class JoinCondition {
         DataType type = left.type().equals(right.type()) ? left.type()
                 : Supertype.of(TypeTraits.withoutLowCardinality(left.type()),
                         TypeTraits.withoutLowCardinality(right.type()));
-        SchemalessType.refuseIn(type, "the keys of JOIN", ErrorCode.ILLEGAL_COLUMN);
+        SchemalessType.refuseAsKey(type, "the keys of JOIN", ErrorCode.ILLEGAL_COLUMN);
         leftKeys.add(binder.scope().analyzer().cast(left, type));
         rightKeys.add(binder.scope().analyzer().cast(right, type));
         return type;

@@ -4,7 +4,9 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.builtin.LongerForms;
 import io.millrace.sql.function.json.JsonPath;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.EnumSet;
@@ -18,6 +20,7 @@ public enum CompositeSyntax {
     TUPLE_OPERATION("arithmetic or reverse of a tuple", 3),
     ROW_SUBQUERY("a scalar subquery with several columns", 3),
     LONGER_FORM("an optional argument of arrayUniq, arrayEnumerateUniq, countSubstrings, port or toStartOfInterval", 5),
+    LATER_RESULT("an expression of type Variant", 6),
     JSON_RANGE("a JSON path with a wildcard, a range or a name in brackets", 5);
 
     private static final ScopedValue<Set<CompositeSyntax>> USED = ScopedValue.newInstance();
@@ -54,6 +57,13 @@ public enum CompositeSyntax {
     public void note() {
         if (USED.isBound()) {
             USED.get().add(this);
+        }
+    }
+
+    /** An old function can give a new type. */
+    public static void noteResult(DataType type) {
+        if (USED.isBound() && TypeTraits.contains(type, each -> each instanceof VariantType)) {
+            LATER_RESULT.note();
         }
     }
 

@@ -20,7 +20,7 @@ import io.millrace.values.type.LowCardinalityType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.decimal.DecimalType;
-import io.millrace.values.type.dynamic.DynamicType;
+import io.millrace.values.type.dynamic.MixedType;
 import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.BoolType;
@@ -221,7 +221,7 @@ public final class ConversionFunctions implements FunctionFamily {
         Signatures.count(name, a, 2);
         DataType to = DataTypes.parseDeclared(Signatures.constantString(name, a, 1));
         DataType from = a.getFirst().type();
-        if (NothingType.isNothing(from) && from.isNullable() && !to.isNullable() && !(to instanceof DynamicType)) {
+        if (NothingType.isNothing(from) && from.isNullable() && !to.isNullable() && !(to instanceof MixedType)) {
             throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE, "Cannot convert NULL to a non-nullable type");
         }
         return new Resolved(to, cast(from, to.valueType(), c).kernel());

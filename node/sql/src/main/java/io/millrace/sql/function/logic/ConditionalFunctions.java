@@ -1,6 +1,7 @@
 package io.millrace.sql.function.logic;
 
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.function.FunctionBinder;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
@@ -102,7 +103,8 @@ public final class ConditionalFunctions implements FunctionFamily {
             types.add(a.get(2 * i + 1).type());
         }
         types.add(a.getLast().type());
-        DataType type = Supertype.of(types.stream().map(TypeTraits::withoutLowCardinality).toList());
+        DataType type = CastSettings.commonOrVariant(types.stream().map(TypeTraits::withoutLowCardinality).toList(),
+                context);
         Conversion[] conversions = types.stream()
                 .map(t -> Casts.widening(t, type, context.serverZone()))
                 .toArray(Conversion[]::new);
@@ -207,7 +209,7 @@ public final class ConditionalFunctions implements FunctionFamily {
         for (int i = 0; i < types.size() - 1 && total; i++) {
             types.set(i, TypeTraits.withoutNullable(types.get(i)));
         }
-        DataType type = Supertype.of(types);
+        DataType type = CastSettings.commonOrVariant(types, context);
         Conversion[] conversions = kept.stream()
                 .map(k -> Casts.widening(k.type(), type, context.serverZone()))
                 .toArray(

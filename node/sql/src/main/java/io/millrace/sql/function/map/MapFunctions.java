@@ -1,6 +1,7 @@
 package io.millrace.sql.function.map;
 
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.function.FunctionBinder;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
@@ -92,7 +93,7 @@ public final class MapFunctions implements FunctionFamily {
             throw new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,
                     "Function map needs a value for each key, got " + a.size() + " arguments");
         }
-        MapType type = new MapType(commonOfEverySecond(a, 0), commonOfEverySecond(a, 1));
+        MapType type = new MapType(Supertype.of(everySecond(a, 0)), CastSettings.commonOrVariant(everySecond(a, 1), c));
         List<Conversion> conversions = IntStream.range(0, a.size())
                 .mapToObj(i -> Casts.of(a.get(i).type(), i % 2 == 0 ? type.key() : type.value(), c.serverZone()))
                 .toList();
@@ -113,8 +114,8 @@ public final class MapFunctions implements FunctionFamily {
         });
     }
 
-    private static DataType commonOfEverySecond(List<Argument> a, int first) {
-        return Supertype.of(IntStream.range(0, a.size() / 2).mapToObj(i -> a.get(2 * i + first).type()).toList());
+    private static List<DataType> everySecond(List<Argument> a, int first) {
+        return IntStream.range(0, a.size() / 2).mapToObj(i -> a.get(2 * i + first).type()).toList();
     }
 
     private static Resolved fromArrays(List<Argument> a, FunctionContext c) {

@@ -15,6 +15,7 @@ import io.millrace.values.type.dynamic.DynamicType;
 import io.millrace.values.type.dynamic.JsonType;
 import io.millrace.values.type.dynamic.PathColumns;
 import io.millrace.values.type.dynamic.TypedPath;
+import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.tuple.TupleType;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
@@ -57,6 +58,15 @@ public final class SchemalessSubcolumns {
             }
             return out.build();
         });
+    }
+
+    static @Nullable Subcolumn inVariant(VariantType variant, String path) {
+        for (DataType member : variant.members()) {
+            if ((path + ".").startsWith(member.text() + ".")) {
+                return further(ofType(member), path.substring(member.text().length()));
+            }
+        }
+        return null;
     }
 
     static @Nullable Subcolumn inDynamic(String path) {

@@ -17,6 +17,7 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.dynamic.DynamicType;
 import io.millrace.values.type.dynamic.JsonType;
+import io.millrace.values.type.dynamic.VariantType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
@@ -49,6 +50,7 @@ public record Subcolumn(DataType type, Conversion reader) {
             case ArrayType array ->
                 Stream.concat(Stream.of("size" + arrayDepth), paths(array.element(), arrayDepth + 1));
             case StringType _ -> Stream.of("size");
+            case VariantType variant -> variant.members().stream().map(DataType::text);
             case TupleType tuple -> IntStream.range(0, tuple.elements().size())
                     .boxed()
                     .flatMap(i -> Stream.concat(Stream.of(tuple.nameAt(i)),
@@ -104,6 +106,7 @@ public record Subcolumn(DataType type, Conversion reader) {
             case StringType string when path.equals("size") -> new Subcolumn(NumberType.UINT64,
                     column -> Kernels.longs(NumberType.UINT64, column.rowCount(), ((StringColumn) column)::lengthAt));
             case TupleType tuple -> inTuple(tuple, path, arrayDepth);
+            case VariantType variant -> SchemalessSubcolumns.inVariant(variant, path);
             case DynamicType _ -> SchemalessSubcolumns.inDynamic(path);
             case JsonType json -> SchemalessSubcolumns.inJson(json, path);
             default -> null;

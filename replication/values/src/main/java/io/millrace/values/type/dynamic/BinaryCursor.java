@@ -14,6 +14,8 @@ final class BinaryCursor {
     byte[] bytes = new byte[0];
     int at;
     private int end;
+    /** Whether the types in the input are those of new Dynamic values. */
+    boolean isForDynamic;
 
     BinaryCursor open(byte[] source, int from, int endExclusive) {
         bytes = source;

@@ -24,6 +24,7 @@ final class BinaryPacker {
     private final boolean isJsonText;
 
     BinaryPacker(FormatSettings settings, ByteSink out) {
+        in.isForDynamic = true;
         this.out = out;
         this.sorter = new EntrySorter(settings);
         this.settings = settings;
@@ -40,6 +41,7 @@ final class BinaryPacker {
     private void schemaless(SchemalessType type, int depth) {
         switch (type) {
             case DynamicType _ -> dynamic(depth);
+            case VariantType variant -> variant(variant, depth);
             case JsonType json when isJsonText -> objectText(json);
             case JsonType json -> object(json, depth);
         }
@@ -53,6 +55,19 @@ final class BinaryPacker {
         if (type.isNullable() || type instanceof DynamicType) {
             throw in.incorrect("A Dynamic value cannot have the type " + type.text());
         }
+        withCode(type, depth);
+    }
+
+    private void variant(VariantType type, int depth) {
+        int place = in.readByte();
+        if (place < type.members().size()) {
+            withCode(type.members().get(place), depth);
+        } else if (place != VariantType.NULL_PLACE) {
+            throw in.incorrect(type.text() + " has no type number " + place);
+        }
+    }
+
+    private void withCode(DataType type, int depth) {
         int start = Packing.beginSized(out);
         TypeCodes.write(type, out);
         Packing.endSized(out, start);

@@ -46,7 +46,7 @@ final class DeclaredPacker {
         JsonKind kind = tape.kind(node);
         if (kind == JsonKind.NULL) {
             Packing.putDefault(type.shape(), out);
-            return isNullDefault || type.isNullable() || type instanceof DynamicType;
+            return isNullDefault || type.isNullable() || type instanceof MixedType;
         }
         return switch (type) {
             case LowCardinalityType low -> tryPack(low.inner(), node);
@@ -57,6 +57,7 @@ final class DeclaredPacker {
             case ArrayType array -> kind == JsonKind.ARRAY && array(array, node);
             case MapType map -> kind == JsonKind.OBJECT && map(map, node);
             case TupleType tuple -> (kind == JsonKind.ARRAY || kind == JsonKind.OBJECT) && tuple(tuple, node);
+            case VariantType _ -> plain(type, kind, node);
             case JsonType _ when kind != JsonKind.OBJECT -> false;
             case SchemalessType inner -> {
                 int start = Packing.beginSized(out);
@@ -85,7 +86,7 @@ final class DeclaredPacker {
         Plain plain = plains.get(type);
         if (plain == null) {
             plain = new Plain(new ValueText(type, settings, true), type.newBuilder(1),
-                    type.newWriter(Packing.SETTINGS));
+                    Packing.carrier(type).newWriter(Packing.SETTINGS));
             plains.put(type, plain);
         }
         if (kind == JsonKind.ARRAY || kind == JsonKind.OBJECT) {

@@ -16,10 +16,11 @@ import io.millrace.values.type.nothing.NothingType;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** To Dynamic and from it. Unlike the rules of other types, these see Nullable and LowCardinality. */
+/** To Dynamic, and from Dynamic and Variant. Unlike the rules of other types, these see Nullable and LowCardinality. */
 public final class DynamicCasts {
-    /** The settings that change a cast from a string to Dynamic or JSON. */
-    public static final List<FormatSetting> TEXT_SETTINGS = List.of(FormatSetting.CAST_STRING_TO_DYNAMIC_USE_INFERENCE,
+    /** The settings that change a cast from a string to Dynamic, Variant or JSON. */
+    public static final List<FormatSetting> TEXT_SETTINGS = List.of(FormatSetting.CAST_STRING_TO_VARIANT_USE_INFERENCE,
+            FormatSetting.CAST_STRING_TO_DYNAMIC_USE_INFERENCE,
             FormatSetting.INPUT_FORMAT_TRY_INFER_DATES, FormatSetting.INPUT_FORMAT_TRY_INFER_DATETIMES,
             FormatSetting.INPUT_FORMAT_TRY_INFER_DATETIMES_ONLY_DATETIME64,
             FormatSetting.TYPE_JSON_SKIP_DUPLICATED_PATHS, FormatSetting.TYPE_JSON_SKIP_INVALID_TYPED_PATHS);
@@ -31,11 +32,15 @@ public final class DynamicCasts {
         if (from instanceof DynamicType) {
             return column -> column;
         }
-        byte[] code = TypeCodes.of(TypeTraits.withoutNullable(from));
+        return packing(from, TypeCodes.of(TypeTraits.withoutNullable(from)), DynamicType.DYNAMIC);
+    }
+
+    /** @param code what names the type {@code from} in the RowBinary of {@code to} */
+    static Conversion packing(DataType from, byte[] code, MixedType to) {
         DataType plain = TypeTraits.plain(from);
         return column -> {
             ValueWriter writer = plain.newWriter(Packing.SETTINGS);
-            ColumnBuilder out = DynamicType.DYNAMIC.newBuilder(column.rowCount());
+            ColumnBuilder out = to.newBuilder(column.rowCount());
             ByteSink binary = new ByteSink(64);
             ByteSink packed = new ByteSink(64);
             // The way through RowBinary checks the depth, which repeated casts could raise without end.
@@ -46,7 +51,7 @@ public final class DynamicCasts {
                     binary.clear();
                     binary.put(code);
                     writer.binary(Cells.plain(column), Cells.plainRow(column, row), binary);
-                    pack(packer, binary);
+                    pack(packer, to, binary);
                 }
                 Append.bytes(out, packed.array(), 0, packed.length());
             }
@@ -54,9 +59,9 @@ public final class DynamicCasts {
         };
     }
 
-    private static void pack(BinaryPacker packer, ByteSink binary) {
+    private static void pack(BinaryPacker packer, MixedType to, ByteSink binary) {
         try {
-            packer.pack(DynamicType.DYNAMIC, binary.array(), 0, binary.length());
+            packer.pack(to, binary.array(), 0, binary.length());
         } catch (ParseFailure e) {
             throw e.toUser();
         }

@@ -2,27 +2,15 @@ package io.millrace.values.type.dynamic;
 
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.text.FieldText;
-import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
-import java.nio.charset.StandardCharsets;
 
 /** Infers the type of each value. A field that is no number, Bool, time or array is a String. */
-final class DynamicReader extends SchemalessReader {
-    private static final byte[] NULL = "NULL".getBytes(StandardCharsets.UTF_8);
-    private static final byte[] SMALL_NULL = "ᴺᵁᴸᴸ".getBytes(StandardCharsets.UTF_8);
-
-    private final byte[] tsvNull;
-    private final byte[] csvNull;
-
+final class DynamicReader extends MixedReader {
     DynamicReader(ReadContext context, ColumnBuilder to, DynamicType type) {
         super(context, to, type);
-        this.tsvNull = context.settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION)
-                .getBytes(StandardCharsets.UTF_8);
-        this.csvNull = context.settings.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION)
-                .getBytes(StandardCharsets.UTF_8);
     }
 
     @Override
@@ -31,16 +19,6 @@ final class DynamicReader extends SchemalessReader {
             begin().packString(b, p, end);
         }
         return append(end);
-    }
-
-    @Override
-    public void whole(byte[] b, int from, int endExclusive) {
-        if (FieldText.after(NULL, b, from, endExclusive) == endExclusive
-                || FieldText.after(SMALL_NULL, b, from, endExclusive) == endExclusive) {
-            appendDefault();
-        } else {
-            bare(b, from, endExclusive);
-        }
     }
 
     private boolean tryLiteral(byte[] b, int from, int end) {
@@ -79,11 +57,6 @@ final class DynamicReader extends SchemalessReader {
     }
 
     @Override
-    public int raw(byte[] b, int p, int end) {
-        return nullOrField(tsvNull, b, p, context.field.raw(b, p, end));
-    }
-
-    @Override
     public int csv(byte[] b, int p, int end) {
         FieldText field = context.field;
         int next = field.csv(b, p, end);
@@ -92,14 +65,6 @@ final class DynamicReader extends SchemalessReader {
         }
         begin().packString(field.source, field.from, field.from + field.length);
         return append(next);
-    }
-
-    private int nullOrField(byte[] nullText, byte[] b, int p, int next) {
-        if (FieldText.after(nullText, b, p, next) != next) {
-            return appendField(next);
-        }
-        appendDefault();
-        return next;
     }
 
     @Override

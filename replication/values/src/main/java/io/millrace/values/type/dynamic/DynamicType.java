@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A value of any type, or NULL. The column has no mask, so {@link #isNullable()} is false: ask {@link #isNull}.
+ * A value of any type, or NULL.
  *
  * @param maxTypes how many types get a column of their own in a Native block
  */
-public record DynamicType(int maxTypes) implements SchemalessType {
+public record DynamicType(int maxTypes) implements MixedType {
     public static final int MAX_TYPES = 254;
     public static final DynamicType DYNAMIC = new DynamicType(32);
 
@@ -44,9 +44,9 @@ public record DynamicType(int maxTypes) implements SchemalessType {
         return type;
     }
 
-    /** {@link Column#isNull} for a column of any type, this one included. */
+    /** {@link Column#isNull} for a column of any type, Dynamic and Variant included. */
     public static boolean isNull(DataType type, Column column, int row) {
-        return type instanceof DynamicType
+        return type instanceof MixedType
                 ? ((StringColumn) Cells.plain(column)).lengthAt(Cells.plainRow(column, row)) == 0
                 : column.isNull(row);
     }
@@ -63,7 +63,7 @@ public record DynamicType(int maxTypes) implements SchemalessType {
 
     @Override
     public ValueWriter newWriter(FormatSettings settings) {
-        return new DynamicWriter(settings);
+        return new DynamicWriter(this, settings);
     }
 
     @Override
@@ -72,8 +72,4 @@ public record DynamicType(int maxTypes) implements SchemalessType {
                 types.stream().mapToInt(t -> t instanceof DynamicType d ? d.maxTypes : 0).max().orElse(maxTypes));
     }
 
-    @Override
-    public boolean canBeNullable() {
-        return false;
-    }
 }

@@ -8,6 +8,7 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ValueWriter;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.nothing.NothingType;
+import org.jspecify.annotations.Nullable;
 
 /** Writes each value as its own type does. */
 final class DynamicWriter extends ValueWriter {
@@ -15,10 +16,15 @@ final class DynamicWriter extends ValueWriter {
 
     private final ByTypeCode<PackedWriter> writers;
     private final ValueWriter nullWriter;
+    /** Null for Dynamic, whose RowBinary has codes instead. */
+    private final @Nullable ByTypeCode<Integer> places;
     /** One row: what was loaded last. */
     Column value = NULL;
 
-    DynamicWriter(FormatSettings settings) {
+    DynamicWriter(MixedType mixed, FormatSettings settings) {
+        this.places = mixed instanceof VariantType variant
+                ? new ByTypeCode<>(VariantType.NULL_PLACE, variant.members()::indexOf)
+                : null;
         // A value is one field, also if it is a tuple.
         FormatSetting splits = FormatSetting.OUTPUT_FORMAT_CSV_SERIALIZE_TUPLE_INTO_SEPARATE_COLUMNS;
         FormatSettings inner = settings.isOn(splits) ? settings.with(splits, "0") : settings;
@@ -86,11 +92,15 @@ final class DynamicWriter extends ValueWriter {
     public void binary(Column c, int row, ByteSink out) {
         StringColumn rows = (StringColumn) c;
         if (rows.lengthAt(row) == 0) {
-            TypeCodes.write(NothingType.NOTHING, out);
-        } else {
-            putCode(rows.bytes(), rows.startAt(row), out);
-            load(c, row).binary(value, 0, out);
+            out.put(places == null ? TypeCodes.NOTHING : VariantType.NULL_PLACE);
+            return;
         }
+        if (places == null) {
+            putCode(rows.bytes(), rows.startAt(row), out);
+        } else {
+            out.putLittleEndian(places.of(rows.bytes(), rows.startAt(row)), 1);
+        }
+        load(c, row).binary(value, 0, out);
     }
 
     static void putCode(byte[] b, int p, ByteSink out) {

@@ -33,7 +33,7 @@ public final class JsonEntries {
     public JsonEntries(JsonType type, FormatSettings settings) {
         this.typedPaths = type.typedPaths();
         this.typedWriters = typedPaths.stream().map(typed -> new PackedWriter(typed.type(), settings)).toList();
-        this.dynamicWriter = new DynamicWriter(settings);
+        this.dynamicWriter = new DynamicWriter(type.dynamic(), settings);
         this.loaded = dynamicWriter.value;
     }
 

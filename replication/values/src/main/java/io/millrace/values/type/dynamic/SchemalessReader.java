@@ -8,10 +8,10 @@ import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
 
-/** What the readers of Dynamic and JSON share. A value is packed first, so a broken one leaves nothing behind. */
+/** What the readers of Dynamic, Variant and JSON share. A value is packed first, so a broken one leaves nothing behind. */
 abstract class SchemalessReader extends ValueReader {
     private final SchemalessType type;
-    private final ByteSink packed = new ByteSink(256);
+    final ByteSink packed = new ByteSink(256);
     private final TextPacker text;
     private final BinaryPacker binary;
 

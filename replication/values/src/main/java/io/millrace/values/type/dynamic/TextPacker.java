@@ -81,9 +81,10 @@ final class TextPacker {
     }
 
     private void schemaless(SchemalessType type, int node) {
-        switch (type) {
-            case JsonType json -> object(json, node);
-            case DynamicType _ -> dynamic(node, JsonType.JSON, TypeGuess.NULL);
+        if (type instanceof JsonType json) {
+            object(json, node);
+        } else {
+            dynamic(node, JsonType.JSON, TypeGuess.NULL);
         }
     }
 

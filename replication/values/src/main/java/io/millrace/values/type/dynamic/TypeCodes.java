@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
 
 /** ClickHouse's binary encoding of types: a byte for the family, then the parameters. Durable. */
 final class TypeCodes {
+    static final int NOTHING = 0x00;
     static final int ARRAY = 0x1E;
     static final int NULLABLE = 0x23;
     private static final int ZONED_TIME = 0x12;
@@ -47,10 +48,11 @@ final class TypeCodes {
     private static final int NAMED_TUPLE = 0x20;
     private static final int LOW_CARDINALITY = 0x26;
     private static final int MAP = 0x27;
+    private static final int VARIANT = 0x2A;
     private static final int DYNAMIC = 0x2B;
     private static final int JSON = 0x30;
     private static final int JSON_VERSION = 0;
-    private static final Map<Integer, DataType> PLAIN_TYPES = Map.ofEntries(Map.entry(0x00, NothingType.NOTHING),
+    private static final Map<Integer, DataType> PLAIN_TYPES = Map.ofEntries(Map.entry(NOTHING, NothingType.NOTHING),
             Map.entry(0x01, NumberType.UINT8), Map.entry(0x02, NumberType.UINT16), Map.entry(0x03, NumberType.UINT32),
             Map.entry(0x04, NumberType.UINT64), Map.entry(0x05, WideIntegerType.UINT128),
             Map.entry(0x06, WideIntegerType.UINT256), Map.entry(0x07, NumberType.INT8),
@@ -104,6 +106,11 @@ final class TypeCodes {
                 out.put(DYNAMIC);
                 out.put(dynamic.maxTypes());
             }
+            case VariantType variant -> {
+                out.put(VARIANT);
+                out.putVarint(variant.members().size());
+                variant.members().forEach(member -> write(member, out));
+            }
             case MapType map -> {
                 writeAround(MAP, map.key(), out);
                 write(map.value(), out);
@@ -118,7 +125,7 @@ final class TypeCodes {
                 Integer code = PLAIN_CODES.get(type);
                 if (code == null) {
                     throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
-                            "Type " + type.text() + " is not supported inside Dynamic or JSON");
+                            "Type " + type.text() + " is not supported inside Dynamic, Variant or JSON");
                 }
                 out.put(code);
             }
@@ -180,10 +187,21 @@ final class TypeCodes {
     static DataType read(BinaryCursor in, int depth) {
         in.checkDepth(depth);
         try {
-            return read(in.readByte(), in, depth + 1);
+            int code = in.readByte();
+            DataType type = read(code, in, depth + 1);
+            if (in.isForDynamic && isOnlyDeclared(code)) {
+                throw in.incorrect(
+                        "A Dynamic value cannot hold the type " + type.text() + ". Use a Variant or a typed path");
+            }
+            return type;
         } catch (UserException | IllegalArgumentException | DateTimeException e) {
             throw in.incorrect("Invalid type of a Dynamic value: " + e.getMessage());
         }
+    }
+
+    /** Format level 5 has Dynamic but not these types, and no definition tells which types a Dynamic column will get. */
+    private static boolean isOnlyDeclared(int code) {
+        return code == VARIANT;
     }
 
     private static DataType read(int code, BinaryCursor in, int depth) {
@@ -202,6 +220,7 @@ final class TypeCodes {
             case LOW_CARDINALITY -> new LowCardinalityType(read(in, depth));
             case MAP -> new MapType(read(in, depth), read(in, depth));
             case TUPLE, NAMED_TUPLE -> readTuple(code == NAMED_TUPLE, in, depth);
+            case VARIANT -> new VariantType(in.readList(() -> read(in, depth)));
             case DYNAMIC -> new DynamicType(in.readByte());
             case JSON -> readJson(in, depth);
             default -> {
@@ -224,7 +243,7 @@ final class TypeCodes {
         });
         if (elements.isEmpty()) {
             // Its values have no bytes, so nothing would bound the length of an array of them.
-            throw in.incorrect("Type Tuple() is not supported inside Dynamic or JSON");
+            throw in.incorrect("Type Tuple() is not supported inside Dynamic, Variant or JSON");
         }
         return new TupleType(elements, names);
     }

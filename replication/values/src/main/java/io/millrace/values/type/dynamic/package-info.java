@@ -1,5 +1,5 @@
 /**
- * Dynamic and JSON, whose values bring their own types. Each can hold the other, so they share a package.
+ * Dynamic, Variant and JSON, whose values bring their own types. Each can hold the others, so they share a package.
  *
  * <h2>Terms</h2>
  * A <i>path</i> is the keys that lead to a value in an object, joined by dots. It is <i>typed</i> if the JSON type declares it, and
@@ -15,6 +15,7 @@
  * entry      sized(path), then sized(value(T)) for a typed path, or sized(dynamic) for a dynamic one
  * </pre>
  * An object has no entry for a NULL, nor for a typed path that has its default.
+ * A Variant (format level 6) is packed as a dynamic, so its bytes stay valid when its type gets more members.
  *
  * <h2>Guarantees</h2>
  * Equal values have equal bytes, whatever format and block they came in, so replicas merge to the same checksum. The order of the
