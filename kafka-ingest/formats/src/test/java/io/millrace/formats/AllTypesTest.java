@@ -157,10 +157,10 @@ final class AllTypesTest {
     void randomRowsComeBack(String format) {
         Random random = new Random(format.hashCode());
         Schema schema = Golden.schema(
-                "a Nullable(Int64), r UInt16, c Decimal(38, 2), t DateTime64(6), l Array(Nullable(Bool)), m Map(String, Tuple(x Int8, y Array(String)))");
+                "a Nullable(Int64), r UInt16, c Decimal(38, 2), g Polygon, t DateTime64(6), l Array(Nullable(Bool)), m Map(String, Tuple(x Int8, y Array(String)))");
         StringBuilder tsv = new StringBuilder();
         for (int row = 0; row < 300; row++) {
-            tsv.append("%s\t%d\t%s\t%d-03-04 05:06:07.%d\t[%sfalse]\t{'k%d':(%d,['%s'])}\n"
+            tsv.append("%s\t%d\t%s\t[[(1.5,2),(3,4)],[]]\t%d-03-04 05:06:07.%d\t[%sfalse]\t{'k%d':(%d,['%s'])}\n"
                     .formatted(random.nextInt(5) == 0 ? "\\N" : random.nextLong() >> random.nextInt(64),
                             32_700 + row + random.nextInt(20) / 19,
                             new BigDecimal(new BigInteger(random.nextInt(126), random)

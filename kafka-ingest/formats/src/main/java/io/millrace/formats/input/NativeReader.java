@@ -15,6 +15,7 @@ import io.millrace.values.type.Schema;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.dynamic.DynamicCasts;
 import io.millrace.values.type.dynamic.SchemalessType;
+import io.millrace.values.type.geo.GeoKind;
 import io.millrace.values.type.state.StateType;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -78,7 +79,7 @@ final class NativeReader extends RowReader {
 
     /** A zone only says how a time is shown, and ClickHouse does not always send it. */
     private static String withoutZones(DataType type) {
-        return ZONE.matcher(TypeTraits.withoutLowCardinality(type).text()).replaceAll("");
+        return ZONE.matcher(GeoKind.withoutNames(TypeTraits.withoutLowCardinality(type)).text()).replaceAll("");
     }
 
     private void column(String name, DataType type, int rows, boolean[] present, NativeColumns in) {

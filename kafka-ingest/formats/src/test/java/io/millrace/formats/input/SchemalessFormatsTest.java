@@ -151,7 +151,7 @@ final class SchemalessFormatsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"1e2a011500"})
+    @ValueSource(strings = {"1e2a011500", "2c0452696e6700"})
     void dynamicRefusesTheTypesThatLevelFiveCannotRead(String hex) {
         assertThatThrownBy(() -> read("Dynamic", "RowBinary", HexFormat.of().parseHex(hex)))
                 .hasMessageContaining("cannot hold the type");

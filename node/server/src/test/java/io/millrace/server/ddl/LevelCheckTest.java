@@ -88,8 +88,9 @@ final class LevelCheckTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"if(1, 1, 'a')", "array(1, 'a')", "map(1, 1, 2, 'a')"})
-    void anOldFunctionWithAResultOfANewTypeWaitsForLevelSix(String value) {
+    @ValueSource(strings = {"if(1, 1, 'a')", "array(1, 'a')", "pointInPolygon((1, 1), [[[(0, 0)]]])",
+        "map(1, 1, 2, 'a')"})
+    void anOldFunctionWithNewTypesWaitsForLevelSix(String value) {
         register("n1", FormatLevel.FIFTH);
         assertThatThrownBy(() -> requireView("SELECT toString(" + value + ")")).hasMessageContaining("format level 5");
     }

@@ -48,6 +48,8 @@ final class HttpClientsIT {
     private static final String TYPES = NativeClientsIT.JDBC_TYPES + """
             Bool | true
             Variant(Int64, String) | 'either'
+            Point | (1.5,2)
+            MultiPolygon | [[[(1,2),(3,4)]]]
             Int128 | -5
             UInt256 | 18446744073709551615
             IPv6 | '2001:db8::1'

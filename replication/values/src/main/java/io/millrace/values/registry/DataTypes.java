@@ -11,6 +11,7 @@ import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.enumeration.EnumType;
+import io.millrace.values.type.geo.GeoKind;
 import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.nothing.NothingType;
@@ -49,6 +50,7 @@ public final class DataTypes {
             LowCardinalityType.families(),
             TupleType.families(),
             MapType.families(),
+            GeoKind.families(),
             SchemalessType.families(),
             StateFamilies.families(),
             ArrayType.families()).flatMap(List::stream).toList();

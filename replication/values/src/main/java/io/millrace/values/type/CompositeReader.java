@@ -32,7 +32,7 @@ public abstract class CompositeReader extends ValueReader {
         if (!context.tellsWhy) {
             throw ParseFailure.untold(p);
         }
-        String family = typeName().substring(0, typeName().indexOf('('));
+        String family = typeName().split("\\(", 2)[0];
         throw new ParseFailure(ErrorCode.UNEXPECTED_DATA_AFTER_PARSED_VALUE, "Unexpected data '"
                 + ParseFailure.shown(b, p, endExclusive, endExclusive - p) + "' after parsed " + family + " value '"
                 + ParseFailure.shown(b, from, p, p - from) + "'", p);

@@ -3,6 +3,7 @@ package io.millrace.sql.analysis.scope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.builtin.LongerForms;
+import io.millrace.sql.function.geo.GeoFunctions;
 import io.millrace.sql.function.json.JsonPath;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
@@ -20,6 +21,7 @@ public enum CompositeSyntax {
     TUPLE_OPERATION("arithmetic or reverse of a tuple", 3),
     ROW_SUBQUERY("a scalar subquery with several columns", 3),
     LONGER_FORM("an optional argument of arrayUniq, arrayEnumerateUniq, countSubstrings, port or toStartOfInterval", 5),
+    MULTI_POLYGON("pointInPolygon with several polygons", 6),
     LATER_RESULT("an expression of type Variant", 6),
     JSON_RANGE("a JSON path with a wildcard, a range or a name in brackets", 5);
 
@@ -72,6 +74,9 @@ public enum CompositeSyntax {
             SUBCOLUMN.note();
         } else if (function.equals("nested")) {
             NESTED.note();
+        } else if (function.equals("pointInPolygon")
+                && GeoFunctions.hasMultiPolygon(arguments.stream().map(Bound::type).toList())) {
+            MULTI_POLYGON.note();
         } else if (TUPLE_OPERATIONS.contains(function)
                 && arguments.stream().anyMatch(a -> TypeTraits.plain(a.type()) instanceof TupleType)) {
             TUPLE_OPERATION.note();

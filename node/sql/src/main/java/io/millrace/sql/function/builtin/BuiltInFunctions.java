@@ -13,6 +13,7 @@ import io.millrace.sql.function.conversion.AccurateCastFunctions;
 import io.millrace.sql.function.conversion.ConversionFunctions;
 import io.millrace.sql.function.conversion.ReinterpretFunctions;
 import io.millrace.sql.function.geo.GeoFunctions;
+import io.millrace.sql.function.geo.WktFunctions;
 import io.millrace.sql.function.hash.ChecksumFunctions;
 import io.millrace.sql.function.hash.HashFunctions;
 import io.millrace.sql.function.id.IdFunctions;
@@ -140,6 +141,7 @@ public final class BuiltInFunctions {
             new TupleNameFunctions(),
             new UrlFunctions(),
             new VectorFunctions(),
+            new WktFunctions(),
             new OtherNames()));
 
     private BuiltInFunctions() {}

@@ -68,13 +68,17 @@ public final class GeoFunctions implements FunctionFamily {
                 && t.elements().stream().allMatch(NUMBER);
         Predicate<DataType> ring = type -> type instanceof ArrayType array && point.test(array.element());
         Predicate<DataType> rings = type -> type instanceof ArrayType array && ring.test(array.element());
-        r.add("pointInPolygon", takes(point, ring.or(rings)).optional(ring).orMore(), (a, c) -> {
-            if (a.size() == 2 && rings.test(a.get(1).type())) {
-                return inPolygon(a);
-            }
-            return Composition.of(f -> f.call("pointInPolygon", f.argument(0), f.array(f.argumentsFrom(1))))
-                    .resolve(a, c);
-        });
+        r.add("pointInPolygon",
+                takes(point, ring.or(rings).or(type -> type instanceof ArrayType array && rings.test(array.element())))
+                        .optional(ring)
+                        .orMore(),
+                (a, c) -> {
+                    if (a.size() == 2 && !ring.test(a.get(1).type())) {
+                        return inPolygon(a);
+                    }
+                    return Composition.of(f -> f.call("pointInPolygon", f.argument(0), f.array(f.argumentsFrom(1))))
+                            .resolve(a, c);
+                });
     }
 
     private static void distance(FunctionRegistry.Registration r, String name, Distance distance) {
@@ -168,6 +172,16 @@ public final class GeoFunctions implements FunctionFamily {
                     DoubleInput.of(both.getLast(), type.innerTypes().getLast()));
         }
 
+        /** The first ring is the outline, and the others are holes. */
+        boolean cover(ArrayColumn rings, int outline, int end, double px, double py) {
+            for (int ring = outline; ring < end; ring++) {
+                if (surround(rings.startAt(ring), rings.endAt(ring), px, py) != (ring == outline)) {
+                    return false;
+                }
+            }
+            return outline < end;
+        }
+
         /** Whether a ray from the point crosses the ring an odd number of times. */
         boolean surround(int from, int end, double px, double py) {
             boolean isInside = false;
@@ -179,24 +193,33 @@ public final class GeoFunctions implements FunctionFamily {
         }
     }
 
-    /** The first ring is the outline, and the others are holes. */
+    /** Whether the arguments of pointInPolygon have several polygons, which format level 5 lacks. */
+    public static boolean hasMultiPolygon(List<DataType> types) {
+        return types.size() > 1 && types.get(1) instanceof ArrayType shape && shape.element() instanceof ArrayType inner
+                && (types.size() > 2 || inner.element() instanceof ArrayType);
+    }
+
+    /** The second argument is a polygon, or an array of them. */
     private static Resolved inPolygon(List<Argument> a) {
+        DataType inner = a.getLast().type().innerTypes().getFirst().innerTypes().getFirst();
+        boolean isMulti = inner instanceof ArrayType;
         return new Resolved(Kernels.UINT8, (columns, n) -> {
             Points points = Points.of(columns[0], a.getFirst().type());
             int step = columns[1] instanceof ConstColumn ? 0 : 1;
-            ArrayColumn polygons = ColumnShapes.compact(Cells.plain(columns[1]));
+            ArrayColumn shapes = ColumnShapes.compact(Cells.plain(columns[1]));
+            ArrayColumn polygons = isMulti ? ColumnShapes.compact(shapes.elements()) : shapes;
             ArrayColumn rings = ColumnShapes.compact(polygons.elements());
-            Points corners = Points.of(rings.elements(),
-                    a.getLast().type().innerTypes().getFirst().innerTypes().getFirst());
+            Points corners = Points.of(rings.elements(), isMulti ? inner.innerTypes().getFirst() : inner);
             return Kernels.longs(Kernels.UINT8, n, row -> {
-                int outline = polygons.startAt(row * step);
-                for (int ring = outline; ring < polygons.endAt(row * step); ring++) {
-                    if (corners.surround(rings.startAt(ring), rings.endAt(ring), points.x().at(row),
-                            points.y().at(row)) != (ring == outline)) {
-                        return 0;
+                int shape = row * step;
+                int end = isMulti ? shapes.endAt(shape) : shape + 1;
+                for (int i = isMulti ? shapes.startAt(shape) : shape; i < end; i++) {
+                    if (corners.cover(rings, polygons.startAt(i), polygons.endAt(i), points.x().at(row),
+                            points.y().at(row))) {
+                        return 1;
                     }
                 }
-                return Math.min(1, polygons.lengthAt(row * step));
+                return 0;
             });
         });
     }

@@ -23,21 +23,25 @@ import org.jspecify.annotations.Nullable;
  * Any number of values of {@code element}.
  *
  * @param isNested whether this array of named tuples is spelled {@code Nested(a Int8)}. Types made from it are plain arrays.
+ * @param alias the name that it has instead, such as {@code Ring}, or empty
  */
-public record ArrayType(DataType element, boolean isNested) implements DataType {
+public record ArrayType(DataType element, boolean isNested, String alias) implements DataType {
     public ArrayType(DataType element) {
-        this(element, false);
+        this(element, false, "");
     }
 
     @Override
     public String text() {
+        if (!alias.isEmpty()) {
+            return alias;
+        }
         String inner = element.text();
         return isNested ? "Nested" + inner.substring(inner.indexOf('(')) : "Array(" + inner + ")";
     }
 
     @Override
     public String prettyText(int indent) {
-        return isNested ? text() : "Array(" + element.prettyText(indent) + ")";
+        return isNested || !alias.isEmpty() ? text() : "Array(" + element.prettyText(indent) + ")";
     }
 
     @Override
@@ -71,6 +75,9 @@ public record ArrayType(DataType element, boolean isNested) implements DataType 
 
     @Override
     public @Nullable DataType commonType(List<DataType> types, Function<List<DataType>, DataType> common) {
+        if (!alias.isEmpty() && types.stream().allMatch(t -> t instanceof ArrayType && t.shape().equals(shape()))) {
+            return this;
+        }
         return types.stream().allMatch(t -> t instanceof ArrayType)
                 ? new ArrayType(common.apply(types.stream().map(t -> ((ArrayType) t).element).toList()))
                 : null;
@@ -83,7 +90,8 @@ public record ArrayType(DataType element, boolean isNested) implements DataType 
 
     @Override
     public DataType mapInnerTypes(UnaryOperator<DataType> replace) {
-        return new ArrayType(replace.apply(element));
+        DataType mapped = replace.apply(element);
+        return !alias.isEmpty() && mapped.equals(element) ? this : new ArrayType(mapped);
     }
 
     @Override

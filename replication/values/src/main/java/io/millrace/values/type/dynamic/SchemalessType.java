@@ -17,6 +17,7 @@ public sealed interface SchemalessType extends DataType permits MixedType, JsonT
 
     static List<TypeFamily> families() {
         return List.of(TypeFamily.named("Dynamic", DynamicType::parse), TypeFamily.named("Variant", VariantType::parse),
+                TypeFamily.anyCase(parser -> VariantType.GEOMETRY, "Geometry"),
                 TypeFamily.anyCase(JsonType::parse, "JSON"));
     }
 

@@ -9,6 +9,7 @@ import io.millrace.values.type.NullableType;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.enumeration.EnumType;
+import io.millrace.values.type.geo.GeoKind;
 import io.millrace.values.type.ip.IpType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.nothing.NothingType;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** ClickHouse's binary encoding of types: a byte for the family, then the parameters. Durable. */
 final class TypeCodes {
@@ -50,6 +52,7 @@ final class TypeCodes {
     private static final int MAP = 0x27;
     private static final int VARIANT = 0x2A;
     private static final int DYNAMIC = 0x2B;
+    private static final int ALIAS = 0x2C;
     private static final int JSON = 0x30;
     private static final int JSON_VERSION = 0;
     private static final Map<Integer, DataType> PLAIN_TYPES = Map.ofEntries(Map.entry(NOTHING, NothingType.NOTHING),
@@ -115,6 +118,8 @@ final class TypeCodes {
                 writeAround(MAP, map.key(), out);
                 write(map.value(), out);
             }
+            case ArrayType array when !array.alias().isEmpty() -> writeAlias(type, out);
+            case TupleType tuple when !tuple.alias().isEmpty() -> writeAlias(type, out);
             case ArrayType array -> writeAround(ARRAY, array.element(), out);
             case NullableType nullable -> writeAround(NULLABLE, nullable.inner(), out);
             case LowCardinalityType low -> writeAround(LOW_CARDINALITY, low.inner(), out);
@@ -130,6 +135,11 @@ final class TypeCodes {
                 out.put(code);
             }
         }
+    }
+
+    private static void writeAlias(DataType type, ByteSink out) {
+        out.put(ALIAS);
+        putText(type.text(), out);
     }
 
     private static void writeAround(int code, DataType inner, ByteSink out) {
@@ -201,7 +211,7 @@ final class TypeCodes {
 
     /** Format level 5 has Dynamic but not these types, and no definition tells which types a Dynamic column will get. */
     private static boolean isOnlyDeclared(int code) {
-        return code == VARIANT;
+        return code == VARIANT || code == ALIAS;
     }
 
     private static DataType read(int code, BinaryCursor in, int depth) {
@@ -221,6 +231,14 @@ final class TypeCodes {
             case MAP -> new MapType(read(in, depth), read(in, depth));
             case TUPLE, NAMED_TUPLE -> readTuple(code == NAMED_TUPLE, in, depth);
             case VARIANT -> new VariantType(in.readList(() -> read(in, depth)));
+            case ALIAS -> {
+                String name = in.readText();
+                yield Stream.of(GeoKind.values())
+                        .map(GeoKind::type)
+                        .filter(type -> type.text().equals(name))
+                        .findFirst()
+                        .orElseThrow(() -> in.incorrect("Unknown type " + name + " of a Dynamic value"));
+            }
             case DYNAMIC -> new DynamicType(in.readByte());
             case JSON -> readJson(in, depth);
             default -> {

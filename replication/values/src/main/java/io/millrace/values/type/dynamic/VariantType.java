@@ -10,6 +10,7 @@ import io.millrace.values.text.ValueWriter;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DataTypeParser;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.geo.GeoKind;
 import io.millrace.values.type.nothing.NothingType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public record VariantType(List<DataType> members) implements MixedType {
     /** The place that stands for NULL. */
     public static final int NULL_PLACE = 255;
+    public static final VariantType GEOMETRY = new VariantType(Stream.of(GeoKind.values()).map(GeoKind::type).toList());
 
     public VariantType {
         members = members.stream()
@@ -102,7 +104,8 @@ public record VariantType(List<DataType> members) implements MixedType {
 
     @Override
     public String text() {
-        return members.stream().map(DataType::text).collect(Collectors.joining(", ", "Variant(", ")"));
+        return equals(GEOMETRY) ? "Geometry"
+                : members.stream().map(DataType::text).collect(Collectors.joining(", ", "Variant(", ")"));
     }
 
     @Override

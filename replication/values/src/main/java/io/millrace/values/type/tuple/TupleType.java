@@ -35,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * One value of each of {@code elements}.
  *
  * @param names one for each element, or empty if the elements have no names
+ * @param alias the name that it has instead, such as {@code Point}, or empty
  */
-public record TupleType(List<DataType> elements, List<String> names) implements DataType {
+public record TupleType(List<DataType> elements, List<String> names, String alias) implements DataType {
     private static final Pattern BARE_NAME = Pattern
             .compile("(?i)(?!(all|distinct|from|null|select|table|values)$)[a-z_][a-z0-9_]*");
 
@@ -60,6 +61,10 @@ public record TupleType(List<DataType> elements, List<String> names) implements 
         }
     }
 
+    public TupleType(List<DataType> elements, List<String> names) {
+        this(elements, names, "");
+    }
+
     public TupleType(List<DataType> elements) {
         this(elements, List.of());
     }
@@ -75,7 +80,7 @@ public record TupleType(List<DataType> elements, List<String> names) implements 
             throw new UserException(row.elements.isEmpty() ? ErrorCode.EMPTY_DATA_PASSED : ErrorCode.SYNTAX_ERROR,
                     "Nested needs columns with names and types: Nested(a Int8, b String)");
         }
-        return new ArrayType(row, true);
+        return new ArrayType(row, true, "");
     }
 
     /** Reads {@code (a Int8, b String)} or {@code (Int8, String)}. */
@@ -115,6 +120,9 @@ public record TupleType(List<DataType> elements, List<String> names) implements 
 
     @Override
     public String text() {
+        if (!alias.isEmpty()) {
+            return alias;
+        }
         return IntStream.range(0, elements.size())
                 .mapToObj(i -> label(i) + elements.get(i).text())
                 .collect(Collectors.joining(", ", "Tuple(", ")"));
@@ -122,6 +130,9 @@ public record TupleType(List<DataType> elements, List<String> names) implements 
 
     @Override
     public String prettyText(int indent) {
+        if (!alias.isEmpty()) {
+            return alias;
+        }
         int inner = hasNames() ? indent + 1 : indent;
         String line = hasNames() ? "\n" + "    ".repeat(inner) : "";
         return IntStream.range(0, elements.size())
@@ -184,6 +195,9 @@ public record TupleType(List<DataType> elements, List<String> names) implements 
         if (!types.stream().allMatch(t -> t instanceof TupleType other && other.elements.size() == elements.size())) {
             return null;
         }
+        if (!alias.isEmpty() && types.stream().allMatch(t -> t.innerTypes().equals(elements))) {
+            return this;
+        }
         return new TupleType(IntStream.range(0, elements.size())
                 .mapToObj(i -> common.apply(types.stream().map(t -> t.innerTypes().get(i)).toList()))
                 .toList(), types.stream().allMatch(t -> ((TupleType) t).names.equals(names)) ? names : List.of());
@@ -196,6 +210,7 @@ public record TupleType(List<DataType> elements, List<String> names) implements 
 
     @Override
     public DataType mapInnerTypes(UnaryOperator<DataType> replace) {
-        return new TupleType(elements.stream().map(replace).toList(), names);
+        List<DataType> mapped = elements.stream().map(replace).toList();
+        return new TupleType(mapped, names, !alias.isEmpty() && mapped.equals(elements) ? alias : "");
     }
 }
