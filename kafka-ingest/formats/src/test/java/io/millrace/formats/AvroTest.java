@@ -53,7 +53,7 @@ final class AvroTest {
             } catch (UserException e) {
                 answer = "! " + e.code().number();
             }
-            if (!answer.equals(cell[cell.length - 1])) {
+            if (!answer.equals(cell[cell.length > 5 ? 5 : 4])) {
                 wrong.add(line + " | " + answer);
             }
         });

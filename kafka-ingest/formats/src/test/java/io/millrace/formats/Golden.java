@@ -35,6 +35,8 @@ import java.util.zip.GZIPInputStream;
  * # the bytes of a binary output, or
  * ! code and message of the error, with backslash escapes
  * $ when the last line has no line feed
+ * ~ an entry of docs/sql.md: the answer above is ClickHouse's, the one below is ours
+ * ? why the answer below is not ClickHouse's
  * </pre>
  */
 record Golden(String format, Schema schema, FormatSettings settings, byte[] input, String expected, String name) {
@@ -85,6 +87,8 @@ record Golden(String format, Schema schema, FormatSettings settings, byte[] inpu
             String rest = lines[i].length() < 3 ? "" : lines[i].substring(2);
             if (kind == '=') {
                 expected.append(rest).append('\n');
+            } else if (kind == '~' || kind == '?') {
+                expected.setLength(0);
             } else if (kind == '$') {
                 expected.setLength(expected.length() - 1);
             } else if (kind == '#') {

@@ -18,6 +18,12 @@ import java.util.List;
  *   => 1	a                   a row of the answer; without such a line the statement must answer nothing
  * SELECT nonsense
  *   !! 47                     refused with this code; a text behind it stands in the message
+ * SELECT uniq(n) FROM t
+ *   => 99                     ClickHouse's answer
+ *   ~~ Exact aggregates       a known difference: its entry in docs/sql.md, then our answer
+ *   => 100
+ * SELECT * FROM system.zookeeper
+ *   ?? needs ZooKeeper        why the answer below is not ClickHouse's; under the name, for the whole case
  * </pre>
  */
 final class StatementRecords {
@@ -38,13 +44,15 @@ final class StatementRecords {
                 cases.add(new Case(line.substring(NAME.length()), new ArrayList<>()));
                 continue;
             }
-            if (line.isBlank()) {
+            if (line.isBlank() || line.startsWith("  ?? ")) {
                 continue;
             }
             List<Step> steps = cases.getLast().steps();
             if (line.startsWith(MORE)) {
                 Step last = steps.removeLast();
                 steps.add(new Step(last.statement() + "\n" + line.substring(MORE.length()), last.lines()));
+            } else if (line.startsWith("  ~~ ")) {
+                steps.getLast().lines().clear();
             } else if (line.startsWith("  ")) {
                 steps.getLast().lines().add(line);
             } else {

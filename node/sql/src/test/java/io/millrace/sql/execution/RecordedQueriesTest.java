@@ -29,8 +29,7 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Queries with what ClickHouse 26.7 answered them: names, types and rows as TabSeparatedWithNamesAndTypes, or the error.
  * A case is a line with the query and lines that start with two spaces with the answer. An error may be its code alone.
- * The files {@code kept_*.txt} have Millrace's own answers instead: users and stored views rely on them.
- * {@code node/sql/record} writes and checks the others.
+ * After a line {@code ~~ entry} or {@code ?? reason} comes Millrace's own answer; see {@link CorpusTest}.
  */
 class RecordedQueriesTest {
     private static final FormatSettings SETTINGS = FormatSettings.defaults(ZoneOffset.UTC);
@@ -65,7 +64,9 @@ class RecordedQueriesTest {
         List<List<String>> cases = new ArrayList<>();
         try (InputStream in = RecordedQueriesTest.class.getResourceAsStream(file)) {
             for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
-                if (line.startsWith("  ")) {
+                if (line.startsWith("  ~~ ") || line.startsWith("  ?? ")) {
+                    cases.getLast().subList(1, cases.getLast().size()).clear();
+                } else if (line.startsWith("  ")) {
                     cases.getLast().add(line);
                 } else {
                     cases.add(new ArrayList<>(List.of(line)));
