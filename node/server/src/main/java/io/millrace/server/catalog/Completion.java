@@ -203,9 +203,8 @@ public final class Completion {
         if (target == null && definition.isEmpty()) {
             definition = new DdlStatement.TableElements(types.ofQuery(query), List.of(), List.of());
         }
-        boolean hasStorage = target == null && (s.storage().engine() != null || s.refresh() != null);
         return new DdlStatement.CreateMaterializedView(s.ifNotExists(), full(s.name()), uuid(s.uuid()), null, target,
-                typed(definition), hasStorage ? complete(s.storage()) : s.storage(), s.populate(),
+                typed(definition), target == null ? complete(s.storage()) : s.storage(), s.populate(),
                 s.refresh() == null ? null : s.refresh().inDatabase(database), query, s.comment());
     }
 
