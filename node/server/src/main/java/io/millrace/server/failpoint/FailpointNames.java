@@ -4,6 +4,7 @@ import io.millrace.coordination.commit.CommitFailpoints;
 import io.millrace.coordination.fence.FenceFailpoints;
 import io.millrace.ingest.consume.ConsumerFailpoints;
 import io.millrace.server.ddl.DdlFailpoints;
+import io.millrace.server.refresh.RefreshFailpoints;
 import io.millrace.server.table.kafka.ProduceFailpoints;
 import io.millrace.server.table.outbox.OutboxFailpoints;
 import io.millrace.storage.merging.MergeFailpoints;
@@ -30,6 +31,7 @@ public final class FailpointNames {
             MergeFailpoints.class, HandoverFailpoints.class, QuorumFailpoints.class, RecoveryFailpoints.class,
             MutationFailpoints.class,
             ConsumerFailpoints.class, DdlFailpoints.class, ProduceFailpoints.class, OutboxFailpoints.class,
+            RefreshFailpoints.class,
             StartFailpoints.class);
 
     private static final SortedSet<String> ALL = find();

@@ -8,6 +8,7 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.ddl.CatalogHolder;
+import io.millrace.server.refresh.RefreshCommands;
 import io.millrace.server.schema.NodeSchemas;
 import io.millrace.server.statement.KafkaCommands;
 import io.millrace.server.statement.MergeStatements;
@@ -41,14 +42,16 @@ final class NodeCommands implements SystemCommands {
     private final ReplicaDrops replicaDrops;
     private final LiveTables tables;
     private final KafkaCommands kafka;
+    private final RefreshCommands refreshes;
     private final Ticker ticker;
 
     NodeCommands(ConfigInForce config, NodeSchemas schemas, CatalogHolder catalog, Replicas replicas,
             MergeStatements merges,
             RetentionStatements retention,
-            ReplicaDrops replicaDrops, LiveTables tables, Ticker ticker) {
+            ReplicaDrops replicaDrops, LiveTables tables, RefreshCommands refreshes, Ticker ticker) {
         this.kafka = new KafkaCommands(catalog::catalog, tables, ticker);
         this.tables = tables;
+        this.refreshes = refreshes;
         this.replicaDrops = replicaDrops;
         this.config = config;
         this.schemas = schemas;
@@ -61,6 +64,9 @@ final class NodeCommands implements SystemCommands {
 
     @Override
     public Answer run(Statement.SystemCommand command, QueryContext context) {
+        if (refreshes.run(command, context)) {
+            return Answer.NONE;
+        }
         return switch (command.command()) {
             case "SYNC REPLICA" -> {
                 sync(command, context);

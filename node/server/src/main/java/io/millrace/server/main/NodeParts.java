@@ -41,6 +41,7 @@ import io.millrace.server.failpoint.StartFailpoints;
 import io.millrace.server.initial.FirstStart;
 import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.meter.MeterList;
+import io.millrace.server.refresh.Refreshes;
 import io.millrace.server.rpc.AdminServer;
 import io.millrace.server.schema.NodeSchemas;
 import io.millrace.server.statement.MergeStatements;
@@ -211,11 +212,14 @@ final class NodeParts {
         DdlProgress progress = new DdlProgress(znodes, fence);
         CatalogHolder catalog = new CatalogHolder(patient.untilDone(unreachable,
                 () -> FirstCatalog.load(stored, log, new DdlSnapshots(znodes, fence), progress)));
-        Retention retention = new Retention(context, merges, new CurrentCatalog(log, fence, catalog::catalog));
+        CurrentCatalog current = new CurrentCatalog(log, fence, catalog::catalog);
+        Retention retention = new Retention(context, merges, current);
         LiveTables tables = tables(new NodeKafkaSetup(inForce, catalog::catalog), context, replicas, ledgers,
                 MergeServices.of(merges, mergeLimits, level, meters).withDefaults(config.merges().tableDefaults()),
                 retention);
-        RunningNode running = new RunningNode(inForce, catalog, tables, replicas, members);
+        Refreshes refreshes = new Refreshes(tables, current, memory);
+        tables.onChange(refreshes::follow);
+        RunningNode running = new RunningNode(inForce, catalog, tables, replicas, members, refreshes);
         Activity activity = Activity.of(inForce);
         MeterHistory history = new MeterHistory(meters);
         tables.systemTables(new SystemTables(running, meters,
@@ -237,6 +241,7 @@ final class NodeParts {
         // step 5
         queries.waitingFor("the tables are being opened");
         keep.accept(tables);
+        keep.accept(refreshes);
         DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, stored, tables, end, failpoints);
         AsyncInserts asyncInserts = new AsyncInserts(() -> level.has(FormatLevel.SIXTH), memory,
                 activity.asyncInserts(), meters);
@@ -266,6 +271,7 @@ final class NodeParts {
                         () -> {
                             ddlService.freeExpired(Instant.now());
                             truncation.run(() -> CatalogSnapshot.of(catalog.catalog()));
+                            refreshes.sweep();
                         })));
         keep.accept(new Scrub(replicas, context, ScrubLimits.DEFAULT));
         keep.accept(new Recovery(context, replicas, merges, tables.replay(), mergeLimits.repairAfter(), meters));
@@ -281,7 +287,7 @@ final class NodeParts {
         StatementRunner statements = new StatementRunner(inForce, catalog, ddlService, tables,
                 new NodeCommands(inForce, schemas, catalog, replicas, mergeStatements, retentionStatements,
                         new ReplicaDrops(catalog::catalog, replicas, new Macros(config.macros()), znodes), tables,
-                        ticker),
+                        refreshes.commands(), ticker),
                 mergeStatements, retentionStatements, memory, meters, schemas, activity, asyncInserts);
         FirstStart first = new FirstStart(config.nodeName(), znodes, new Leases(znodes, ephemerals), log,
                 () -> catalog.catalog().ddlIndex(), statements);

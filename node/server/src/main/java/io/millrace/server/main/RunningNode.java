@@ -11,9 +11,11 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.ddl.CatalogHolder;
+import io.millrace.server.refresh.Refreshes;
 import io.millrace.server.system.DictionaryStatus;
 import io.millrace.server.system.NodeFacts;
 import io.millrace.server.system.OutboxStatus;
+import io.millrace.server.system.RefreshStatus;
 import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.engine.KafkaEngine;
 import io.millrace.server.table.outbox.Outbox;
@@ -34,7 +36,7 @@ import java.util.UUID;
 
 /** The node as its system tables see it. Any thread. */
 record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables tables, Replicas replicas,
-        Members membership) implements NodeFacts {
+        Members membership, Refreshes refreshes) implements NodeFacts {
 
     @Override
     public String nodeName() {
@@ -92,6 +94,11 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
     public Optional<DictionaryStatus> dictionary(TableEntry table) {
         return tables.find(table.uuid()).orElse(null) instanceof DictionaryRows rows ? Optional.of(rows.status())
                 : Optional.empty();
+    }
+
+    @Override
+    public List<RefreshStatus> viewRefreshes() {
+        return refreshes.statuses();
     }
 
     @Override

@@ -123,7 +123,7 @@ public final class StatementRunner implements QueryService {
         } else if (request.readOnly()) {
             requireReadOnly(parsed.statement(), "to make changes, use HTTP POST and a user that may write");
         }
-        Allowance allowance = allowance(settings);
+        Allowance allowance = allowance(settings, memory);
         isReadOnly |= request.readOnly() || isReadOnly(profile) || isReadOnly(request.session().settings());
         QueryContext context = context(request, settings, allowance, isReadOnly);
         if (isReadOnly) {
@@ -134,7 +134,7 @@ public final class StatementRunner implements QueryService {
         return allowance.during(() -> run(text, request, settings, context));
     }
 
-    private Allowance allowance(Map<String, String> settings) {
+    static Allowance allowance(Map<String, String> settings, MemoryBudget memory) {
         long limitNs = Math.round(Double.parseDouble(text(settings, "max_execution_time")) * 1e9);
         return new Allowance(memory, number(settings, "max_memory_usage"), limitNs,
                 text(settings, "timeout_overflow_mode").equals("break"));
@@ -158,7 +158,7 @@ public final class StatementRunner implements QueryService {
     }
 
     private SentStatement read(QueryRequest request, Map<String, String> settings, TrackedQuery tracked) {
-        try (Allowance parsing = allowance(settings)) {
+        try (Allowance parsing = allowance(settings, memory)) {
             return parsing.during(() -> SentStatement.read(request.text(), MAX_HELD_BYTES,
                     number(settings, "max_query_size"), request.parameters(),
                     sent -> tracked.received(sent, settings)));
@@ -170,7 +170,7 @@ public final class StatementRunner implements QueryService {
         return !settings.getOrDefault("readonly", "0").equals("0");
     }
 
-    private static void mergeOf(Query query, Map<String, String> settings) {
+    static void mergeOf(Query query, Map<String, String> settings) {
         if (query instanceof Query.Select select) {
             merge(settings, select.settings());
         }

@@ -53,6 +53,8 @@ public interface NodeFacts {
     /** Empty unless the table is an open dictionary. */
     Optional<DictionaryStatus> dictionary(TableEntry table);
 
+    List<RefreshStatus> viewRefreshes();
+
     /** Empty unless views write to the table, and it is an open Kafka table. */
     Optional<OutboxStatus> outbox(TableEntry table);
 

@@ -39,7 +39,7 @@ public final class SystemTables {
                         ReplicaTables.replicationQueue(node),
                         ReplicaTables.clusters(node), KafkaTables.consumers(node), KafkaTables.ledger(node),
                         OutboxStatus.table(node),
-                        DictionaryStatus.table(node),
+                        DictionaryStatus.table(node), RefreshStatus.table(node),
                         IndexTables.indexes(node),
                         ServerTables.settings(node),
                         ServerTables.macros(node), CollectionTable.of(collections),

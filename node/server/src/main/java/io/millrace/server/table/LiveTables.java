@@ -39,6 +39,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,6 +59,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     private final Consumption consumption;
     private final ShardCheck shards;
     private volatile Catalog catalog = Catalog.EMPTY;
+    private volatile Consumer<Catalog> listener = _ -> {};
     private volatile @Nullable SystemTables systemTables;
     /** Plans of the present catalog, made when first wanted. */
     private volatile Map<UUID, InsertPlan> plans = new ConcurrentHashMap<>();
@@ -66,6 +68,15 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         this.services = services;
         this.shards = new ShardCheck(services);
         this.consumption = new Consumption(services, this::planOf);
+    }
+
+    /** Sets the one listener that gets each catalog once its tables are open. It must not block. */
+    public void onChange(Consumer<Catalog> catalogListener) {
+        listener = catalogListener;
+    }
+
+    public TableServices services() {
+        return services;
     }
 
     /** Names the system tables, which themselves look at this. */
@@ -99,6 +110,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         });
         KafkaEngine.startOutboxes(catalog, tables);
         consumption.follow(initial, tables);
+        listener.accept(initial);
     }
 
     @Override
@@ -140,6 +152,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         plans = new ConcurrentHashMap<>();
         KafkaEngine.startOutboxes(catalog, tables);
         consumption.follow(catalog, tables);
+        listener.accept(catalog);
         for (Effect effect : step.effects()) { // last, because it may fail without ZooKeeper
             if (effect instanceof Effect.Dropped dropped) {
                 engineOf(dropped.table()).dropShared(catalog);
@@ -273,6 +286,10 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
             now.put(entry.uuid(), known);
         }
         return known;
+    }
+
+    public InsertPlanner planner() {
+        return new InsertPlanner(catalog, this::writable, this, services.zone(), services.contexts());
     }
 
     /** Starts an INSERT. @throws UserException when the table or one of its views cannot take rows */

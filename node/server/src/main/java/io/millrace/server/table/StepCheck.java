@@ -86,6 +86,10 @@ record StepCheck(TableServices services, LiveTables tables) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                     "An error mode is not supported for a view that reads dead letters");
         }
+        if (entry.refresh().isPresent()) {
+            RefreshCheck.run(entry, after, before);
+            new InsertPlanner(after, this::engineOf, tables, services.zone(), services.contexts()).checkView(entry);
+        }
         // A materialized view must fit its source and its target, which may be made by the same statement.
         ViewSources.of(entry)
                 .ifPresent(

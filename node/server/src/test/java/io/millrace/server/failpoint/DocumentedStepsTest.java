@@ -57,6 +57,7 @@ final class DocumentedStepsTest {
                     "Steps of putting a part aside"),
             new Protocol("open", "replication/storage/src/main/java/io/millrace/storage/store", "Steps of opening"),
             new Protocol("outbox", "node/server/src/main/java/io/millrace/server/table/outbox", "Steps"),
+            new Protocol("refresh", "node/server/src/main/java/io/millrace/server/refresh", "Steps of a refresh"),
             new Protocol("fence", "coordination/src/main/java/io/millrace/coordination/fence", "Steps"),
             new Protocol("commit", "coordination/src/main/java/io/millrace/coordination/commit", "Steps"),
             new Protocol("ddl", "node/server/src/main/java/io/millrace/server/catalog", "Steps of a statement"),

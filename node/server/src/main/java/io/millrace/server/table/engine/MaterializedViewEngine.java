@@ -26,7 +26,7 @@ record MaterializedViewEngine(TableEntry entry) implements TableEngine {
     @Override
     public void check(Catalog after, boolean isNew) {
         if (entry.refresh().isPresent()) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "REFRESH of a materialized view is not supported");
+            return; // no table triggers it
         }
         QualifiedName source = ViewSources.of(entry).orElseThrow();
         if (!SystemTables.DATABASE.equals(source.database()) && after.attached(source).isEmpty()) {
@@ -48,10 +48,9 @@ record MaterializedViewEngine(TableEntry entry) implements TableEngine {
     @Override
     public void checkUsable(Catalog catalog) {
         catalog.require(entry.target().orElseThrow());
-        QualifiedName source = ViewSources.of(entry).orElseThrow();
-        if (!SystemTables.DATABASE.equals(source.database())) {
-            catalog.require(source);
-        }
+        ViewSources.of(entry)
+                .filter(source -> !SystemTables.DATABASE.equals(source.database()))
+                .ifPresent(catalog::require);
     }
 
     @Override

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Rows in this node's memory, gone with the process. */
-final class MemoryEngine implements TableEngine {
+public final class MemoryEngine implements TableEngine {
     private final TableEntry entry;
     private final TableServices services;
     private volatile Rows kept = new Rows();
@@ -50,8 +50,8 @@ final class MemoryEngine implements TableEngine {
             }
         }
 
-        synchronized void clear() {
-            blocks = List.of();
+        synchronized void replace(List<Inserted> next) {
+            blocks = next;
         }
 
         List<Inserted> blocks() {
@@ -88,7 +88,12 @@ final class MemoryEngine implements TableEngine {
 
     @Override
     public void clear() {
-        kept.clear();
+        replaceRows(List.of());
+    }
+
+    /** A query sees all old rows or all of these. */
+    public void replaceRows(List<Block> blocks) {
+        kept.replace(blocks.stream().map(block -> new Inserted(block, entry)).toList());
     }
 
     @Override

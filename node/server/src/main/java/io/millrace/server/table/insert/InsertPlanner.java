@@ -11,6 +11,7 @@ import io.millrace.server.table.definition.TargetColumns;
 import io.millrace.server.table.engine.TableEngine;
 import io.millrace.server.table.small.SmallRows;
 import io.millrace.sql.execution.CompiledView;
+import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
@@ -58,9 +59,33 @@ public final class InsertPlanner {
 
     /** @throws UserException when a materialized view does not fit its source, or the names and types of its target */
     public void checkView(TableEntry view) {
-        InsertPlan.View planned = view(view, live.apply(catalog.require(ViewSources.of(view).orElseThrow())), 0);
-        Schema output = planned.program().schema();
-        Objects.requireNonNull(planned.target().columns())
+        if (view.refresh().isPresent()) {
+            InsertPlan target = planRefresh(view);
+            Schema output = SelectExecutor.describe(view.query().orElseThrow(), contexts.get(), resolver);
+            requireColumns(view, output, target);
+            checkTypes(output, target);
+        } else {
+            InsertPlan.View planned = view(view, live.apply(catalog.require(ViewSources.of(view).orElseThrow())), 0);
+            checkTypes(planned.program().schema(), planned.target());
+        }
+    }
+
+    /** Where the rows of a refreshable view go. As in ClickHouse, the views of its target see them only with APPEND. */
+    public InsertPlan planRefresh(TableEntry view) {
+        TableEntry target = catalog.require(view.target().orElseThrow());
+        TableKind kind = target.kind();
+        boolean isAppend = view.refresh().orElseThrow().isAppend();
+        boolean canSwap = kind.has(TableKind.Feature.REPLICA) || kind == TableKind.MEMORY || kind == TableKind.NULL;
+        if (kind.isView() || !(isAppend || canSwap)) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "A refresh " + (kind.isView() ? "" : "without APPEND ")
+                    + "is not supported for " + target.name() + ": its engine is " + target.engineName());
+        }
+        InsertPlan plan = plan(target, 1);
+        return isAppend ? plan : plan.withViews(List.of());
+    }
+
+    private static void checkTypes(Schema output, InsertPlan target) {
+        Objects.requireNonNull(target.columns())
                 .complete(new Block(output,
                         output.fields().stream().<Column> map(field -> field.type().newBuilder(0).build()).toList(), 0),
                         null);
@@ -115,17 +140,21 @@ public final class InsertPlanner {
         CompiledView program = CompiledView.compile(view.query().orElseThrow(), source.describe(), resolver,
                 contexts);
         InsertPlan target = plan(catalog.require(targetName), depth + 1);
+        requireColumns(view, program.schema(), target);
+        return new InsertPlan.View(view.name().toString(), view.uuid().toString(), view.schemaVersion(), program,
+                target, view.query().flatMap(ViewErrorMode::of));
+    }
+
+    private static void requireColumns(TableEntry view, Schema output, InsertPlan target) {
         TableDefinition targetDefinition = target.table().describe();
-        for (Field field : program.schema().fields()) {
+        for (Field field : output.fields()) {
             boolean isThere = targetDefinition.column(field.name()).isPresent();
             if (!isThere) {
                 throw new UserException(ErrorCode.THERE_IS_NO_COLUMN, "SELECT query of " + view.name()
                         + " outputs column with name '" + field.name() + "', which is not found in the target table "
-                        + targetName
+                        + view.target().orElseThrow()
                         + ". Use 'AS' to assign alias that matches a column name");
             }
         }
-        return new InsertPlan.View(view.name().toString(), view.uuid().toString(), view.schemaVersion(), program,
-                target, view.query().flatMap(ViewErrorMode::of));
     }
 }

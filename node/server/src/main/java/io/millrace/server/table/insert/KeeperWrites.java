@@ -3,6 +3,7 @@ package io.millrace.server.table.insert;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.failure.RequestTooLargeException;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.server.table.small.KeeperPut;
 import io.millrace.storage.replica.PreparedParts;
 import io.millrace.values.error.ErrorCode;
@@ -26,12 +27,16 @@ final class KeeperWrites {
         isStrict = strict;
     }
 
+    List<ZnodeOp> ops() {
+        return puts.values().stream().flatMap(put -> put.plan(isStrict).stream()).toList();
+    }
+
     /** Commits the parts, the ledgers and these rows in one transaction. Throws as {@link PreparedParts#commit} does. */
     CommitOutcome commitWith(PreparedParts parts, List<LedgerAdvance> ledgers) {
         if (puts.isEmpty()) {
             return parts.commit(ledgers);
         }
-        parts.alsoCommit(() -> puts.values().stream().flatMap(put -> put.plan(isStrict).stream()).toList());
+        parts.alsoCommit(this::ops);
         CommitOutcome outcome;
         try {
             outcome = parts.commit(ledgers);
