@@ -34,7 +34,8 @@ final class UsersSection {
         root.child("profiles").ifPresent(all -> all.children().forEach(p -> section.profile(all, p, 0)));
         root.child("users").ifPresent(all -> all.children().forEach(section::user));
         if (section.users.isEmpty()) {
-            section.users.put(DEFAULT, new User(Password.NONE, Networks.THIS_MACHINE, Map.of()));
+            section.users.put(DEFAULT,
+                    new User(Password.NONE, Networks.THIS_MACHINE, section.withDefaultReadonly(Map.of())));
         }
         return section;
     }
@@ -111,7 +112,17 @@ final class UsersSection {
         boolean isUndecided = user.name().equals(DEFAULT) && password.isEmpty() && !isOpen;
         users.put(user.name(), new User(password,
                 networks(path, user, isUndecided ? Networks.THIS_MACHINE : Networks.ALL),
-                settings == null || profile.equals(DEFAULT) ? Map.of() : settings));
+                withDefaultReadonly(settings == null || profile.equals(DEFAULT) ? Map.of() : settings)));
+    }
+
+    /** Statements read the default profile themselves, but the admin RPC sees only the user. */
+    private Map<String, String> withDefaultReadonly(Map<String, String> own) {
+        Map<String, String> settings = new LinkedHashMap<>(own);
+        String readonly = defaultProfile().getOrDefault("readonly", "0");
+        if (!readonly.equals("0")) {
+            settings.putIfAbsent("readonly", readonly);
+        }
+        return settings;
     }
 
     private static Password password(String path, ConfigNode node) {

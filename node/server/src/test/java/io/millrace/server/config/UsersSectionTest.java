@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -121,5 +122,17 @@ final class UsersSectionTest extends ConfigFixture {
                 "is not supported");
         refused("<profiles><default><max_block_size>many</max_block_size></default></profiles>",
                 "profiles.default.max_block_size: ");
+    }
+
+    @Test
+    void readonlyInTheDefaultProfileHoldsForUsersWhoseProfileDoesNotSetIt() {
+        String profiles = "<profiles><default><readonly>1</readonly></default><small><max_block_size>7</max_block_size></small>"
+                + "<writing><readonly>0</readonly></writing></profiles>";
+        assertThat(parse(profiles).users().get("default").isReadOnly()).isTrue();
+        Map<String, User> users = parse(
+                profiles + "<users><a/><b><profile>small</profile></b><c><profile>writing</profile></c></users>")
+                .users();
+        assertThat(Stream.of("a", "b", "c").map(name -> users.get(name).isReadOnly())).containsExactly(true, true,
+                false);
     }
 }
