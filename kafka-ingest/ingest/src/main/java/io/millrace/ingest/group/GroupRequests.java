@@ -219,8 +219,17 @@ final class GroupRequests {
         try {
             return brokers.ask(broker, lane, request, timeout);
         } catch (RetriableException | AuthenticationException e) {
-            coordinator = null;
+            doubtCoordinator();
             throw e;
+        }
+    }
+
+    /** A coordinator that is cut off from its cluster goes on naming itself, so another broker is asked. */
+    private void doubtCoordinator() {
+        Node doubted = coordinator;
+        coordinator = null;
+        if (doubted != null) {
+            brokers.avoid(doubted);
         }
     }
 
@@ -238,6 +247,8 @@ final class GroupRequests {
         if (error == Errors.NOT_COORDINATOR || error == Errors.COORDINATOR_NOT_AVAILABLE) {
             coordinator = null;
             brokers.preferAnother();
+        } else if (error == Errors.REQUEST_TIMED_OUT) {
+            doubtCoordinator();
         } else if (error == Errors.GROUP_AUTHORIZATION_FAILED) {
             throw GroupAuthorizationException.forGroupId(group);
         }

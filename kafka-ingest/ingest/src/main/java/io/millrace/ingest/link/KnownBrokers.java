@@ -73,6 +73,13 @@ public final class KnownBrokers {
         candidates.stream().filter(broker -> broker.id() >= 0).findFirst().ifPresent(candidates::addFirst);
     }
 
+    /** The next question goes to another broker than this one, if another is known. */
+    public synchronized void avoid(Node broker) {
+        if (best().id() == broker.id()) {
+            preferAnother();
+        }
+    }
+
     private synchronized Node best() {
         return candidates.getFirst();
     }

@@ -50,6 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** One member, stepped by the test, and a coordinator that answers with chosen errors. */
 final class MemberLoopTest implements Ticker, ConsumerRebalanceListener {
@@ -69,6 +70,7 @@ final class MemberLoopTest implements Ticker, ConsumerRebalanceListener {
     private int partitionCount = 1;
     private List<Integer> inSync = List.of(1, 2);
     private long nowNs;
+    private boolean isCommitUnanswered;
 
     @BeforeEach
     void join() {
@@ -148,6 +150,21 @@ final class MemberLoopTest implements Ticker, ConsumerRebalanceListener {
         assertThat(events).containsOnlyOnce("DescribeGroups").filteredOn("JoinGroup"::equals).hasSize(joins);
     }
 
+    /** A coordinator that is cut off from the other brokers answers heartbeats and names itself. Only commits fail there. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void doesNotAskTheCoordinatorAboutItselfAfterACommitTimedOut(boolean isUnanswered) {
+        askedForCoordinator.clear();
+        isCommitUnanswered = isUnanswered;
+        for (int i = 0; i < 3; i++) {
+            nextErrors.put(ApiKeys.OFFSET_COMMIT, Errors.REQUEST_TIMED_OUT);
+            mailbox.offsets().put(new TopicPartition("t", 0), new OffsetAndMetadata(7));
+            sleep(Duration.ofSeconds(3));
+            run();
+        }
+        assertThat(askedForCoordinator).extracting(Node::id).containsExactly(2, 2, 2);
+    }
+
     @Test
     void learnsOfAReplicaThatFellOutOfSync() {
         TopicPartition partition = new TopicPartition("t", 0);
@@ -183,6 +200,9 @@ final class MemberLoopTest implements Ticker, ConsumerRebalanceListener {
         }
         if (api != ApiKeys.METADATA) {
             events.add(api.name);
+        }
+        if (api == ApiKeys.OFFSET_COMMIT && isCommitUnanswered) {
+            throw Errors.REQUEST_TIMED_OUT.exception();
         }
         Errors error = nextErrors.remove(api);
         if (error != null) {
