@@ -4,6 +4,7 @@ import static io.millrace.server.ddl.LaterFeature.fifth;
 
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.Settings;
+import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Setting;
@@ -19,6 +20,9 @@ final class LaterClauses {
     static Stream<LaterFeature> of(Record node) {
         return switch (node) {
             case FromItem.Table table -> LaterSystemTables.of(table.name());
+            case Expression.Aliased named when named.expression() instanceof Expression.Lambda
+                    && named.alias().equalsIgnoreCase("grouping") && !named.alias().equals("grouping") ->
+                LaterFeature.newest("a lambda named " + named.alias());
             case Window _ -> fifth("a window");
             case Query.Fill _ -> fifth("WITH FILL");
             case Query.Select select when select.qualify() != null -> fifth("QUALIFY");

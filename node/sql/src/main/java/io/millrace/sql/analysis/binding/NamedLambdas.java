@@ -35,7 +35,8 @@ final class NamedLambdas {
     /** The lambda's body over the call's arguments; null when no lambda is called so. */
     @Nullable
     Bound call(FunctionCall call) {
-        Lambda lambda = find(call.name());
+        String name = writtenName(call);
+        Lambda lambda = find(name);
         if (lambda == null) {
             if (scope.aliases().isWithinLambda(call.name())) {
                 throw new UserException(ErrorCode.UNSUPPORTED_METHOD,
@@ -55,10 +56,22 @@ final class NamedLambdas {
         }
         int before = scope.analyzer().enterWith(arguments);
         try {
-            return scope.aliases().without(call.name(), () -> scope.inLambda(parameters, lambda.body(), binder::bind));
+            return scope.aliases().without(name, () -> scope.inLambda(parameters, lambda.body(), binder::bind));
         } finally {
             scope.analyzer().leave(before);
         }
+    }
+
+    /** The parser writes a call of GROUPING in lower case. Views that are older than that function may have a lambda of this name. */
+    private String writtenName(FunctionCall call) {
+        String name = call.name();
+        if (!name.equals("grouping") || find(name) != null) {
+            return name;
+        }
+        return scope.givenNames()
+                .filter(given -> given.equalsIgnoreCase(name) && find(given) != null)
+                .findFirst()
+                .orElse(name);
     }
 
     /** A lambda of WITH hides one of CREATE FUNCTION. */

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What names mean inside one SELECT, and what binding its expressions brought to light. Used by one thread. */
@@ -128,6 +129,11 @@ public final class SelectScope {
             }
         }
         return null;
+    }
+
+    /** The aliases of this SELECT and of those around it, visible here or not. */
+    public Stream<String> givenNames() {
+        return Stream.concat(aliases.names().stream(), outer == null ? Stream.empty() : outer.givenNames());
     }
 
     public void alias(String name, Expression expression) {
