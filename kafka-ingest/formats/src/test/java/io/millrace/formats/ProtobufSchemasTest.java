@@ -178,4 +178,14 @@ final class ProtobufSchemasTest {
         assertThatThrownBy(() -> read(InputFormats.decoder("ProtobufSingle", COLUMNS, settings), "1b".repeat(50_000)))
                 .hasMessageContaining("100 deep");
     }
+
+    /** ClickHouse numbers these groups e, d, b, c, a. Messages that earlier releases wrote must keep their meaning. */
+    @Test
+    void aGeneratedSchemaNumbersGroupsFromLastToFirst() {
+        Schema groups = Golden.schema("a.x UInt8, b.x UInt8, c.x UInt8, d.x UInt8, e.x UInt8");
+        byte[] message = HexFormat.of().parseHex("0a020801" + "12020802" + "1a020803" + "22020804" + "2a020805");
+        assertThat(Golden.tsv(
+                BinaryFormatsTest.decode(InputFormats.decoder("ProtobufSingle", groups, settings), groups, message)))
+                .isEqualTo("5\t4\t3\t2\t1\n");
+    }
 }

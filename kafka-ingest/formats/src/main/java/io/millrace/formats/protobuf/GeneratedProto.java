@@ -50,6 +50,7 @@ final class GeneratedProto {
                         .add(new Field(column.name().substring(dot + 1), column.type()));
             }
         }
+        // ClickHouse may order three or more groups differently. Following it would swap columns in messages that are already written.
         for (Map.Entry<String, List<Field>> group : groups.reversed().entrySet()) {
             message.field(message.nested(group.getValue()), group.getKey(), ++number);
         }
