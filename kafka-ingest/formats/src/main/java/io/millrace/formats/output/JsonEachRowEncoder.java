@@ -70,7 +70,22 @@ final class JsonEachRowEncoder implements BlockEncoder {
                 out.put(",\n");
             }
             first = false;
-            out.put(compact ? '[' : '{');
+            row(r, out);
+            if (!inArray) {
+                out.put('\n');
+            }
+        }
+    }
+
+/** Each row as the value of an object with one key. */
+void writeUnder(String key, Block block, ByteSink out) {
+String opening = "{\"" + key + "\":";
+writers.start(block);
+for (int r = 0; r < block.rowCount(); r++) { out.put(opening); row(r, out); out.put("}\n"); }
+}
+
+private void row(int r, ByteSink out) {
+out.put(compact ? '[' : '{');
             for (int i = 0; i < keys.length; i++) {
                 if (i > 0) {
                     out.put(',');
@@ -84,14 +99,10 @@ final class JsonEachRowEncoder implements BlockEncoder {
                 cells.value(writers, i, r, out);
             }
             out.put(compact ? ']' : '}');
-            if (!inArray) {
-                out.put('\n');
-            }
-        }
-    }
+}
 
-    @Override
-    public void end(OutputStatistics statistics, ByteSink out) {
+@Override
+public void end(OutputStatistics statistics, ByteSink out) {
         if (inArray) {
             out.put("\n]\n".getBytes(StandardCharsets.UTF_8));
         }
