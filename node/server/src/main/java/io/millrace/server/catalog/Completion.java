@@ -108,7 +108,8 @@ public final class Completion {
     private DdlStatement table(DdlStatement.CreateTable s) {
         DdlStatement.TableElements definition = s.definition();
         DdlStatement.Storage storage = s.storage();
-        switch (s.as()) {
+String comment = s.comment();
+switch (s.as()) {
             case null -> {
             }
             case DdlStatement.CreateSource.OfTable other -> {
@@ -124,12 +125,8 @@ public final class Completion {
                             has(s.storage().engine(), TableKind.Feature.STREAM, false) ? List.of()
                                     : source.elements().constraints());
                 }
-                if (storage.engine() == null) {
-                    DdlStatement.Storage copied = source.storage();
-                    storage = new DdlStatement.Storage(copied.engine(), copied.partitionBy(), copied.primaryKey(),
-                            copied.orderBy(), copied.sampleBy(), storage.ttl().isEmpty() ? copied.ttl() : storage.ttl(),
-                            copied.settings());
-                }
+                storage = CopiedStorage.of(s, source);
+comment = comment != null || source.comment().isEmpty() ? comment : source.comment();
             }
             case DdlStatement.CreateSource.OfQuery query -> {
                 if (definition.isEmpty()) {
@@ -146,7 +143,7 @@ public final class Completion {
         }
         return new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(), full(s.name()), uuid(s.uuid()),
                 null,
-                typed(definition), complete(storage), null, s.comment());
+                typed(definition), complete(storage), null, comment);
     }
 
     private static boolean has(DdlStatement.@Nullable Engine engine, TableKind.Feature feature, boolean ifCopied) {
@@ -179,8 +176,7 @@ public final class Completion {
         }
         DdlStatement.Key key = s.orderBy() != null || !isMergeTree || hasOldSyntax ? s.orderBy()
                 : s.primaryKey() != null ? s.primaryKey() : DdlStatement.Key.NONE;
-        return new DdlStatement.Storage(engine, s.partitionBy(), s.primaryKey(), key, s.sampleBy(), s.ttl(),
-                s.settings());
+        return new DdlStatement.Storage(engine, s.partitionBy(), s.primaryKey(), key, s.sampleBy(), s.ttl(), s.settings().stream().map(MergeTreeSettings::inDigits).toList());
     }
 
     /** {@code AS numbers(10)}: a table that has the function's rows whenever it is read is a view. */

@@ -1,5 +1,8 @@
 package io.millrace.server.catalog;
 
+import io.millrace.sql.settings.SettingType;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.Setting;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
@@ -8,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
@@ -64,7 +68,17 @@ public final class MergeTreeSettings {
         }
     }
 
-    private static boolean isOfType(String type, String value) {
+    /** A size such as {@code '10Mi'} is stored as a number, which every release reads. */
+static Setting inDigits(Setting setting) {
+Known known = ALL.get(setting.name());
+if (known != null && known.type().endsWith("UInt64") && setting.value() instanceof Literal.StringLiteral size && size.value().matches("\\d+[kKMGT]i?")) {
+SettingType type = new SettingType.Whole(known.type(), BigInteger.ZERO, BigInteger.valueOf(Long.MAX_VALUE));
+return new Setting(setting.name(), new Literal.IntegerLiteral(new BigInteger(type.canonical(setting.name(), size.value()))));
+}
+return setting;
+}
+
+private static boolean isOfType(String type, String value) {
         return switch (type) {
             case "Bool" -> Set.of("0", "1", "true", "false").contains(value);
             case "UInt64", "Seconds", "Milliseconds" -> value.matches("\\d{1,20}");
