@@ -140,15 +140,15 @@ final class OutputFormatsGoldenTest {
     }
 
     @Test
-void wrapsEachLineAndEndsWithTheProgress() {
-BlockBuilder to = new BlockBuilder(Golden.schema("a Int8"), 2);
-InputFormats.decoder("TSV", to.schema(), Golden.DEFAULTS).decode(new byte[] {'5', '\n', '6'}, 0, 3, to);
-Block rows = to.build();
-ByteSink out = new ByteSink(64);
-BlockEncoder encoder = OutputFormats.encoder("JSONEachRowWithProgress", to.schema(), Golden.DEFAULTS);
-encoder.begin(out);
-encoder.write(rows, out);
-encoder.end(new OutputStatistics(15, 10, 80, 7, Optional.of(rows.slice(0, 1)), Optional.of(rows)), out);
+    void wrapsEachLineAndEndsWithTheProgress() {
+        BlockBuilder to = new BlockBuilder(Golden.schema("a Int8"), 2);
+        InputFormats.decoder("TSV", to.schema(), Golden.DEFAULTS).decode(new byte[] {'5', '\n', '6'}, 0, 3, to);
+        Block rows = to.build();
+        ByteSink out = new ByteSink(64);
+        BlockEncoder encoder = OutputFormats.encoder("JSONEachRowWithProgress", to.schema(), Golden.DEFAULTS);
+        encoder.begin(out);
+        encoder.write(rows, out);
+        encoder.end(new OutputStatistics(15, 10, 80, 7, Optional.of(rows.slice(0, 1)), Optional.of(rows)), out);
         assertThat(out.copyString()).isEqualTo("""
                 {"meta":[{"name":"a","type":"Int8"}]}
                 {"row":{"a":5}}
@@ -159,10 +159,10 @@ encoder.end(new OutputStatistics(15, 10, 80, 7, Optional.of(rows.slice(0, 1)), O
                 {"progress":{"read_rows":"10","read_bytes":"80","elapsed_ns":"15"}}
                 {"rows_before_limit_at_least":7}
                 """);
-}
+    }
 
-@Test
-void refusesUnknownFormatsByName() {
+    @Test
+    void refusesUnknownFormatsByName() {
         assertThatThrownBy(() -> OutputFormats.encoder("Foo", Golden.schema("a Int8"), Golden.DEFAULTS))
                 .isInstanceOfSatisfying(UserException.class,
                         e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_FORMAT))

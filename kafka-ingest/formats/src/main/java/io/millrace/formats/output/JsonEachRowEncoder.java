@@ -77,32 +77,36 @@ final class JsonEachRowEncoder implements BlockEncoder {
         }
     }
 
-/** Each row as the value of an object with one key. */
-void writeUnder(String key, Block block, ByteSink out) {
-String opening = "{\"" + key + "\":";
-writers.start(block);
-for (int r = 0; r < block.rowCount(); r++) { out.put(opening); row(r, out); out.put("}\n"); }
-}
+    /** Each row as the value of an object with one key. */
+    void writeUnder(String key, Block block, ByteSink out) {
+        String opening = "{\"" + key + "\":";
+        writers.start(block);
+        for (int r = 0; r < block.rowCount(); r++) {
+            out.put(opening);
+            row(r, out);
+            out.put("}\n");
+        }
+    }
 
-private void row(int r, ByteSink out) {
-out.put(compact ? '[' : '{');
-            for (int i = 0; i < keys.length; i++) {
-                if (i > 0) {
-                    out.put(',');
-                    if (compact) {
-                        out.put(' ');
-                    }
+    private void row(int r, ByteSink out) {
+        out.put(compact ? '[' : '{');
+        for (int i = 0; i < keys.length; i++) {
+            if (i > 0) {
+                out.put(',');
+                if (compact) {
+                    out.put(' ');
                 }
-                if (!compact) {
-                    out.put(keys[i]);
-                }
-                cells.value(writers, i, r, out);
             }
-            out.put(compact ? ']' : '}');
-}
+            if (!compact) {
+                out.put(keys[i]);
+            }
+            cells.value(writers, i, r, out);
+        }
+        out.put(compact ? ']' : '}');
+    }
 
-@Override
-public void end(OutputStatistics statistics, ByteSink out) {
+    @Override
+    public void end(OutputStatistics statistics, ByteSink out) {
         if (inArray) {
             out.put("\n]\n".getBytes(StandardCharsets.UTF_8));
         }

@@ -22,7 +22,9 @@ import java.util.Locale;
 /** Output formats by name. */
 public final class OutputFormats {
     /** The formats that can only be written. The names of the others are those of the input formats. */
-    public static final List<String> WITHOUT_READER = List.of("Null", "XML", "Markdown", "MD", "Vertical", "JSONEachRowWithProgress", "JSONStringsEachRowWithProgress", "JSONCompactEachRowWithProgress", "JSONCompactStringsEachRowWithProgress", "PrettyJSONEachRow", "PrettyJSONLines", "PrettyNDJSON", "Pretty",
+    public static final List<String> WITHOUT_READER = List.of("Null", "XML", "Markdown", "MD", "Vertical",
+            "JSONEachRowWithProgress", "JSONStringsEachRowWithProgress", "JSONCompactEachRowWithProgress",
+            "JSONCompactStringsEachRowWithProgress", "PrettyJSONEachRow", "PrettyJSONLines", "PrettyNDJSON", "Pretty",
             "PrettyMonoBlock", "PrettyNoEscapes", "PrettyNoEscapesMonoBlock", "PrettyCompact", "PrettyCompactMonoBlock",
             "PrettyCompactNoEscapes", "PrettyCompactNoEscapesMonoBlock", "PrettySpace", "PrettySpaceMonoBlock",
             "PrettySpaceNoEscapes", "PrettySpaceNoEscapesMonoBlock");
@@ -44,7 +46,8 @@ public final class OutputFormats {
     /** Whether rows stand for themselves, so that a message may hold any number of them; else a block makes one message. */
     public static boolean isRowBased(String name) {
         String lower = name.toLowerCase(Locale.ROOT);
-        return (!lower.startsWith("pretty") || lower.contains("json")) && !lower.contains("columns") && !lower.equals("native")
+        return (!lower.startsWith("pretty") || lower.contains("json")) && !lower.contains("columns")
+                && !lower.equals("native")
                 && !lower.equals("parquet") && !lower.equals("orc") && !lower.startsWith("arrow");
     }
 
@@ -92,9 +95,11 @@ public final class OutputFormats {
             case "jsoneachrow", "jsonlines", "jsonl", "ndjson" ->
                 new JsonEachRowEncoder(schema, settings, false, false, false, false);
             case "jsonstringseachrow" -> new JsonEachRowEncoder(schema, settings, false, true, false, false);
-            case "jsoneachrowwithprogress", "jsonstringseachrowwithprogress", "jsoncompacteachrowwithprogress", "jsoncompactstringseachrowwithprogress" -> new JsonProgressEncoder(schema, settings, lower.contains("compact"), lower.contains("strings"));
-case "prettyjsoneachrow", "prettyjsonlines", "prettyndjson" -> new PrettyJsonEncoder(schema, settings);
-case "protobuf" -> new ProtobufEncoder(schema, settings, ProtobufFraming.DELIMITED);
+            case "jsoneachrowwithprogress", "jsonstringseachrowwithprogress", "jsoncompacteachrowwithprogress",
+                    "jsoncompactstringseachrowwithprogress" ->
+                new JsonProgressEncoder(schema, settings, lower.contains("compact"), lower.contains("strings"));
+            case "prettyjsoneachrow", "prettyjsonlines", "prettyndjson" -> new PrettyJsonEncoder(schema, settings);
+            case "protobuf" -> new ProtobufEncoder(schema, settings, ProtobufFraming.DELIMITED);
             case "protobufsingle" -> new ProtobufEncoder(schema, settings, ProtobufFraming.SINGLE);
             case "protobuflist" -> new ProtobufEncoder(schema, settings, ProtobufFraming.LIST);
             case "protobufconfluent" -> new ProtobufEncoder(schema, settings, ProtobufFraming.CONFLUENT);

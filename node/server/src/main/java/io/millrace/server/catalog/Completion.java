@@ -108,8 +108,8 @@ public final class Completion {
     private DdlStatement table(DdlStatement.CreateTable s) {
         DdlStatement.TableElements definition = s.definition();
         DdlStatement.Storage storage = s.storage();
-String comment = s.comment();
-switch (s.as()) {
+        String comment = s.comment();
+        switch (s.as()) {
             case null -> {
             }
             case DdlStatement.CreateSource.OfTable other -> {
@@ -126,7 +126,7 @@ switch (s.as()) {
                                     : source.elements().constraints());
                 }
                 storage = CopiedStorage.of(s, source);
-comment = comment != null || source.comment().isEmpty() ? comment : source.comment();
+                comment = comment != null || source.comment().isEmpty() ? comment : source.comment();
             }
             case DdlStatement.CreateSource.OfQuery query -> {
                 if (definition.isEmpty()) {
@@ -176,7 +176,8 @@ comment = comment != null || source.comment().isEmpty() ? comment : source.comme
         }
         DdlStatement.Key key = s.orderBy() != null || !isMergeTree || hasOldSyntax ? s.orderBy()
                 : s.primaryKey() != null ? s.primaryKey() : DdlStatement.Key.NONE;
-        return new DdlStatement.Storage(engine, s.partitionBy(), s.primaryKey(), key, s.sampleBy(), s.ttl(), s.settings().stream().map(MergeTreeSettings::inDigits).toList());
+        return new DdlStatement.Storage(engine, s.partitionBy(), s.primaryKey(), key, s.sampleBy(), s.ttl(),
+                s.settings().stream().map(MergeTreeSettings::inDigits).toList());
     }
 
     /** {@code AS numbers(10)}: a table that has the function's rows whenever it is read is a view. */

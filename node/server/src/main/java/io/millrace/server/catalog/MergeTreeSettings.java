@@ -69,16 +69,18 @@ public final class MergeTreeSettings {
     }
 
     /** A size such as {@code '10Mi'} is stored as a number, which every release reads. */
-static Setting inDigits(Setting setting) {
-Known known = ALL.get(setting.name());
-if (known != null && known.type().endsWith("UInt64") && setting.value() instanceof Literal.StringLiteral size && size.value().matches("\\d+[kKMGT]i?")) {
-SettingType type = new SettingType.Whole(known.type(), BigInteger.ZERO, BigInteger.valueOf(Long.MAX_VALUE));
-return new Setting(setting.name(), new Literal.IntegerLiteral(new BigInteger(type.canonical(setting.name(), size.value()))));
-}
-return setting;
-}
+    static Setting inDigits(Setting setting) {
+        Known known = ALL.get(setting.name());
+        if (known != null && known.type().endsWith("UInt64") && setting.value() instanceof Literal.StringLiteral size
+                && size.value().matches("\\d+[kKMGT]i?")) {
+            SettingType type = new SettingType.Whole(known.type(), BigInteger.ZERO, BigInteger.valueOf(Long.MAX_VALUE));
+            return new Setting(setting.name(),
+                    new Literal.IntegerLiteral(new BigInteger(type.canonical(setting.name(), size.value()))));
+        }
+        return setting;
+    }
 
-private static boolean isOfType(String type, String value) {
+    private static boolean isOfType(String type, String value) {
         return switch (type) {
             case "Bool" -> Set.of("0", "1", "true", "false").contains(value);
             case "UInt64", "Seconds", "Milliseconds" -> value.matches("\\d{1,20}");

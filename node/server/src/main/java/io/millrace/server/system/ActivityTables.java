@@ -23,6 +23,14 @@ import java.util.stream.Stream;
 
 /** The system tables of statements, asynchronous inserts, errors and sampled metrics. */
 final class ActivityTables {
+    /** Older names, which many scripts of operators use. */
+    private static final String MAP_SIDES = """
+            ProfileEvents.Names Array(String) ALIAS mapKeys(ProfileEvents)
+            ProfileEvents.Values Array(UInt64) ALIAS mapValues(ProfileEvents)
+            Settings.Names Array(String) ALIAS mapKeys(Settings)
+            Settings.Values Array(String) ALIAS mapValues(Settings)
+            """;
+
     private ActivityTables() {}
 
     static List<RowTable> of(NodeFacts node, Activity activity, MeterHistory history) {
@@ -59,7 +67,8 @@ final class ActivityTables {
                 query_kind String
                 Settings Map(LowCardinality(String), LowCardinality(String))
                 current_database String
-                """, (sink, scan) -> {
+                ProfileEvents Map(LowCardinality(String), UInt64)
+                """ + MAP_SIDES, (sink, scan) -> {
             for (Activity.RunningQuery running : activity.running(scan.context().currentUser())) {
                 QueryFacts q = running.facts();
                 ClientFacts client = q.client();
@@ -71,7 +80,10 @@ final class ActivityTables {
                         context.usage().expectedRows(),
                         context.usage().writtenRows(), context.usage().writtenBytes(),
                         allowance.recentBytes(), allowance.peakBytes(), q.text().text(),
-                        RowSink.lazy(q.text()::shapeHash), q.kind(), pairs(q.settings()), q.database());
+                        RowSink.lazy(q.text()::shapeHash), q.kind(), pairs(q.settings()), q.database(),
+                        profileEvents(new QueryProgress(context.readRows(), context.readBytes(),
+                                context.usage().writtenRows(), context.usage().writtenBytes(), 0, 0,
+                                context.elapsedNs(), 0)));
             }
         });
     }
@@ -117,7 +129,8 @@ final class ActivityTables {
                 log_comment String
                 ProfileEvents Map(LowCardinality(String), UInt64)
                 Settings Map(LowCardinality(String), LowCardinality(String))
-                """, (sink, scan) -> {
+                initial_query_start_time_microseconds DateTime64(6) ALIAS query_start_time_microseconds
+                """ + MAP_SIDES, (sink, scan) -> {
             for (QueryEvent e : activity.log(scan.context().currentUser())) {
                 scan.context().checkRunning();
                 QueryFacts q = e.query();

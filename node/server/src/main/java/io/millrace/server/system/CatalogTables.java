@@ -77,6 +77,20 @@ final class CatalogTables {
         });
     }
 
+    static RowTable detachedTables(NodeFacts node) {
+        return new RowTable("detached_tables", """
+                database String
+                table String
+                uuid UUID
+                metadata_path String
+                is_permanently UInt8
+                """,
+                (sink, _) -> node.catalog()
+                        .tables()
+                        .filter(TableEntry::isDetached)
+                        .forEach(t -> sink.row(t.database(), t.name().name(), t.uuid(), "", true)));
+    }
+
     static RowTable tables(NodeFacts node) {
         return new RowTable("tables", """
                 database String

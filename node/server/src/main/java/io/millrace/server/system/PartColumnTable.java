@@ -78,6 +78,12 @@ final class PartColumnTable {
                 column_data_uncompressed_bytes UInt64
                 column_marks_bytes UInt64
                 serialization_kind String
+                marks_bytes UInt64
+                min_date Date
+                max_date Date
+                min_time DateTime
+                max_time DateTime
+                data_version UInt64
                 bytes UInt64 ALIAS bytes_on_disk
                 part_name String ALIAS name
                 """,
@@ -135,6 +141,7 @@ final class PartColumnTable {
     private static void row(TableEntry table, PartColumn each, PartitionValues partitions, RowSink sink) {
         VisiblePart part = each.part();
         PartFact fact = part.fact();
+        PartitionValues.Range range = partitions.range(part);
         DdlStatement.ColumnDefinition written = each.column().written();
         sink.row(partitions.text(part), part.name(),
                 new UUID(fact.partId().high(), fact.partId().low()), "SST", 1, PartLayout.granuleCount(fact.rowCount()),
@@ -145,6 +152,7 @@ final class PartColumnTable {
                 written.defaultKind() == null ? "" : written.defaultKind().name(),
                 written.defaultExpression() == null ? "" : SqlText.format(written.defaultExpression()),
                 each.sizes().compressedBytes(), each.sizes().compressedBytes(), each.sizes().uncompressedBytes(), 0,
-                "Default");
+                "Default", part.stored().markBytes(), range.minDate(), range.maxDate(), range.minTime(),
+                range.maxTime(), Math.max(fact.minBlock(), fact.dataVersion()));
     }
 }

@@ -1,10 +1,12 @@
 package io.millrace.server.system;
 
+import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.storage.folder.Backups;
 import io.millrace.storage.folder.DetachedParts;
 import io.millrace.storage.folder.PartFolder;
+import io.millrace.storage.part.IndexDirectory;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartEvents;
@@ -69,6 +71,10 @@ final class PartTables {
                 marks_bytes UInt64
                 primary_key_size UInt64
                 primary_key_bytes_in_memory_allocated UInt64
+                secondary_indices_compressed_bytes UInt64
+                secondary_indices_uncompressed_bytes UInt64
+                secondary_indices_marks_bytes UInt64
+                has_lightweight_delete UInt8
                 bytes UInt64 ALIAS bytes_on_disk
                 marks_size UInt64 ALIAS marks_bytes
                 part_name String ALIAS name
@@ -132,6 +138,15 @@ final class PartTables {
         }
     }
 
+    private static long indexBytes(VisiblePart part) {
+        try {
+            return part.stored().readIndexes().indexes().stream().mapToLong(IndexDirectory.Listed::sizeBytes).sum();
+        } catch (CorruptionException e) {
+            LOG.debug("Part {} is damaged and cannot tell its indexes", part.name(), e);
+            return 0;
+        }
+    }
+
     private record PartRows(TableEntry table, PartitionValues partitions, Set<String> frozen, RowSink sink) {
         /** Inactive parts come first: one that leaves the table in between is then left out, not listed twice. */
         void addAll(TableStorage storage, PartEvents events) {
@@ -155,6 +170,7 @@ final class PartTables {
             PartFact f = part.fact();
             StoredPart stored = part.stored();
             PartitionValues.Range range = partitions.range(part);
+            Object indexBytes = RowSink.lazy(() -> indexBytes(part));
             int otherReferences = stored.referenceCount() - 1;
             sink.row(partitions.text(part), part.name(), new UUID(f.partId().high(), f.partId().low()), "SST", isActive,
                     PartLayout.granuleCount(f.rowCount()), f.rowCount(), f.sizeBytes(),
@@ -165,7 +181,7 @@ final class PartTables {
                     Math.max(f.minBlock(), f.dataVersion()), "default", range.minDate(), range.maxDate(),
                     range.minTime(), range.maxTime(), Instant.ofEpochMilli(removedAtMs), otherReferences,
                     frozen.contains(part.name()), isActive, 1, stored.markBytes(), stored.markBytes(),
-                    stored.markBytes());
+                    stored.markBytes(), indexBytes, indexBytes, 0, false);
         }
     }
 }

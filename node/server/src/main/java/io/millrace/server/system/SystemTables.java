@@ -30,6 +30,7 @@ public final class SystemTables {
         List<TableSource> tables = new ArrayList<>(MeterTables.of(meters));
         tables.addAll(
                 List.of(CatalogTables.databases(node), CatalogTables.tables(node), CatalogTables.droppedTables(node),
+                        CatalogTables.detachedTables(node),
                         CatalogTables.columns(node), PartColumnTable.of(node, storage),
                         PartTables.parts(node, storage), PartLogTable.of(node, storage),
                         MergeTables.merges(node, storage, ticker),
