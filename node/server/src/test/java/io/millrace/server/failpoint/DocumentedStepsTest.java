@@ -86,6 +86,7 @@ final class DocumentedStepsTest {
                     "a conversation: who does not hear its end begins anew, and a part counts only when it is taken in"),
             Map.entry("node/table/insert",
                     "planning is in memory; the other steps are those of insert, produce and commit"),
+            Map.entry("node/table/async", "the queues are in memory; a flush has the steps of insert and commit"),
             Map.entry("node/table/retention", "a check between two steps of merge or drop, which have the failpoints"),
             Map.entry("node/initial",
                     "each statement is a ddl, and the note of it one write; the one in hand is repeated"),
