@@ -43,6 +43,7 @@
     <archunit.version>1.5.0</archunit.version>
     <arrow.version>18.3.0</arrow.version>
     <assertj.version>3.27.7</assertj.version>
+    <brotli4j.version>1.23.0</brotli4j.version>
     <clickhouse-java.version>0.11.2</clickhouse-java.version>
     <commons-io.version>2.20.0</commons-io.version>
     <curator.version>5.9.0</curator.version>
@@ -293,6 +294,21 @@
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
         <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.aayushatharva.brotli4j</groupId>
+        <artifactId>brotli4j</artifactId>
+        <version>${brotli4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.aayushatharva.brotli4j</groupId>
+        <artifactId>native-linux-x86_64</artifactId>
+        <version>${brotli4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.aayushatharva.brotli4j</groupId>
+        <artifactId>native-linux-aarch64</artifactId>
+        <version>${brotli4j.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.luben</groupId>

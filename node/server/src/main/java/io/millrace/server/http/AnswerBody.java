@@ -49,6 +49,7 @@ final class AnswerBody extends OutputStream {
     private int chunkLength;
     private long totalBytes;
     private boolean streaming;
+    private boolean isReleased;
     private @Nullable FileChannel spill;
 
     /**
@@ -82,6 +83,9 @@ final class AnswerBody extends OutputStream {
 
     @Override
     public void write(int b) throws IOException {
+        if (isReleased) {
+            return;
+        }
         if (chunkLength == chunk.length) {
             endChunk();
         }
@@ -93,7 +97,7 @@ final class AnswerBody extends OutputStream {
     public void write(byte[] source, int from, int count) throws IOException {
         int at = from;
         int left = count;
-        while (left > 0) {
+        while (left > 0 && !isReleased) {
             if (chunkLength == chunk.length) {
                 endChunk();
             }
@@ -218,8 +222,9 @@ final class AnswerBody extends OutputStream {
         }
     }
 
-    /** Frees memory and file. Idempotent. */
+    /** Frees memory and file. What is written later is dropped. Idempotent. */
     void release() throws IOException {
+        isReleased = true;
         heldBack.clear();
         chunk = new byte[0];
         chunkLength = 0;

@@ -46,9 +46,10 @@ final class BodyDecoding {
                 case "gzip", "x-gzip" -> in -> new GZIPInputStream(in, BUFFER_BYTES);
                 case "deflate" -> InflaterInputStream::new;
                 case "zstd" -> ZstdInputStream::new;
+                case "br" -> BrotliStreams::reader;
                 case "lz4" -> Lz4Frames::new;
                 default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Unknown compression method "
-                        + encoding + " in Content-Encoding. Only gzip, deflate, zstd and lz4 are read");
+                        + encoding + " in Content-Encoding. Only gzip, deflate, zstd, lz4 and br are read");
             };
         }
 

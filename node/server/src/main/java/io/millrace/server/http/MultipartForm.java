@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Locale;
 
 /** A statement sent as a form: fields {@code query}, {@code param_x} and settings, as in a URL, and files. */
-final class MultipartForm {
-    static final int MAX_BYTES = 16 << 20;
+public final class MultipartForm {
+    public static final int MAX_BYTES = 16 << 20;
 
     record Content(List<UrlEncoding.Pair> fields, List<UrlEncoding.Pair> files) {}
 
@@ -33,7 +33,10 @@ final class MultipartForm {
 
     /** @throws UserException INCORRECT_DATA (117) for a broken form */
     static Content read(InputStream body, String contentType) throws IOException {
-        byte[] bytes = body.readNBytes(MAX_BYTES + 1);
+        byte[] bytes;
+        try (body) {
+            bytes = body.readNBytes(MAX_BYTES + 1);
+        }
         if (bytes.length > MAX_BYTES) {
             throw new UserException(ErrorCode.INCORRECT_DATA,
                     "The form has more than " + MAX_BYTES

@@ -12,7 +12,8 @@ import net.jpountz.lz4.LZ4FrameOutputStream.BLOCKSIZE;
 
 /** Compression of an HTTP answer or of a result file, in the server's order of preference. */
 public enum ResponseCompression {
-    ZSTD("zstd"), LZ4("lz4"), GZIP("gzip"), DEFLATE("deflate"), NONE("identity");
+    ZSTD("zstd"), LZ4("lz4"), GZIP("gzip"), DEFLATE("deflate"),
+    BROTLI("br"), NONE("identity");
 
     private static final int BUFFER_BYTES = 1 << 16;
 
@@ -23,7 +24,7 @@ public enum ResponseCompression {
     }
 
     /** The Content-Encoding. */
-    String token() {
+    public String token() {
         return token;
     }
 
@@ -33,7 +34,8 @@ public enum ResponseCompression {
             for (String part : acceptEncoding.split(",", -1)) {
                 String[] pieces = part.strip().toLowerCase(Locale.ROOT).split(";", 2);
                 boolean refused = pieces.length > 1 && pieces[1].replace(" ", "").matches("q=0(\\.0*)?");
-                if (pieces[0].strip().equals(candidate.token) && !refused) {
+                if (pieces[0].strip().equals(candidate.token) && !refused
+                        && (candidate != BROTLI || BrotliStreams.isAvailable())) {
                     return candidate;
                 }
             }
@@ -41,13 +43,14 @@ public enum ResponseCompression {
         return NONE;
     }
 
-    /** @param zlibLevel 1 to 9, for gzip and deflate */
+    /** @param zlibLevel 1 to 9, for gzip, deflate and br */
     public OutputStream open(OutputStream out, int zlibLevel) throws IOException {
         return switch (this) {
             case ZSTD -> new ZstdOutputStream(out);
             case LZ4 -> new LZ4FrameOutputStream(out, BLOCKSIZE.SIZE_256KB);
             case GZIP -> new LevelledGzip(out, zlibLevel);
             case DEFLATE -> new LevelledDeflate(out, zlibLevel);
+            case BROTLI -> BrotliStreams.writer(out, zlibLevel);
             case NONE -> out;
         };
     }

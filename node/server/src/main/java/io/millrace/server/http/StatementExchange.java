@@ -67,6 +67,7 @@ final class StatementExchange implements ClientLink {
     private @Nullable QueryResult result;
     private @Nullable OutputEncoding encoding;
     private ResponseCompression compression = ResponseCompression.NONE;
+    private @Nullable OutputStream compressor;
     private @Nullable OutputStream out;
     private QueryProgress progress = QueryProgress.NONE;
     private long rowsSent;
@@ -131,10 +132,21 @@ final class StatementExchange implements ClientLink {
             return false;
         } finally {
             try {
-                answer.release();
+                try {
+                    answer.release();
+                } finally {
+                    closeCompressor();
+                }
             } catch (IOException e) {
-                LOG.warn("query {}: a temporary file could not be removed", headers.queryId(), e);
+                LOG.warn("query {}: its buffers could not be freed", headers.queryId(), e);
             }
+        }
+    }
+
+    /** After a failure it is still open, and has native memory. */
+    private void closeCompressor() throws IOException {
+        if (failure != null && compressor != null) {
+            compressor.close();
         }
     }
 
@@ -261,6 +273,7 @@ final class StatementExchange implements ClientLink {
         }
         int level = Math.clamp(settings.text("http_zlib_compression_level").map(Integer::parseInt).orElse(3), 1, 9);
         OutputStream target = compression.open(answer, level);
+        compressor = target;
         OutputStream stream = parameters.flag("compress") ? NativeFrames.writer(target) : target;
         out = stream;
         opened.begin(stream);

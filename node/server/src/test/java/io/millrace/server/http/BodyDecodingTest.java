@@ -9,6 +9,8 @@ import io.millrace.values.error.UserException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -90,7 +92,16 @@ final class BodyDecodingTest {
 
     @Test
     void namesWhatItCannotRead() {
-        fails(ErrorCode.NOT_IMPLEMENTED, "br", TEXT);
+        fails(ErrorCode.NOT_IMPLEMENTED, "xz", TEXT);
+    }
+
+    @Test
+    void aSecondBrotliStreamIsNotDroppedSilently() throws IOException {
+        byte[] one = encode(ResponseCompression.BROTLI, TEXT);
+        try (InputStream twice = BodyDecoding.open(
+                new SequenceInputStream(new ByteArrayInputStream(one), new ByteArrayInputStream(one)), "br", false)) {
+            assertThatThrownBy(twice::readAllBytes).hasMessageContaining("Cannot decompress");
+        }
     }
 
     @Test

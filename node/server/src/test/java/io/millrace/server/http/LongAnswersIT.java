@@ -21,6 +21,8 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Answers that are streamed: late failures and slow readers. */
 final class LongAnswersIT extends WithHttpServer {
@@ -117,6 +119,17 @@ final class LongAnswersIT extends WithHttpServer {
         }
         try (var spilled = Files.list(Path.of("target", "http-spill"))) {
             assertThat(spilled).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aFailureBehindACompressorLeavesTheConnectionUsable(ResponseCompression compression) throws IOException {
+        fixture.queries.behaviour = (_, _) -> failingAfter(1, ROW, Map.of());
+        try (RawClient client = fixture.connect()) {
+            assertThat(client.post("/", new byte[] {'x'}, "Accept-Encoding: " + compression.token() + "\r\n").text())
+                    .startsWith("Code: ");
+            assertThat(client.get("/ping").text()).isEqualTo("Ok.\n");
         }
     }
 

@@ -96,7 +96,8 @@ final class RequestPartsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"gzip|GZIP", "gzip, deflate, br|GZIP", "lz4,zstd,br,gzip,deflate|ZSTD",
-        "identity|NONE", "''|NONE", "br|NONE", "deflate|DEFLATE", "gzip;q=0, deflate;q=0.5|DEFLATE", "GZIP ; q=1|GZIP",
+        "identity|NONE", "''|NONE", "br|BROTLI", "deflate|DEFLATE", "gzip;q=0, deflate;q=0.5|DEFLATE",
+        "GZIP ; q=1|GZIP",
         "zstd;q=0.0, lz4|LZ4", "gzipped|NONE"})
     void choosesACompressionThatTheClientTakes(String accept, ResponseCompression expected) {
         assertThat(ResponseCompression.choose(accept)).isEqualTo(expected);
