@@ -1,6 +1,7 @@
 package io.millrace.server.query;
 
 import java.io.InputStream;
+import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -11,7 +12,7 @@ import java.util.Map;
  * @param user the authenticated user
  * @param text the statement's UTF-8 bytes, and behind an INSERT's head its data; read once, closed by the face
  * @param settings settings of this request alone; they win over the session's
- * @param parameters values for {@code {name:Type}}, as text
+ * @param parameters values for {@code {name:Type}}, as text; the session's are added where these have none
  * @param readOnly refuse everything that changes something (code 164), as a GET request does
  * @param link external tables and blocks of the client
  */
@@ -25,6 +26,8 @@ public record QueryRequest(String queryId, Session session, String user, InputSt
 
     public QueryRequest {
         settings = Map.copyOf(settings);
-        parameters = Map.copyOf(parameters);
+        Map<String, String> all = new HashMap<>(session.parameters());
+        all.putAll(parameters);
+        parameters = Map.copyOf(all);
     }
 }

@@ -11,21 +11,23 @@ import java.util.Optional;
 public final class Session {
     private final Map<String, String> settings = new LinkedHashMap<>();
     private final Map<String, TemporaryTable> tables;
+    private final Map<String, String> parameters;
     private String database;
     private ClientFacts client = ClientFacts.LOCAL;
 
     public Session(String database) {
-        this(database, new HashMap<>());
+        this(database, new HashMap<>(), new HashMap<>());
     }
 
-    private Session(String database, Map<String, TemporaryTable> tables) {
+    private Session(String database, Map<String, TemporaryTable> tables, Map<String, String> parameters) {
+        this.parameters = parameters;
         this.database = database;
         this.tables = tables;
     }
 
-    /** A session in another database, with a copy of the settings and the same temporary tables. */
+    /** A session in another database, with a copy of the settings and the same temporary tables and parameters. */
     public Session in(String otherDatabase) {
-        Session other = new Session(otherDatabase, tables);
+        Session other = new Session(otherDatabase, tables, parameters);
         other.settings.putAll(settings);
         return other;
     }
@@ -41,6 +43,11 @@ public final class Session {
     /** Settings made by SET, name to text; live view. */
     public Map<String, String> settings() {
         return settings;
+    }
+
+    /** Made by {@code SET param_NAME}, name to text; live view. */
+    public Map<String, String> parameters() {
+        return parameters;
     }
 
     /** Who sends the present request. */

@@ -176,7 +176,7 @@ public final class StatementRunner implements QueryService {
         }
     }
 
-    private static void merge(Map<String, String> settings, List<Setting> clause) {
+    static void merge(Map<String, String> settings, List<Setting> clause) {
         for (Setting setting : clause) {
             String name = setting.name();
             settings.put(name, setting.value() == null
@@ -260,9 +260,7 @@ public final class StatementRunner implements QueryService {
                 yield done(context);
             }
             case Statement.SetSettings s -> {
-                Map<String, String> set = new HashMap<>();
-                merge(set, s.settings());
-                request.session().settings().putAll(set);
+                SessionChanges.set(s, request.session());
                 yield done(context);
             }
             case Statement.Kill s when s.target() == Statement.KillTarget.MUTATION ->

@@ -44,6 +44,8 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
             depth += depthChange(type);
             if (insertHead && depth == 0 && tokens.size() > 2) {
                 insertHead = type != SqlLexer.SELECT && type != SqlLexer.WITH || followsName(tokens, 2);
+                insertHead &= !token.getText().equalsIgnoreCase("INFILE")
+                        || tokens.get(tokens.size() - 2).getType() != SqlLexer.FROM;
                 if (endsInsertHead(tokens)) {
                     end = token.getStopIndex() + 1;
                     dataOffset = type == SqlLexer.VALUES ? end : skipLineEnd(text, end);
@@ -52,6 +54,7 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
             }
         }
         tokens.add(endToken(tokens, end));
+        ParameterValues.mark(tokens);
         DescendingKeys.mark(tokens);
         ReservedNames.mark(tokens);
         return new Tokens(text, List.copyOf(tokens), dataOffset);
