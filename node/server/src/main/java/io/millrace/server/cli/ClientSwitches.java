@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 record ClientSwitches(String pager, Optional<Boolean> progress, Optional<String> historyFile, Optional<String> queryId,
         boolean completes,
-        boolean echoes, boolean printsTime, boolean ignoresErrors, boolean printsVersion) {
+        boolean echoes, boolean printsTime, boolean ignoresErrors, boolean printsVersion, boolean compresses) {
 
     /** @param values by the option's long name */
     static ClientSwitches of(Map<String, String> values) {
@@ -21,7 +21,7 @@ record ClientSwitches(String pager, Optional<Boolean> progress, Optional<String>
                 values.containsKey("progress") ? Optional.of(isOn(values, "progress")) : Optional.empty(),
                 Optional.ofNullable(values.get("history_file")), Optional.ofNullable(values.get("query_id")),
                 !isOn(values, "disable_suggestion"), isOn(values, "echo"), isOn(values, "time"),
-                isOn(values, "ignore-error"), isOn(values, "version"));
+                isOn(values, "ignore-error"), isOn(values, "version"), isOn(values, "compression"));
     }
 
     static boolean isOn(Map<String, String> values, String flag) {

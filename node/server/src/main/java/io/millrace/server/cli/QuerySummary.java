@@ -14,6 +14,12 @@ record QuerySummary(long readRows, long readBytes, long writtenRows, long result
                 isFinal ? value(header, "result_rows") : -1);
     }
 
+    /** Of two finished statements. */
+    QuerySummary plus(QuerySummary next) {
+        return new QuerySummary(readRows + next.readRows, readBytes + next.readBytes, writtenRows + next.writtenRows,
+                resultRows + next.resultRows);
+    }
+
     private static long value(String header, String key) {
         Matcher found = Pattern.compile("\"" + key + "\":\"([0-9]{1,18})\"").matcher(header);
         return found.find() ? Long.parseLong(found.group(1)) : -1;

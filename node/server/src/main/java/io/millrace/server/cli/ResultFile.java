@@ -11,27 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The file of INTO OUTFILE. It is opened at the first byte, so a statement that is refused changes nothing. */
 final class ResultFile extends ResultSink {
     private static final int DEFAULT_LEVEL = 3;
-    private static final Map<String, ResponseCompression> METHODS = Map.of("gz", ResponseCompression.GZIP, "gzip",
-            ResponseCompression.GZIP,
-            "deflate", ResponseCompression.DEFLATE, "zst", ResponseCompression.ZSTD, "zstd", ResponseCompression.ZSTD,
-            "lz4", ResponseCompression.LZ4);
-    private static final Set<String> UNSUPPORTED_METHODS = Set.of("br", "brotli", "xz", "lzma", "bz2", "snappy");
-    private static final Map<String, String> FORMATS = Map.ofEntries(Map.entry("csv", "CSV"),
-            Map.entry("tsv", "TabSeparated"),
-            Map.entry("json", "JSON"), Map.entry("jsonl", "JSONEachRow"), Map.entry("ndjson", "JSONEachRow"),
-            Map.entry("parquet", "Parquet"),
-            Map.entry("orc", "ORC"), Map.entry("arrow", "Arrow"), Map.entry("avro", "Avro"),
-            Map.entry("native", "Native"),
-            Map.entry("bin", "RowBinary"), Map.entry("md", "Markdown"), Map.entry("xml", "XML"));
 
     private final OutfileClause clause;
     private final OutputStream screen;
@@ -46,7 +31,7 @@ final class ResultFile extends ResultSink {
     ResultFile(OutfileClause clause, OutputStream screen) {
         this.clause = clause;
         this.screen = screen;
-        this.compression = compression(clause);
+        this.compression = FileEndings.compression(clause.path(), clause.compression());
         this.path = checkedPath(clause);
         if (compression != ResponseCompression.NONE && clause.ifExists() == OutfileClause.IfExists.APPEND) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Cannot APPEND to the compressed file " + path);
@@ -55,8 +40,9 @@ final class ResultFile extends ResultSink {
     }
 
     private void checkLevel(int level) {
-        if (compression != ResponseCompression.GZIP && compression != ResponseCompression.DEFLATE) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "LEVEL is supported only for gzip and deflate");
+        if (compression != ResponseCompression.GZIP && compression != ResponseCompression.DEFLATE
+                && compression != ResponseCompression.BROTLI) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "LEVEL is supported only for gzip, deflate and br");
         }
         if (level < 1 || level > 9) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "LEVEL is " + level + ", but must be from 1 to 9");
@@ -89,26 +75,8 @@ final class ResultFile extends ResultSink {
         return path;
     }
 
-    private static ResponseCompression compression(OutfileClause clause) {
-        boolean isByName = clause.compression().equals("auto");
-        String method = isByName ? extension(clause.path()) : clause.compression();
-        if (isByName ? UNSUPPORTED_METHODS.contains(method) : !METHODS.containsKey(method) && !method.equals("none")) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "Compression method '" + method + "' is not supported. Use gzip, deflate, zstd, lz4 or none");
-        }
-        return METHODS.getOrDefault(method, ResponseCompression.NONE);
-    }
-
-    private static String extension(String name) {
-        int dot = name.lastIndexOf('.');
-        return dot < 0 ? "" : name.substring(dot + 1).toLowerCase(Locale.ROOT);
-    }
-
-    /** The format that the name asks for: CSV for {@code a.csv.gz}. */
     Optional<String> format() {
-        String name = clause.path();
-        String plain = METHODS.containsKey(extension(name)) ? name.substring(0, name.lastIndexOf('.')) : name;
-        return Optional.ofNullable(FORMATS.get(extension(plain)));
+        return FileEndings.format(clause.path());
     }
 
     @Override

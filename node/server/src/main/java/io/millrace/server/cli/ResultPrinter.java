@@ -1,20 +1,23 @@
 package io.millrace.server.cli;
 
+import io.millrace.sql.parser.InfileClause;
 import io.millrace.sql.parser.OutfileClause;
 import io.millrace.sql.syntax.SecretText;
+import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a statement and sends its result to the screen, the pager or a file. Used by one thread. */
@@ -25,6 +28,7 @@ final class ResultPrinter {
     private final PrintStream err;
     private final boolean isTerminal;
     private final boolean showsProgress;
+    private Function<String, StatementBody> bodies = StatementBody::of;
 
     ResultPrinter(SqlOptions options, SqlConnection connection, OutputStream out, PrintStream err, boolean isTerminal,
             boolean showsProgress) {
@@ -34,6 +38,11 @@ final class ResultPrinter {
         this.err = err;
         this.isTerminal = isTerminal;
         this.showsProgress = showsProgress;
+    }
+
+    /** Reads the files of --external, for all later statements. */
+    void loadExternals(InputStream input) throws IOException {
+        bodies = ExternalFile.load(options.externals(), input);
     }
 
     /**
@@ -55,12 +64,16 @@ final class ResultPrinter {
             if (showsProgress) {
                 progress.follow(connection, queryId);
             }
+            Optional<InfileClause> infile = InfileClause.find(statement);
+            if (infile.isPresent()) {
+                return Optional.of(load(new InputFiles(infile.get()), queryId, screen));
+            }
             Optional<OutfileClause> clause = OutfileClause.find(statement);
             if (clause.isPresent()) {
                 return Optional
                         .of(save(clause.get(), queryId, Objects.requireNonNullElse(format, "TabSeparated"), screen));
             }
-            return show(body(statement, data), queryId,
+            return show(data == null ? bodies.apply(statement) : StatementBody.of(statement, data), queryId,
                     Objects.requireNonNullElse(format, isTerminal ? "PrettyCompact" : "TabSeparated"), screen);
         } catch (UserException e) {
             throw new ClientFailure(e.describe(), e);
@@ -69,7 +82,7 @@ final class ResultPrinter {
         }
     }
 
-    private Optional<SqlConnection.Outcome> show(SqlConnection.Body body, String queryId, String format,
+    private Optional<SqlConnection.Outcome> show(StatementBody body, String queryId, String format,
             ResultScreen screen) throws ClientFailure, InterruptedException, IOException {
         try {
             return Optional.of(connection.execute(body, queryId, format, screen));
@@ -84,7 +97,7 @@ final class ResultPrinter {
     private SqlConnection.Outcome save(OutfileClause clause, String queryId, String format, ResultScreen screen)
             throws ClientFailure, InterruptedException, IOException {
         try (ResultFile file = new ResultFile(clause, screen)) {
-            SqlConnection.Outcome outcome = connection.execute(body(clause.statement(), null), queryId,
+            SqlConnection.Outcome outcome = connection.execute(bodies.apply(clause.statement()), queryId,
                     file.format().orElse(format), file);
             file.finish();
             return outcome;
@@ -93,11 +106,23 @@ final class ResultPrinter {
         }
     }
 
-    private static SqlConnection.Body body(String statement, @Nullable InputStream data) {
-        if (data == null) {
-            return () -> BodyPublishers.ofString(statement, StandardCharsets.UTF_8);
+    private SqlConnection.Outcome load(InputFiles files, String queryId, ResultScreen screen)
+            throws ClientFailure, InterruptedException {
+        List<Path> paths = files.list();
+        String token = "insert_deduplication_token";
+        if (paths.size() > 1 && (files.clause().statement().contains(token) || !connection.setting(token).isEmpty())) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "With " + token
+                    + ", all files but the first would be dropped as duplicates. Insert them one by one");
         }
-        byte[] head = (statement + "\n").getBytes(StandardCharsets.UTF_8);
-        return () -> BodyPublishers.ofInputStream(() -> new SequenceInputStream(new ByteArrayInputStream(head), data));
+        List<StatementBody> inserts = paths.stream().map(files::insert).toList();
+        List<SqlConnection.Outcome> outcomes = new ArrayList<>();
+        for (StatementBody insert : inserts) {
+            try {
+                outcomes.add(connection.execute(insert, queryId, "TabSeparated", screen));
+            } catch (ClientFailure e) {
+                throw new ClientFailure(e.getMessage() + "\nThe file was " + paths.get(outcomes.size()), e);
+            }
+        }
+        return outcomes.stream().reduce(SqlConnection.Outcome::plus).orElseThrow();
     }
 }

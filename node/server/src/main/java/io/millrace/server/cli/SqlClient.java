@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,17 +33,23 @@ public final class SqlClient {
               echo "SHOW TABLES" | ./millrace sql --port 8124   a script from a pipe, on another node
               ./millrace sql "SELECT {n:UInt8} + 1" --param_n=2 a value for a query parameter
               ./millrace sql "SELECT * FROM t INTO OUTFILE 't.csv.gz'"   into a file; its name gives format and compression
+              ./millrace sql "INSERT INTO t FROM INFILE 't.csv.gz'"      from a file
+              ./millrace sql clickhouse://ann@node1:8123/logs   a connection string
 
             Options
-              -h, --host HOST          the node; 127.0.0.1 if not given
+              -h, --host HOST          the node; CLICKHOUSE_HOST or 127.0.0.1 if not given
                   --port PORT          its http_port; 8123 if not given, or with --secure 8443
-              -u, --user NAME          default if not given
+              -u, --user NAME          CLICKHOUSE_USER or default if not given
                   --password [TEXT]    prompts if TEXT is omitted; others may see TEXT in the list of processes
                   --password-file FILE read the password from FILE; the default is MILLRACE_PASSWORD or
                                        CLICKHOUSE_PASSWORD in the environment
               -s, --secure             over TLS, to the node's https_port; --no-secure is the default
                   --ca-certificate FILE the CA to trust instead of Java's defaults
                   --accept-invalid-certificate  do not verify the certificate
+              -C, --config-file FILE   defaults for these options and for settings, in XML or YAML
+                  --compression [on|off]  compress statements, data and results on the network
+                  --external --file PATH --structure COLUMNS [--name NAME] [--format NAME]
+                                       give the statements a file as a table; may be repeated
               -d, --database NAME      as if the first statement were USE NAME
               -f, --format NAME        for results without a FORMAT clause, such as JSONEachRow, CSVWithNames, Vertical
               -E, --vertical           the same as --format Vertical
@@ -81,7 +86,7 @@ public final class SqlClient {
     public static int run(String[] args, InputStream in, PrintStream out, PrintStream err) {
         SqlOptions options;
         try {
-            options = SqlOptions.parse(List.of(args));
+            options = SqlOptions.parse(List.of(args), System.getenv());
         } catch (UsageException e) {
             err.println(e.getMessage());
             return 2;
@@ -101,7 +106,7 @@ public final class SqlClient {
         try (SqlConnection connection = new SqlConnection(options, password(options, terminal))) {
             if (options.database() != null) {
                 String use = "USE " + SqlText.quotedIdentifier(options.database());
-                connection.execute(() -> BodyPublishers.ofString(use), UUID.randomUUID().toString(), "TabSeparated",
+                connection.execute(StatementBody.of(use), UUID.randomUUID().toString(), "TabSeparated",
                         out);
             }
             if (terminal && options.statements().isEmpty() && options.files().isEmpty()) {
@@ -136,6 +141,7 @@ public final class SqlClient {
                 || !options.files().isEmpty() && !options.files().contains("-");
         ResultPrinter printer = new ResultPrinter(options, connection, out, err, terminal,
                 options.switches().progress().orElse(false));
+        printer.loadExternals(in);
         int status = 0;
         for (int i = 0; i < statements.size(); i++) {
             String statement = statements.get(i);

@@ -1,10 +1,13 @@
 package io.millrace.server.cli;
 
+import com.github.luben.zstd.ZstdInputStream;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.server.access.TlsOptions;
 import io.millrace.server.terminal.UsageException;
+import io.millrace.sql.syntax.SqlText;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,7 +18,6 @@ import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpClient.Version;
 import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -63,22 +65,28 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
     }
 
     /** What one statement answered, and how long it took. */
-    record Outcome(boolean hasRows, QuerySummary summary, double elapsedSeconds) {}
+    record Outcome(boolean hasRows, QuerySummary summary, double elapsedSeconds) {
+        Outcome plus(Outcome next) {
+            return new Outcome(hasRows, summary.plus(next.summary), elapsedSeconds + next.elapsedSeconds);
+        }
+    }
 
     /**
      * Runs one statement and writes its rows.
      *
-     * @param body makes the statement's bytes; called again when the statement has to be sent again
      * @throws ClientFailure with the server's text, or a sentence about the connection
      */
-    Outcome execute(Body body, String queryId, String format, OutputStream out)
+    Outcome execute(StatementBody body, String queryId, String format, OutputStream out)
             throws ClientFailure, InterruptedException {
         cancelled = false;
         long startNs = System.nanoTime();
         Deadline deadline = Deadline.after(Ticker.SYSTEM, LOCKED_PATIENCE);
         while (true) {
-            HttpResponse<InputStream> response = open(body, queryId, format);
-            try (InputStream answer = response.body()) {
+            HttpResponse<InputStream> response = open(options.switches().compresses() ? body.compressed() : body,
+                    queryId, format);
+            try (InputStream answer = response.headers().firstValue(StatementBody.ENCODING).isPresent()
+                    ? new ZstdInputStream(response.body())
+                    : response.body()) {
                 if (isSuccess(response)) {
                     sessionKnown = true;
                     return copy(response, answer, out, startNs);
@@ -111,14 +119,15 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
         return lost;
     }
 
-    /** A statement's bytes, and how to make them once more. */
-    interface Body {
-        BodyPublisher publisher();
-    }
-
-    private HttpResponse<InputStream> open(Body body, String queryId, String format)
+    private HttpResponse<InputStream> open(StatementBody body, String queryId, String format)
             throws ClientFailure, InterruptedException {
-        HttpRequest request = request(uri(queryId, format)).POST(body.publisher()).build();
+        HttpRequest.Builder builder = request(uri(queryId, format, body.parameters()));
+        body.headers().forEach(builder::header);
+        InputStream bytes = body.bytes().get();
+        HttpRequest request = builder
+                .POST(bytes instanceof ByteArrayInputStream whole ? BodyPublishers.ofByteArray(whole.readAllBytes())
+                        : BodyPublishers.ofInputStream(() -> bytes))
+                .build();
         CompletableFuture<HttpResponse<InputStream>> future = http.sendAsync(request, headers -> new AnswerStream());
         running = future;
         try {
@@ -149,7 +158,16 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
 
     /** The database in which the next statement will run. */
     String currentDatabase() throws ClientFailure, InterruptedException {
-        String query = "SELECT currentDatabase()";
+        return askSession("SELECT currentDatabase()");
+    }
+
+    /** The value that the next statement will have, unless it sets its own. */
+    String setting(String name) throws ClientFailure, InterruptedException {
+        String given = options.parameters().get(name);
+        return given != null ? given : askSession("SELECT getSetting(" + SqlText.string(name) + ")");
+    }
+
+    private String askSession(String query) throws ClientFailure, InterruptedException {
         HttpResponse<String> answer = lookUp(query, sessionKnown);
         return text(errorCode(answer).equals(SESSION_NOT_FOUND) ? lookUp(query, false) : answer).stripTrailing();
     }
@@ -200,8 +218,9 @@ final class SqlConnection implements NodeLookup, AutoCloseable {
         }
     }
 
-    private URI uri(String queryId, String format) {
+    private URI uri(String queryId, String format, Map<String, String> more) {
         StringBuilder query = new StringBuilder();
+        more.forEach((name, value) -> add(query, name, value));
         add(query, "default_format", format);
         add(query, "query_id", queryId);
         addSession(query);

@@ -7,6 +7,7 @@ import io.millrace.server.terminal.CommandLine;
 import io.millrace.server.terminal.OptionParser;
 import io.millrace.server.terminal.UsageException;
 import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.syntax.Setting;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
@@ -30,40 +31,50 @@ import org.jspecify.annotations.Nullable;
 record SqlOptions(String host, int port, String user, PasswordSource password, TlsOptions tls,
         @Nullable String database, @Nullable String format, List<String> statements, List<String> files,
         Map<String, String> parameters,
-        ClientSwitches switches, boolean help) {
+        List<ExternalFile> externals, ClientSwitches switches, boolean help) {
     private static final Set<String> VALUED = Set.of("host", "port", "user", "password", "password-file",
             "ca-certificate", "database", "format", "query", "file", "queries-file", "output-format", "pager",
-            "progress", "history_file", "query_id");
+            "progress", "history_file", "query_id", "config-file", "compression", "name", "structure", "types");
     private static final Set<String> FLAGS = Set.of("ask-password", "secure", "accept-invalid-certificate",
             "multiquery", "multiline", "no-secure", "vertical", "time", "echo", "ignore-error", "stacktrace",
-            "disable_suggestion", "version", "help");
+            "disable_suggestion", "external", "version", "help");
     private static final Map<String, String> SHORT = Map.ofEntries(Map.entry("-h", "--host"), Map.entry("-u", "--user"),
             Map.entry("-d", "--database"), Map.entry("-q", "--query"), Map.entry("-n", "--multiquery"),
             Map.entry("-m", "--multiline"), Map.entry("-mn", "--multiquery"), Map.entry("-nm", "--multiquery"),
             Map.entry("-f", "--format"), Map.entry("-s", "--secure"), Map.entry("-E", "--vertical"),
             Map.entry("-t", "--time"), Map.entry("-A", "--disable_suggestion"), Map.entry("-V", "--version"),
-            Map.entry("-?", "--help"));
+            Map.entry("-C", "--config-file"), Map.entry("-c", "--config-file"), Map.entry("-?", "--help"));
     private static final Map<String, String> SYNONYMS = Map.of("queries-file", "file", "output-format", "format");
 
     SqlOptions {
         statements = List.copyOf(statements);
         files = List.copyOf(files);
+        externals = List.copyOf(externals);
         parameters = Map.copyOf(parameters);
     }
 
-    /** @throws UsageException naming the option at fault */
+    /** Without an environment. */
     static SqlOptions parse(List<String> arguments) {
+        return parse(arguments, Map.of());
+    }
+
+    /** @throws UsageException naming the option at fault */
+    static SqlOptions parse(List<String> arguments, Map<String, String> environment) {
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> parameters = new LinkedHashMap<>();
         CommandLine line = new OptionParser(FLAGS, VALUED).aliases(SHORT)
                 .alsoValued(SqlOptions::isSetting)
-                .optionalValues("password", "progress")
+                .optionalValues("password", "progress", "compression")
                 .freeText()
                 .flagValues()
                 .whenUnknown(SqlOptions::unknown)
                 .parse(arguments.toArray(String[]::new));
         List<String> files = new ArrayList<>();
-        for (CommandLine.Option option : line.options()) {
+        List<CommandLine.Option> options = new ArrayList<>(line.options());
+        List<ExternalFile> externals = ExternalFile.take(options);
+        ClientDefaults.of(line, environment)
+                .forEach((name, value) -> options.addFirst(new CommandLine.Option(name, Optional.of(value))));
+        for (CommandLine.Option option : options) {
             String name = option.name().equals("password") && option.value().isEmpty() ? "ask-password"
                     : SYNONYMS.getOrDefault(option.name(), option.name());
             if (name.equals("file")) {
@@ -74,14 +85,19 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
                 values.put(name, option.text());
             }
         }
-        List<String> statements = new ArrayList<>(line.words());
+        List<String> words = line.words().stream().filter(word -> !word.startsWith(ClientDefaults.SCHEME)).toList();
+        List<String> statements = new ArrayList<>(words);
         statements.addAll(line.all("query"));
-        if (statements.size() > 1 && !line.words().isEmpty()) {
+        if (statements.size() > 1 && !words.isEmpty()) {
             throw new UsageException("There are " + statements.size()
                     + " statements; put a statement in one pair of quotes, and several in one text with ; between them");
         }
         if (!statements.isEmpty() && !files.isEmpty()) {
             throw new UsageException("There are a statement and a --file; give one of them");
+        }
+        boolean isScriptInput = statements.isEmpty() && (files.isEmpty() || files.contains("-"));
+        if (externals.stream().filter(ExternalFile::isInput).count() > (isScriptInput ? 0 : 1)) {
+            throw new UsageException("Standard input can be one external table or the statements, not more");
         }
         if (ClientSwitches.isOn(values, "no-secure")) {
             line.demandAbsent("contradicts --no-secure; give one of them", "secure");
@@ -96,7 +112,7 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
                 port(values.getOrDefault("port", values.containsKey("secure") ? "8443" : "8123")),
                 values.getOrDefault("user", Credentials.DEFAULT_USER), password(values), tls(values),
                 values.get("database"), values.get("format"),
-                statements, files, parameters, ClientSwitches.of(values),
+                statements, files, parameters, externals, ClientSwitches.of(values),
                 values.containsKey("help"));
     }
 
@@ -105,7 +121,7 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
     }
 
     private static boolean isParameter(String name) {
-        return name.startsWith("param_") && name.length() > "param_".length();
+        return name.startsWith(Setting.PARAMETER) && name.length() > Setting.PARAMETER.length();
     }
 
     private static String checked(String name, String value) {

@@ -2,6 +2,7 @@ package io.millrace.server.cli;
 
 import io.millrace.sql.parser.SqlScript;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -31,13 +32,14 @@ final class SqlShell {
     private final NameCompletion completion;
 
     /** @param history kept across sessions */
-    SqlShell(SqlOptions options, SqlConnection connection, Terminal terminal, Path history) {
+    SqlShell(SqlOptions options, SqlConnection connection, Terminal terminal, Path history) throws IOException {
         this.options = options;
         this.connection = connection;
         this.terminal = terminal;
         this.printer = new ResultPrinter(options, connection, terminal.output(),
                 new PrintStream(terminal.output(), false, StandardCharsets.UTF_8),
                 true, options.switches().progress().orElse(!terminal.getType().startsWith(Terminal.TYPE_DUMB)));
+        printer.loadExternals(InputStream.nullInputStream());
         this.completion = new NameCompletion(connection);
         this.reader = LineReaderBuilder.builder()
                 .terminal(terminal)

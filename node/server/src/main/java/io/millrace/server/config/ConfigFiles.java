@@ -108,7 +108,16 @@ public final class ConfigFiles {
                 : String.valueOf(e.getProblem());
     }
 
+    /** The file of the SQL client, without others beside it. Throws as {@link #load(Path)}. */
+    public static ConfigNode loadOfClient(Path file) {
+        return read(file, "config", _ -> Optional.empty());
+    }
+
     private static ConfigNode read(Path file, Function<String, Optional<ConfigNode>> included) {
+        return read(file, "clickhouse", included);
+    }
+
+    private static ConfigNode read(Path file, String rootName, Function<String, Optional<ConfigNode>> included) {
         if (!Files.exists(file)) {
             throw new ConfigException("Configuration file " + file + " does not exist");
         }
@@ -121,8 +130,8 @@ public final class ConfigFiles {
         try {
             // a name that does not tell is no matter: only XML begins like XML
             boolean isXml = isXml(file) || !isYaml(file) && Files.readString(file).stripLeading().startsWith("<");
-            return isXml ? XmlText.read(file, included)
-                    : YamlText.read(Files.readString(file), "clickhouse",
+            return isXml ? XmlText.read(file, rootName, included)
+                    : YamlText.read(Files.readString(file), rootName,
                             new Attributes(file, included));
         } catch (CharacterCodingException e) {
             throw new ConfigException("Configuration file " + file + " cannot be parsed: it is not valid UTF-8", e);

@@ -30,7 +30,7 @@ final class XmlText {
     }
 
     /** @param included what {@code incl="NAME"} stands for */
-    static ConfigNode read(Path file, Function<String, Optional<ConfigNode>> included)
+    static ConfigNode read(Path file, String rootName, Function<String, Optional<ConfigNode>> included)
             throws IOException, SAXException, ParserConfigurationException {
         DocumentBuilderFactory factory = DocumentBuilderFactory.newInstance();
         factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
@@ -39,8 +39,8 @@ final class XmlText {
         DocumentBuilder builder = factory.newDocumentBuilder();
         builder.setErrorHandler(null);
         Element root = builder.parse(file.toFile()).getDocumentElement();
-        if (!ROOTS.contains(root.getNodeName())) {
-            throw new ConfigException("Configuration file " + file + " must have <clickhouse> as its root, not <"
+        if (!ROOTS.contains(root.getNodeName()) && !rootName.equals(root.getNodeName())) {
+            throw new ConfigException("Configuration file " + file + " must have <" + rootName + "> as its root, not <"
                     + root.getNodeName() + ">");
         }
         return new XmlText(new Attributes(file, included)).node(root);

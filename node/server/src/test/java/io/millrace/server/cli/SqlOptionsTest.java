@@ -4,9 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.server.terminal.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 final class SqlOptionsTest {
 
@@ -58,6 +63,11 @@ final class SqlOptionsTest {
         refused("--progress is 'maybe'", "--progress=maybe");
         refused("--secure contradicts --no-secure", "-s", "--no-secure");
         refused("Unknown option -x", "-x");
+        refused("--name must follow --external", "--name=n");
+        refused("--external must be followed", "--external", "--file=a");
+        refused("Standard input can be", "--external", "--file=-", "--types=UInt8");
+        refused("with one host", "clickhouse://a,b");
+        refused("percent-encoding", "clickhouse://u:100%@h");
         refused("There are 2 statements", "SELECT", "1");
         refused("a statement and a --file", "SELECT 1", "--file=a");
         refused("Option --max_block_size: ", "--max_block_size=many");
@@ -70,6 +80,22 @@ final class SqlOptionsTest {
             assertThat(SqlOptions.parse(List.of(left.split(" "))).password().isAsked()).as(left).isTrue();
         }
         assertThat(SqlOptions.parse(List.of("--password", "-x")).password().text()).hasValue("-x");
+    }
+
+    @Test
+    void optionsWinOverAConnectionStringAFileAndTheEnvironment(@TempDir Path dir) throws IOException {
+        Map<String, String> environment = Map.of("CLICKHOUSE_HOST", "e", "CLICKHOUSE_USER", "eve");
+        Path file = Files.writeString(dir.resolve("c.xml"),
+                "<config><host>f</host><secure>true</secure><max_threads>3</max_threads></config>");
+        List<String> all = List.of("--config-file=" + file, "clickhouse://ann:a+%40@[::1]:9/db", "--host=o");
+        assertThat(IntStream.rangeClosed(0, 3)
+                .mapToObj(count -> SqlOptions.parse(all.subList(0, count), environment))
+                .map(o -> o.user() + "@" + o.host() + ":" + o.port()))
+                .containsExactly("eve@e:8123", "eve@f:8443", "ann@::1:9", "ann@o:9");
+        assertThat(SqlOptions.parse(all).password().text()).hasValue("a+@");
+        assertThat(SqlOptions.parse(all).parameters()).containsEntry("max_threads", "3");
+        assertThat(SqlOptions.parse(List.of(all.getFirst(), "--no-secure")).tls().isSecure()).isFalse();
+        refused("The key hots", "-C", Files.writeString(dir.resolve("c.yaml"), "hots: a").toString());
     }
 
     private static void refused(String message, String... arguments) {

@@ -1,11 +1,8 @@
 package io.millrace.sql.parser;
 
-import io.millrace.sql.grammar.SqlLexer;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.antlr.v4.runtime.Token;
@@ -27,7 +24,7 @@ public record OutfileClause(String statement, String path, IfExists ifExists, bo
     /** @throws UserException SYNTAX_ERROR or BAD_ARGUMENTS if the clause is there and is wrong */
     public static Optional<OutfileClause> find(String statement) {
         Tokens all = Tokens.read(statement.getBytes(StandardCharsets.UTF_8), 0);
-        Cursor words = new Cursor(all.tokens());
+        ClauseCursor words = new ClauseCursor(all, "INTO OUTFILE");
         int depth = 0;
         while (words.peek().getType() != Token.EOF) {
             if (words.take("INSERT")) {
@@ -39,13 +36,13 @@ public record OutfileClause(String statement, String path, IfExists ifExists, bo
             Token token = words.next();
             depth += Tokens.depthChange(token.getType());
             if (depth == 0 && token.getText().equalsIgnoreCase("INTO") && words.take("OUTFILE")) {
-                return Optional.of(read(words, all.text(), token.getStartIndex()));
+                return Optional.of(read(words, token.getStartIndex()));
             }
         }
         return Optional.empty();
     }
 
-    private static OutfileClause read(Cursor words, byte[] text, int start) {
+    private static OutfileClause read(ClauseCursor words, int start) {
         String path = words.string("a file name in single quotes");
         boolean appends = words.take("APPEND");
         boolean truncates = words.take("TRUNCATE");
@@ -54,62 +51,14 @@ public record OutfileClause(String statement, String path, IfExists ifExists, bo
         }
         boolean alsoStdout = words.take("AND");
         words.require(!alsoStdout || words.take("STDOUT"), "STDOUT");
-        String compression = "auto";
+        Optional<String> compression = words.compression();
         OptionalInt level = OptionalInt.empty();
-        if (words.take("COMPRESSION")) {
-            compression = words.string("a compression method in single quotes").toLowerCase(Locale.ROOT);
-            if (words.take("LEVEL")) {
-                words.require(words.peek().getText().matches("[0-9]{1,9}"), "a compression level");
-                level = OptionalInt.of(Integer.parseInt(words.next().getText()));
-            }
+        if (compression.isPresent() && words.take("LEVEL")) {
+            words.require(words.peek().getText().matches("[0-9]{1,9}"), "a compression level");
+            level = OptionalInt.of(Integer.parseInt(words.next().getText()));
         }
-        Token after = words.peek();
-        words.require(after.getType() == Token.EOF || words.take("FORMAT") || words.take("SETTINGS"),
-                "FORMAT, SETTINGS or the end of the query");
-        for (int i = start; i < after.getStartIndex(); i++) {
-            if (text[i] != '\n') {
-                text[i] = ' ';
-            }
-        }
-        return new OutfileClause(new String(text, StandardCharsets.UTF_8).stripTrailing(), path,
-                appends ? IfExists.APPEND : truncates ? IfExists.TRUNCATE : IfExists.FAIL, alsoStdout, compression,
-                level);
-    }
-
-    private static final class Cursor {
-        private final List<Token> tokens;
-        private int at;
-
-        Cursor(List<Token> tokens) {
-            this.tokens = tokens;
-        }
-
-        Token peek() {
-            return tokens.get(at);
-        }
-
-        Token next() {
-            return tokens.get(at++);
-        }
-
-        boolean take(String word) {
-            boolean isNext = peek().getText().equalsIgnoreCase(word);
-            if (isNext) {
-                at++;
-            }
-            return isNext;
-        }
-
-        String string(String expected) {
-            require(peek().getType() == SqlLexer.STRING, expected);
-            return LiteralReader.text(next().getText());
-        }
-
-        void require(boolean holds, String expected) {
-            if (!holds) {
-                throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error in INTO OUTFILE at position "
-                        + (peek().getStartIndex() + 1) + ": expected " + expected);
-            }
-        }
+        return new OutfileClause(words.withoutClause(start), path,
+                appends ? IfExists.APPEND : truncates ? IfExists.TRUNCATE : IfExists.FAIL, alsoStdout,
+                compression.orElse("auto"), level);
     }
 }

@@ -1,0 +1,80 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.server.cli.SqlClient;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code millrace sql} sends files to a real node. */
+final class ClientFilesIT {
+    @TempDir
+    private static Path dir;
+    private static TestNode node;
+
+    @BeforeAll
+    static void start() throws IOException {
+        node = TestNode.alone(dir.resolve("data"), "");
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    /** Its output and errors. DIR stands for the test's directory. */
+    private static String sql(String input, String... arguments) {
+        ByteArrayOutputStream text = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(text, true, StandardCharsets.UTF_8);
+        int status = SqlClient.run(Stream.concat(Stream.of("clickhouse://default@127.0.0.1:" + node.httpPort()),
+                Stream.of(arguments).map(argument -> argument.replace("DIR", dir.toString()))).toArray(String[]::new),
+                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), out, out);
+        return (status == 0 ? "" : "failed: ") + text.toString(StandardCharsets.UTF_8).strip();
+    }
+
+    @Test
+    void readsBackTheFilesThatItWrote() {
+        assertThat(sql("""
+                CREATE TABLE infile (x UInt8) ENGINE = Memory;
+                SELECT 1 AS x INTO OUTFILE 'DIR/a1.br' FORMAT CSVWithNames;
+                SELECT 2 AS x INTO OUTFILE 'DIR/a2' FORMAT CSVWithNames;
+                SELECT 4 AS x INTO OUTFILE 'DIR/b.native' COMPRESSION 'gzip';
+                INSERT INTO infile FROM INFILE 'DIR/a*' FORMAT CSVWithNames /* two */; SELECT sum(x) FROM infile;
+                INSERT INTO infile (x) FROM INFILE 'DIR/b.native' COMPRESSION 'gzip' SETTINGS max_threads = 1;
+                INSERT INTO infile SELECT x FROM infile; SELECT sum(x) FROM infile
+                """.replace("DIR", dir.toString()), "--compression")).isEqualTo("3\n14");
+        assertThat(sql("", "INSERT INTO infile FROM INFILE 'DIR/none*'")).startsWith("failed: Code: 107");
+        assertThat(sql("", "INSERT INTO infile FROM INFILE 'DIR/a2'")).startsWith("failed: Code: 73");
+        assertThat(sql("", "INSERT INTO infile FROM INFILE 'DIR/a2' FORMAT CSV 1")).startsWith("failed: Code: 62");
+        assertThat(sql("", "INSERT INTO infile FROM INFILE 'DIR/a2' FORMAT JSONEachRow")).startsWith("failed")
+                .endsWith("a2");
+        assertThat(sql("", "SET insert_deduplication_token = 't'; INSERT INTO infile FROM INFILE 'DIR/a*' FORMAT CSV"))
+                .startsWith("failed: Code: 36");
+    }
+
+    @Test
+    void everyStatementGetsTheExternalTables() throws IOException {
+        Files.writeString(dir.resolve("names"), "1,a\r\n2,ö\r\n");
+        assertThat(sql("2\n", "SELECT s, 'ä' FROM n WHERE k IN _data; SELECT _1 FROM _data", "--external", "--file=-",
+                "--types=UInt8",
+                "--external", "--file=DIR/names", "--name=n", "--structure=k UInt8, s String", "--format=CSV",
+                "--format=TSV")).isEqualTo("ö\tä\n2");
+    }
+
+    @Test
+    void anErrorAfterProgressHeadersIsAFailure() {
+        assertThat(sql("", "SELECT throwIf(number + sleep(0.03) = 1) FROM numbers(2)", "--max_block_size=1",
+                "--send_progress_in_http_headers=1",
+                "--http_headers_progress_interval_ms=10")).startsWith("failed: Code: 395");
+    }
+}
