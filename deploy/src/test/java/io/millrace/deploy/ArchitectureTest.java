@@ -72,7 +72,7 @@ final class ArchitectureTest {
                     "function",
                     "aggregate expression table", "window fill", "plan", "operator", "analysis", "execution explain"),
             new MavenModule("node/server", "coordination values storage formats ingest sql",
-                    "collection", "config meter query catalog terminal", "letter activity",
+                    "readahead collection", "config meter query catalog terminal", "letter activity",
                     "access ddl schema system", "table", "statement refresh initial watch failpoint", "wire",
                     "http tcp rpc",
                     "cli admin",

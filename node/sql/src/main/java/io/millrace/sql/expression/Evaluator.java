@@ -37,7 +37,7 @@ public final class Evaluator {
     /** Of more arguments hardly two are equal, and remembering all takes longer than computing one twice. */
     private static final int MANY = 64;
 
-    private final Batch batch;
+    private final SlotValues batch;
     private final Map<Integer, Column> parameters;
     private final Map<Bound, Column> known = new HashMap<>();
     /** Rows of the outer batch that this one's rows came from; null when they are the same. */
@@ -45,10 +45,14 @@ public final class Evaluator {
     private final int @Nullable [] outerRows;
 
     public Evaluator(Batch batch) {
+        this(new SlotValues(batch.rowCount(), slot -> batch.column(slot.id())));
+    }
+
+    public Evaluator(SlotValues batch) {
         this(batch, Map.of(), null, null);
     }
 
-    private Evaluator(Batch batch, Map<Integer, Column> parameters, @Nullable Evaluator outer,
+    private Evaluator(SlotValues batch, Map<Integer, Column> parameters, @Nullable Evaluator outer,
             int @Nullable [] outerRows) {
         this.batch = batch;
         this.parameters = parameters;
@@ -56,7 +60,7 @@ public final class Evaluator {
         this.outerRows = outerRows;
     }
 
-    private int rowCount() {
+    public int rowCount() {
         return outerRows == null ? batch.rowCount() : outerRows.length;
     }
 
@@ -81,7 +85,7 @@ public final class Evaluator {
         return switch (expression) {
             case Bound.Slot s -> outer != null && outerRows != null
                     ? outer.evaluate(s).gather(outerRows, outerRows.length)
-                    : batch.column(s.id());
+                    : batch.columns().apply(s);
             case Bound.Constant c -> new ConstColumn(c.value(), rowCount());
             case Bound.Parameter p -> parameter(p);
             case Bound.Call c -> call(c);

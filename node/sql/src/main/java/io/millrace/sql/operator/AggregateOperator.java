@@ -16,8 +16,9 @@ final class AggregateOperator implements Operator {
 
     AggregateOperator(AggregateNode node, Run run) {
         this.run = run;
-        this.source = Operator.open(node.input(), run);
-        this.aggregation = new Aggregation(node, run);
+        AggregateInput input = AggregateInput.open(node, run);
+        this.source = input.source();
+        this.aggregation = new Aggregation(input.node(), run);
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.millrace.sql.operator;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.plan.OrderColumn;
 import io.millrace.values.column.Column;
-import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.DoubleColumn;
 import io.millrace.values.column.FloatColumn;
 import io.millrace.values.column.TupleColumn;
@@ -23,8 +22,13 @@ final class BatchOrder {
     private BatchOrder() {}
 
     static RowComparator of(Batch batch, List<OrderColumn> keys) {
+        return between(batch, batch, keys);
+    }
+
+    /** Compares a row of one batch with a row of another. */
+    static RowComparator between(Batch left, Batch right, List<OrderColumn> keys) {
         RowComparator[] each = keys.stream()
-                .flatMap(k -> byElements(Columns.full(batch.column(k.slot().id())), k.slot().type(), k))
+                .flatMap(k -> byElements(left.column(k.slot().id()), right.column(k.slot().id()), k.slot().type(), k))
                 .toArray(RowComparator[]::new);
         if (each.length == 1) {
             return each[0];
@@ -41,34 +45,39 @@ final class BatchOrder {
     }
 
     /** The elements of a tuple are keys of their own, so that NULLS FIRST and LAST hold for each. */
-    private static Stream<RowComparator> byElements(Column full, DataType type, OrderColumn key) {
+    private static Stream<RowComparator> byElements(Column left, Column right, DataType type, OrderColumn key) {
         if (!(type instanceof TupleType tuple)) {
-            return Stream.of(one(full, type, key));
+            return Stream.of(one(left, right, type, key));
         }
+        List<Column> ofLeft = ((TupleColumn) Columns.full(left)).elements();
+        List<Column> ofRight = ((TupleColumn) Columns.full(right)).elements();
         return IntStream.range(0, tuple.elements().size())
                 .boxed()
-                .flatMap(i -> byElements(((TupleColumn) full).elements().get(i), tuple.elements().get(i), key));
+                .flatMap(i -> byElements(ofLeft.get(i), ofRight.get(i), tuple.elements().get(i), key));
     }
 
-    private static RowComparator one(Column full, DataType type, OrderColumn key) {
-        RowComparator values = RowComparator.forSorting(type, full);
+    private static RowComparator one(Column left, Column right, DataType type, OrderColumn key) {
+        boolean isSame = left.equals(right);
+        RowComparator values = isSame ? RowComparator.forSorting(type, left) : RowComparator.of(type, left, right);
         int sign = key.descending() ? -1 : 1;
-        boolean special = type.isNullable() || NumberRules.isFloating(TypeTraits.plain(type));
-        if (!special) {
-            return sign > 0 ? values : (a, b) -> values.compare(b, a);
-        }
         int whenNull = key.nullsFirst() ? -1 : 1;
-        boolean[] last = new boolean[full.rowCount()];
-        Column plain = ColumnShapes.withoutNulls(full instanceof DictionaryColumn d ? d.copyFlat() : full);
-        for (int i = 0; i < last.length; i++) {
-            last[i] = full.isNull(i) || plain instanceof DoubleColumn d && Double.isNaN(d.valueAt(i))
-                    || plain instanceof FloatColumn f && Float.isNaN(f.valueAt(i));
+        if (sign == whenNull || !(type.isNullable() || NumberRules.isFloating(TypeTraits.plain(type)))) {
+            return sign > 0 ? values : (a, b) -> -values.compare(a, b);
         }
-        return (a, b) -> {
-            if (last[a] || last[b]) {
-                return whenNull * values.compare(a, b); // NaN lies between the values and NULL
-            }
-            return sign * values.compare(a, b);
-        };
+        boolean[] ofLeft = nullsAndNaNs(left);
+        boolean[] ofRight = isSame ? ofLeft : nullsAndNaNs(right);
+        // NaN lies between the values and NULL.
+        return (a, b) -> (ofLeft[a] || ofRight[b] ? whenNull : sign) * values.compare(a, b);
+    }
+
+    private static boolean[] nullsAndNaNs(Column column) {
+        Column flat = ColumnShapes.flat(column);
+        Column plain = ColumnShapes.withoutNulls(flat);
+        boolean[] found = new boolean[flat.rowCount()];
+        for (int i = 0; i < found.length; i++) {
+            found[i] = flat.isNull(i) || (plain instanceof DoubleColumn d && Double.isNaN(d.valueAt(i)))
+                    || (plain instanceof FloatColumn f && Float.isNaN(f.valueAt(i)));
+        }
+        return found;
     }
 }

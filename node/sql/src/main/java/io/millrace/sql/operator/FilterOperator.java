@@ -3,10 +3,10 @@ package io.millrace.sql.operator;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.function.logic.LogicFunctions;
+import io.millrace.sql.function.logic.Truths;
 import io.millrace.sql.plan.FilterNode;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
-import io.millrace.values.type.ColumnShapes;
 import org.jspecify.annotations.Nullable;
 
 /** Drops the rows that fail a condition. */
@@ -45,11 +45,7 @@ final class FilterOperator implements Operator {
             return holds ? batch : batch.slice(0, 0);
         }
         byte[] truths = LogicFunctions.truths(column, node.condition().type(), batch.rowCount());
-        for (int i = 0; i < truths.length; i++) {
-            truths[i] = (byte) (truths[i] == 1 ? 1 : 0);
-        }
-        int[] count = new int[1];
-        int[] rows = ColumnShapes.selected(truths, truths.length, count);
-        return count[0] == truths.length ? batch : batch.gather(rows, count[0]);
+        int count = Truths.count(truths);
+        return count == truths.length ? batch : batch.gather(Truths.rows(truths, count), count);
     }
 }

@@ -39,8 +39,9 @@ final class GroupingOperator implements Operator {
     GroupingOperator(GroupingNode node, Run run) {
         this.node = node;
         this.run = run;
-        this.source = Operator.open(node.input().input(), run);
-        this.aggregation = new Aggregation(node.input(), run);
+        AggregateInput input = AggregateInput.open(node.input(), run);
+        this.source = input.source();
+        this.aggregation = new Aggregation(input.node(), run);
         this.keyCount = node.input().keys().size();
     }
 

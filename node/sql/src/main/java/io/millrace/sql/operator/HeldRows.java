@@ -1,9 +1,11 @@
 package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
+import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Layout;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.type.Columns;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,6 +39,20 @@ final class HeldRows {
             hold(column.sizeBytes());
             columns.get(c).add(column);
         }
+    }
+
+    /** For a few rows out of a large batch: they do not keep its dictionaries in memory. */
+    void addFew(Batch batch) {
+        List<Column> copies = new ArrayList<>();
+        for (Bound.Slot slot : layout.slots()) {
+            Column column = Columns.full(batch.column(slot.id()));
+            ColumnBuilder copy = slot.type().newBuilder(batch.rowCount());
+            for (int row = 0; row < batch.rowCount(); row++) {
+                copy.appendFrom(column, row);
+            }
+            copies.add(copy.build());
+        }
+        add(new Batch(layout, copies, batch.rowCount()));
     }
 
     private void hold(long bytes) {

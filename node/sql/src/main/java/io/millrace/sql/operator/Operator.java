@@ -34,12 +34,13 @@ public interface Operator extends AutoCloseable {
             case WindowNode node -> new WindowOperator(node, run);
             case FillNode node -> new FillOperator(node, run);
             case TiesNode node -> new TiesOperator(node, run);
-            case FilterNode node -> new FilterOperator(node, run);
+            case FilterNode node -> GranuleOperator.open(node, run).orElseGet(() -> new FilterOperator(node, run));
             case LimitByNode node -> new LimitByOperator(node, run);
             case LimitNode node -> new LimitOperator(node, run);
-            case ProjectNode node -> new ProjectOperator(node, run);
-            case ScanNode node -> new ScanOperator(node, run);
-            case SortNode node -> new SortOperator(node, run);
+            case ProjectNode node -> GranuleOperator.open(node, run).orElseGet(() -> new ProjectOperator(node, run));
+            case ScanNode node -> GranuleOperator.open(node, run).orElseGet(() -> new ScanOperator(node, run));
+            case SortNode node ->
+                TopOperator.open(node, run).orElseGet(() -> new SortOperator(node, open(node.input(), run), run));
             case UnionNode node -> new UnionOperator(node, run);
             case ValuesNode node -> new ValuesOperator(node, run);
             case SetFilterNode node -> new SetFilterOperator(node, run);

@@ -27,8 +27,9 @@ final class ScanOperator implements Operator {
 
     @Override
     public @Nullable Batch next() {
-        run.allowance().nextBatch();
-        Block block = isEnough || run.allowance().isTimeUp() ? null : stream.next();
+        boolean isTimeUp = run.allowance().isTimeUp();
+        run.allowance().nextBatch(); // after that, so that a timeout cannot pass for the end
+        Block block = isEnough || isTimeUp ? null : stream.next();
         if (block == null) {
             return null;
         }

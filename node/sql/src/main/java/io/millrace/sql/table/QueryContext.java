@@ -80,6 +80,21 @@ public final class QueryContext implements FunctionContext {
         return made.userFunctions;
     }
 
+    public ReadAhead readAhead() {
+        return made.readAhead;
+    }
+
+    /** For a query with a function that only the query's own thread may call. Say so while it is planned. */
+    public void stayOnOneThread() {
+        made.readAhead = ReadAhead.NONE;
+    }
+
+    /** The setting {@code max_threads}, as at least 1. */
+    public long maxThreads() {
+        long most = setting("max_threads").orElse("auto").equals("auto") ? 0 : settingLong("max_threads", 0);
+        return most == 0 ? Long.MAX_VALUE : most;
+    }
+
     /** Memory and time of the query. */
     public Allowance allowance() {
         return made.allowance;
@@ -206,8 +221,14 @@ public final class QueryContext implements FunctionContext {
         private Map<String, TableSource> temporaryTables = Map.of();
         private UserFunctions userFunctions = UserFunctions.NONE;
         private Allowance allowance = Allowance.unlimited();
+        private ReadAhead readAhead = ReadAhead.NONE;
 
         private Builder() {}
+
+        public Builder readAhead(ReadAhead value) {
+            this.readAhead = value;
+            return this;
+        }
 
         public Builder now(Instant value) {
             this.now = value;

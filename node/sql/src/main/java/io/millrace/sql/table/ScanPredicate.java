@@ -1,6 +1,7 @@
 package io.millrace.sql.table;
 
 import io.millrace.values.column.Column;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.Set;
 
@@ -13,13 +14,15 @@ public interface ScanPredicate {
     /** Names of the columns whose ranges tell something. */
     Set<String> columns();
 
+    /** The least and the greatest value of each granule, both included, in the column's type. */
+    record Ranges(Column least, Column greatest) {}
+
     /**
-     * Whether rows with values in these ranges can satisfy the condition.
+     * The granules whose rows can satisfy the condition.
      *
-     * @param ranges by column name: two rows, the least and the greatest value (both included, in the column's type); columns
-     *        without a known range, or with NULLs among their values, are left out
+     * @param ranges by column name; columns without known ranges are left out
      */
-    boolean mayMatch(Map<String, Column> ranges);
+    BitSet mayMatch(Map<String, Ranges> ranges, int granuleCount);
 
     /**
      * For a source that looks rows up by key, as {@code system.zookeeper} does: the values the column must have one of, by

@@ -17,6 +17,11 @@ public interface TableSource {
      */
     BlockStream scan(ScanRequest request, QueryContext context);
 
+    /** The same rows as a {@link #scan}, in a form that is faster to query; empty if the table cannot give them so. */
+    default Optional<Granules> granules(ScanRequest request, QueryContext context) {
+        return Optional.empty();
+    }
+
     /** The row count, when it is known exactly without reading: lets {@code count()} answer at once. */
     default Optional<Long> exactRowCount() {
         return Optional.empty();

@@ -19,6 +19,7 @@ import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateType;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -102,29 +103,29 @@ class TableReadingTest {
     void tellsWhichRangesCanMatch() {
         ScanPredicate equal = predicate("id = 7");
         assertThat(equal.columns()).containsExactly("id");
-        assertThat(equal.mayMatch(Map.of("id", range("[toUInt64(5), toUInt64(9)]")))).isTrue();
-        assertThat(equal.mayMatch(Map.of("id", range("[toUInt64(8), toUInt64(9)]")))).isFalse();
-        assertThat(equal.mayMatch(Map.of())).isTrue();
+        assertThat(mayMatch(equal, Map.of("id", range("[toUInt64(5), toUInt64(9)]")))).isTrue();
+        assertThat(mayMatch(equal, Map.of("id", range("[toUInt64(8), toUInt64(9)]")))).isFalse();
+        assertThat(mayMatch(equal, Map.of())).isTrue();
 
         ScanPredicate month = predicate("toYYYYMM(ts) = 202403 AND key != 'x'");
-        assertThat(month.mayMatch(
+        assertThat(mayMatch(month,
                 Map.of("ts", range("[toDateTime('2024-02-01 00:00:00'), toDateTime('2024-02-29 00:00:00')]"))))
                 .isFalse();
-        assertThat(month.mayMatch(
+        assertThat(mayMatch(month,
                 Map.of("ts", range("[toDateTime('2024-02-01 00:00:00'), toDateTime('2024-03-01 00:00:00')]"))))
                 .isTrue();
 
         ScanPredicate between = predicate("ts BETWEEN '2024-03-01 00:00:00' AND '2024-03-02 00:00:00'");
-        assertThat(between.mayMatch(
+        assertThat(mayMatch(between,
                 Map.of("ts", range("[toDateTime('2024-03-03 00:00:00'), toDateTime('2024-03-09 00:00:00')]"))))
                 .isFalse();
 
         ScanPredicate either = predicate("id < 3 OR id IN (10, 20)");
-        assertThat(either.mayMatch(Map.of("id", range("[toUInt64(5), toUInt64(9)]")))).isFalse();
-        assertThat(either.mayMatch(Map.of("id", range("[toUInt64(5), toUInt64(10)]")))).isTrue();
+        assertThat(mayMatch(either, Map.of("id", range("[toUInt64(5), toUInt64(9)]")))).isFalse();
+        assertThat(mayMatch(either, Map.of("id", range("[toUInt64(5), toUInt64(10)]")))).isTrue();
 
         ScanPredicate text = predicate("key >= 'm'");
-        assertThat(text.mayMatch(Map.of("key", range("[toLowCardinality('a'), toLowCardinality('c')]")))).isFalse();
+        assertThat(mayMatch(text, Map.of("key", range("[toLowCardinality('a'), toLowCardinality('c')]")))).isFalse();
     }
 
     /** At one minute past midnight of 1 November 2009 it became one past eleven of 31 October. */
@@ -132,15 +133,15 @@ class TableReadingTest {
     void doesNotMissTheDayThatCameTwice() {
         Map<String, Column> nightTwice = Map.of("ts",
                 range("[toDateTime('2009-11-01 02:30:30', 'UTC'), toDateTime('2009-11-01 04:00:00', 'UTC')]"));
-        assertThat(predicate("toYYYYMM(ts, 'America/St_Johns') = 200910").mayMatch(nightTwice)).isTrue();
-        assertThat(predicate("toYYYYMM(ts, 'America/St_Johns') IN (200910)").mayMatch(nightTwice)).isTrue();
-        assertThat(predicate("toDate(ts, 'America/St_Johns') < '2009-11-01'").mayMatch(nightTwice)).isTrue();
-        assertThat(predicate("toYYYYMM(ts, 'America/St_Johns') = 200909").mayMatch(nightTwice)).isFalse();
+        assertThat(mayMatch(predicate("toYYYYMM(ts, 'America/St_Johns') = 200910"), nightTwice)).isTrue();
+        assertThat(mayMatch(predicate("toYYYYMM(ts, 'America/St_Johns') IN (200910)"), nightTwice)).isTrue();
+        assertThat(mayMatch(predicate("toDate(ts, 'America/St_Johns') < '2009-11-01'"), nightTwice)).isTrue();
+        assertThat(mayMatch(predicate("toYYYYMM(ts, 'America/St_Johns') = 200909"), nightTwice)).isFalse();
         Map<String, Column> veryFirst = Map.of("ts", range("[toDateTime(5, 'UTC'), toDateTime(10, 'UTC')]"));
-        assertThat(predicate("toYYYYMM(ts, 'UTC') = 197001").mayMatch(veryFirst)).isTrue();
+        assertThat(mayMatch(predicate("toYYYYMM(ts, 'UTC') = 197001"), veryFirst)).isTrue();
         Map<String, Column> veryLast = Map.of("ts",
                 range("[toDateTime(4294967290, 'UTC'), toDateTime(4294967295, 'UTC')]"));
-        assertThat(predicate("toYear(ts, 'UTC') = 2106").mayMatch(veryLast)).isTrue();
+        assertThat(mayMatch(predicate("toYear(ts, 'UTC') = 2106"), veryLast)).isTrue();
     }
 
     /** A granule with one default value among its times holds all of time since 1970. */
@@ -173,7 +174,7 @@ class TableReadingTest {
             String to = from.replace("(0", "(1793577602");
             String type = "'" + each.type().text().replace("'", "\\'") + "'";
             Column range = range("[CAST(" + from + ", " + type + "), CAST(" + to + ", " + type + ")]");
-            assertThat(times.scans.getLast().predicate().orElseThrow().mayMatch(Map.of(each.name(), range)))
+            assertThat(mayMatch(times.scans.getLast().predicate().orElseThrow(), Map.of(each.name(), range)))
                     .as(sql)
                     .isTrue();
         }
@@ -270,5 +271,12 @@ class TableReadingTest {
                 tables)) {
             assertThat(Blocks.text(result.next())).containsExactly("3", "4");
         }
+    }
+
+    /** @param ends of one granule: its least and its greatest value */
+    private static boolean mayMatch(ScanPredicate predicate, Map<String, Column> ends) {
+        Map<String, ScanPredicate.Ranges> ranges = new HashMap<>();
+        ends.forEach((name, both) -> ranges.put(name, new ScanPredicate.Ranges(both.slice(0, 1), both.slice(1, 2))));
+        return predicate.mayMatch(ranges, 1).get(0);
     }
 }

@@ -13,14 +13,16 @@ public final class PartReader {
     private final PartManifest manifest;
     private final ChunkSource source;
     private final UnaryOperator<CorruptionException> damage;
-    private final ChunkDecoder decoder = new ChunkDecoder();
+    private final ChunkDecoder decoder;
 
     public PartReader(PartManifest manifest, ChunkSource source) {
-        this(manifest, source, e -> e);
+        this(manifest, source, e -> e, new ChunkDecoder());
     }
 
     /** @param damage told of every damage that is met; what it returns is thrown */
-    public PartReader(PartManifest manifest, ChunkSource source, UnaryOperator<CorruptionException> damage) {
+    public PartReader(PartManifest manifest, ChunkSource source, UnaryOperator<CorruptionException> damage,
+            ChunkDecoder decoder) {
+        this.decoder = decoder;
         this.manifest = manifest;
         this.source = source;
         this.damage = damage;

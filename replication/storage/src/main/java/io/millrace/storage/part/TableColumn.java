@@ -1,5 +1,6 @@
 package io.millrace.storage.part;
 
+import io.millrace.values.column.Column;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.array.ArrayType;
@@ -56,5 +57,11 @@ public record TableColumn(int id, String name, DataType type, @Nullable String d
         return ((from instanceof NullableType && to instanceof NullableType)
                 || (from instanceof ArrayType && to instanceof ArrayType))
                 && keepsValues(from.innerTypes().getFirst(), to.innerTypes().getFirst());
+    }
+
+    /** The greatest or the least value of each granule of a part; null if they are not known. */
+    public @Nullable Column boundsIn(PartManifest part, boolean isGreatest) {
+        ManifestColumn stored = part.column(id);
+        return stored == null || !isCurrentIn(part) ? null : isGreatest ? stored.max() : stored.min();
     }
 }

@@ -5,6 +5,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.storage.medium.PartFile;
+import io.millrace.storage.part.ChunkDecoder;
 import io.millrace.storage.part.IndexDirectory;
 import io.millrace.storage.part.ManifestCodec;
 import io.millrace.storage.part.PartLayout;
@@ -141,7 +142,12 @@ public final class StoredPart {
 
     /** For one thread; use it only while holding a reference. */
     public PartReader newReader() {
-        return new PartReader(manifest(), this::chunk, this::damaged);
+        return newReader(new ChunkDecoder());
+    }
+
+    /** The same with a decoder that has its buffers already. */
+    public PartReader newReader(ChunkDecoder decoder) {
+        return new PartReader(manifest(), this::chunk, this::damaged, decoder);
     }
 
     /** Reads which skip indexes the part has; call it while holding a reference. */

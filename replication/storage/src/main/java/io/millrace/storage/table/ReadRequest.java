@@ -1,6 +1,9 @@
 package io.millrace.storage.table;
 
+import io.millrace.storage.part.ManifestColumn;
+import io.millrace.storage.part.PartReader;
 import io.millrace.storage.part.TableColumn;
+import io.millrace.values.column.Column;
 import java.util.List;
 
 /**
@@ -16,5 +19,16 @@ public record ReadRequest(List<TableColumn> columns, GranulePruner pruner, Defau
 
     public ReadRequest(List<TableColumn> columns) {
         this(columns, GranulePruner.NONE, DefaultValues.OF_TYPE);
+    }
+
+    /** One granule of a column, as the table defines it today. */
+    Column read(PartReader from, TableColumn column, int granule) {
+        ManifestColumn stored = from.manifest().column(column.id());
+        if (stored == null) {
+            return defaults.missing(column, from.manifest(), from.manifest().granuleRows(granule));
+        }
+        Column values = from.read(column.id(), granule);
+        return column.isCurrentIn(from.manifest()) ? values
+                : defaults.cast(column, from.manifest(), stored.type(), values);
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.storage.table;
 
 import io.millrace.coordination.failure.CorruptionException;
-import io.millrace.storage.part.ManifestColumn;
 import io.millrace.storage.part.PartReader;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.values.column.Column;
@@ -69,7 +68,11 @@ public final class TableScan {
                     part = current.part();
                 }
                 granule = current.granules()[at++];
-                return read(open);
+                List<Column> columns = new ArrayList<>(request.columns().size());
+                for (TableColumn column : request.columns()) {
+                    columns.add(request.read(open, column, granule));
+                }
+                return new Block(schema, columns, open.manifest().granuleRows(granule));
             }
             task++;
             at = 0;
@@ -78,21 +81,9 @@ public final class TableScan {
         return null;
     }
 
-    private Block read(PartReader from) {
-        int rowCount = from.manifest().granuleRows(granule);
-        List<Column> columns = new ArrayList<>(request.columns().size());
-        for (TableColumn column : request.columns()) {
-            ManifestColumn stored = from.manifest().column(column.id());
-            if (stored == null) {
-                columns.add(request.defaults().missing(column, from.manifest(), rowCount));
-            } else if (column.isCurrentIn(from.manifest())) {
-                columns.add(from.read(column.id(), granule));
-            } else {
-                columns.add(request.defaults()
-                        .cast(column, from.manifest(), stored.type(), from.read(column.id(), granule)));
-            }
-        }
-        return new Block(schema, columns, rowCount);
+    /** All granules of this scan, to be read in any order. */
+    public GranuleList granules() {
+        return new GranuleList(request, tasks);
     }
 
     /** The part that the last block came from. */

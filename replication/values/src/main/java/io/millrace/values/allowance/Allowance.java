@@ -5,6 +5,7 @@ import io.millrace.values.error.UserException;
 import java.util.Locale;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one statement may use: memory, time, and whether anybody still waits for it. Owned by the thread that runs the statement, for
@@ -28,6 +29,8 @@ public final class Allowance implements AutoCloseable {
     private final long limitNs;
     private final boolean breaksAtLimit;
     private final long startedNs = System.nanoTime();
+    /** The statement that this is a task of. */
+    private final @Nullable Allowance statement;
     private long heldBytes;
     private long passingBytes;
     private long takenBytes;
@@ -41,10 +44,21 @@ public final class Allowance implements AutoCloseable {
      * @param breaksAtLimit when time is up the statement ends with the rows it has, instead of failing
      */
     public Allowance(MemoryBudget budget, long limitBytes, long limitNs, boolean breaksAtLimit) {
+        this(budget, limitBytes, limitNs, breaksAtLimit, null);
+    }
+
+    private Allowance(MemoryBudget budget, long limitBytes, long limitNs, boolean breaksAtLimit,
+            @Nullable Allowance statement) {
+        this.statement = statement;
         this.budget = budget;
         this.limitBytes = limitBytes == 0 ? Long.MAX_VALUE : limitBytes;
         this.limitNs = limitNs;
         this.breaksAtLimit = breaksAtLimit;
+    }
+
+    /** For a task of this statement on another thread, with memory from another budget. It stops when the statement has to. */
+    public Allowance forTask(MemoryBudget memory) {
+        return new Allowance(memory, limitBytes, 0, false, this);
     }
 
     /** Of work that belongs to no statement. */
@@ -180,7 +194,7 @@ public final class Allowance implements AutoCloseable {
             throw exceeded("Query memory limit exceeded", used, bytes, limitBytes);
         }
         if (used > takenBytes) {
-            long more = used - takenBytes + STEP_BYTES;
+            long more = used - takenBytes + (statement == null ? STEP_BYTES : 0);
             if (!budget.take(more)) {
                 throw exceeded("(total) memory limit exceeded", budget.takenBytes() + more, bytes,
                         budget.limitBytes());
@@ -241,6 +255,9 @@ public final class Allowance implements AutoCloseable {
 
     /** @throws UserException QUERY_WAS_CANCELLED (394), TIMEOUT_EXCEEDED (159) */
     public void checkRunning() {
+        if (statement != null) {
+            statement.checkRunning();
+        }
         if (cancelled) {
             throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "Query was cancelled");
         }

@@ -136,6 +136,13 @@ public final class AddedColumns {
         };
     }
 
+    /** Whether some part lacks one of the columns, and its default is no constant. */
+    boolean computesAny(List<String> wanted, List<VisiblePart> parts) {
+        return wanted.stream()
+                .filter(computed::containsKey)
+                .anyMatch(name -> !parts.stream().allMatch(part -> isIn(part.manifest(), name)));
+    }
+
     /** The wanted columns, and behind them those that parts without some of them need to compute these. */
     public List<String> withRequired(List<String> wanted, List<VisiblePart> parts) {
         Set<String> all = new LinkedHashSet<>(wanted);

@@ -3,13 +3,13 @@ package io.millrace.server.table.mergetree;
 import io.millrace.server.table.index.IndexPruner;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.Granules;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanEstimate;
 import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
-import io.millrace.storage.part.ManifestColumn;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.quorum.SequentialRead;
@@ -19,12 +19,9 @@ import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.ReadRequest;
 import io.millrace.storage.table.TableScan;
 import io.millrace.storage.table.VisiblePart;
-import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -67,11 +64,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
         try {
             PendingDeletes deletes = new PendingDeletes(this, snapshot, context);
             ScanRequest request = deletes.adjust(asked);
-            IndexPruner pruner = new IndexPruner(pruner(request, meaning.layout(), _ -> true), meaning.layout(),
-                    request, context, _ -> true);
-            if (!snapshot.parts().isEmpty() && request.equals(asked)) {
-                pruner.requireForced(request, context);
-            }
+            IndexPruner pruner = indexPruner(request, !snapshot.parts().isEmpty() && request.equals(asked), context);
 
             if (request.isFinal()) {
                 return new FinalScan(this, snapshot, deletes, request, context);
@@ -84,6 +77,38 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
             snapshot.close();
             throw e;
         }
+    }
+
+    /** Not where a column depends on others, or on more than its part: with FINAL, pending deletes, or computed and virtual columns. */
+    @Override
+    public Optional<Granules> granules(ScanRequest request, QueryContext context) {
+        if (request.isFinal() || request.columns().stream().anyMatch(name -> meaning.layout().column(name) == null)) {
+            return Optional.empty();
+        }
+        FillGate.await(replica, definition, context);
+        PartSnapshot snapshot = snapshot(context);
+        try {
+            if (!new PendingDeletes(this, snapshot, context).isEmpty()
+                    || added.computesAny(request.columns(), snapshot.parts())) {
+                snapshot.close();
+                return Optional.empty();
+            }
+            IndexPruner pruner = indexPruner(request, !snapshot.parts().isEmpty(), context);
+            return Optional.of(new PartGranules(snapshot,
+                    snapshot.scan(readRequest(request.columns(), snapshot.parts(), pruner)).granules()));
+        } catch (RuntimeException | Error e) {
+            snapshot.close();
+            throw e;
+        }
+    }
+
+    private IndexPruner indexPruner(ScanRequest request, boolean checksForced, QueryContext context) {
+        IndexPruner indexes = new IndexPruner(pruner(request, meaning.layout(), _ -> true), meaning.layout(), request,
+                context, _ -> true);
+        if (checksForced) {
+            indexes.requireForced(request, context);
+        }
+        return indexes;
     }
 
     @Override
@@ -119,36 +144,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
                 .stream()
                 .filter(c -> predicate.columns().contains(c.name()) && isUsable.test(c.name()))
                 .toList();
-        return new GranulePruner() {
-            @Override
-            public boolean mayMatch(VisiblePart part) {
-                return true;
-            }
-
-            @Override
-            public boolean mayMatch(VisiblePart part, int granule) {
-                Map<String, Column> ranges = new HashMap<>();
-                for (TableColumn column : looked) {
-                    Column range = range(part, column, granule);
-                    if (range != null) {
-                        ranges.put(column.name(), range);
-                    }
-                }
-                return predicate.mayMatch(ranges);
-            }
-        };
-    }
-
-    /** Least and greatest value of a granule as two rows, or null when they are not known. */
-    private static @Nullable Column range(VisiblePart part, TableColumn column, int granule) {
-        ManifestColumn known = part.manifest().column(column.id());
-        if (known == null || known.min() == null || known.max() == null || !column.isCurrentIn(part.manifest())) {
-            return null;
-        }
-        var builder = column.type().newBuilder(2);
-        builder.appendFrom(known.min(), granule);
-        builder.appendFrom(known.max(), granule);
-        return builder.build();
+        return new RangePruner(predicate, looked);
     }
 
     /** Owned by the query's thread. */

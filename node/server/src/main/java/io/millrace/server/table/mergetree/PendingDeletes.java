@@ -40,6 +40,10 @@ final class PendingDeletes {
         }
     }
 
+    boolean isEmpty() {
+        return programs.isEmpty();
+    }
+
     /** Whether the row counts of the parts may be too high. */
     static boolean mayExist(TableReplica replica) {
         return replica.storage()

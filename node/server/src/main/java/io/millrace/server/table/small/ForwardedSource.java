@@ -8,6 +8,7 @@ import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.Granules;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
@@ -73,15 +74,24 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     @Override
     public BlockStream scan(ScanRequest request, QueryContext context) {
         List<TableSource> chain = chain();
-        boolean isSame = chain.stream()
+        return isStoredAlike(request, chain) ? chain.getLast().scan(request, context)
+                : SelectExecutor.execute(query(request.columns(), chain, request.isFinal()), context, tables);
+    }
+
+    @Override
+    public Optional<Granules> granules(ScanRequest request, QueryContext context) {
+        List<TableSource> chain = chain();
+        return isStoredAlike(request, chain) ? chain.getLast().granules(request, context) : Optional.empty();
+    }
+
+    private boolean isStoredAlike(ScanRequest request, List<TableSource> chain) {
+        return chain.stream()
                 .allMatch(table -> table.target().isPresent() || request.columns()
                         .stream()
                         .allMatch(name -> table.definition()
                                 .column(name)
                                 .filter(column -> column.isStored() && column.type().equals(typeOf(name)))
                                 .isPresent()));
-        return isSame ? chain.getLast().scan(request, context)
-                : SelectExecutor.execute(query(request.columns(), chain, request.isFinal()), context, tables);
     }
 
     /** The destination, and the tables behind it up to the one that has the rows. */

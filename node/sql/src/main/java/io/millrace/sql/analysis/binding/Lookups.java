@@ -168,6 +168,7 @@ public final class Lookups {
     /** @param name calls with the same name and keys are computed once */
     private Bound call(String name, List<Bound> keys, Resolved resolved) {
         analyzer.notePerQuery();
+        analyzer.context().stayOnOneThread(); // the first row loads the table, with the memory of the query
         return binder.calls().call(ArrayCalls.definition(name, resolved, false), keys);
     }
 

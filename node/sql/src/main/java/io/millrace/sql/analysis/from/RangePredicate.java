@@ -10,6 +10,7 @@ import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.value.ClockChanges;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
@@ -20,12 +21,14 @@ import io.millrace.values.type.dynamic.SchemalessType;
 import io.millrace.values.type.time.TimeType;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -219,32 +222,58 @@ final class RangePredicate implements ScanPredicate {
     }
 
     @Override
-    public boolean mayMatch(Map<String, Column> ranges) {
-        return mayMatch(condition, ranges);
+    public BitSet mayMatch(Map<String, Ranges> ranges, int granuleCount) {
+        BitSet left = new BitSet();
+        left.set(0, granuleCount);
+        narrow(left, condition, ranges);
+        return left;
     }
 
-    private boolean mayMatch(Condition c, Map<String, Column> ranges) {
-        return switch (c) {
-            case All all -> all.parts().stream().allMatch(p -> mayMatch(p, ranges));
-            case Any any -> any.parts().stream().anyMatch(p -> mayMatch(p, ranges));
+    /** Clears the granules that cannot match. */
+    private void narrow(BitSet left, Condition c, Map<String, Ranges> ranges) {
+        if (left.isEmpty()) {
+            return;
+        }
+        switch (c) {
+            case All all -> all.parts().forEach(p -> narrow(left, p, ranges));
+            case Any any -> {
+                BitSet unmatched = (BitSet) left.clone();
+                for (Condition part : any.parts()) {
+                    BitSet matched = (BitSet) unmatched.clone();
+                    narrow(matched, part, ranges);
+                    unmatched.andNot(matched);
+                }
+                left.andNot(unmatched);
+            }
             case AtEnds e -> {
-                Optional<Column> ends = ends(e.slot(), e.value(), ranges);
-                yield ends.isEmpty() || atEnds(e, ends.get());
+                Ranges known = ranges.get(name(e.slot()));
+                if (known != null && e.value() instanceof Bound.Slot) {
+                    left.and(atEnds(e, known.least(), known.greatest()));
+                } else {
+                    narrowEach(left, e.slot(), e.value(), known,
+                            ends -> atEnds(e, ends.slice(0, 1), ends.slice(1, 2)).get(0));
+                }
             }
-            case Members m -> {
-                Optional<Column> ends = ends(m.slot(), m.value(), ranges);
-                yield ends.isEmpty() || members(m, ends.get());
+            case Members m ->
+                narrowEach(left, m.slot(), m.value(), ranges.get(name(m.slot())), ends -> members(m, ends));
+            case Unknown u -> {
+                // any granule may match
             }
-            case Unknown u -> true;
-        };
+        }
+    }
+
+    private static void narrowEach(BitSet left, Bound.Slot slot, Bound value, @Nullable Ranges known,
+            Predicate<Column> mayMatch) {
+        for (int granule = left.nextSetBit(0); known != null && granule >= 0; granule = left.nextSetBit(granule + 1)) {
+            ColumnBuilder range = slot.type().newBuilder(2);
+            range.appendFrom(known.least(), granule);
+            range.appendFrom(known.greatest(), granule);
+            left.set(granule, ends(slot, value, range.build()).map(mayMatch::test).orElse(true));
+        }
     }
 
     /** Where the value is least and greatest; empty if that is not known. */
-    private Optional<Column> ends(Bound.Slot slot, Bound value, Map<String, Column> ranges) {
-        Column range = ranges.get(name(slot));
-        if (range == null) {
-            return Optional.empty();
-        }
+    private static Optional<Column> ends(Bound.Slot slot, Bound value, Column range) {
         return value instanceof Bound.Slot
                 ? Optional.of(range)
                 : ClockChanges.widened(slot.type(), range).filter(ends -> isAscending(slot, value, ends));
@@ -256,15 +285,20 @@ final class RangePredicate implements ScanPredicate {
         return RowComparator.of(value.type(), values, values).compare(0, 1) <= 0;
     }
 
-    private static boolean atEnds(AtEnds e, Column range) {
-        Evaluator evaluator = evaluator(e.slot(), range);
-        byte[] least = LogicFunctions.truths(evaluator.evaluate(e.ofLeast()), e.ofLeast().type(), 2);
-        byte[] greatest = LogicFunctions.truths(evaluator.evaluate(e.ofGreatest()), e.ofGreatest().type(), 2);
-        return e.both() ? least[0] == 1 && greatest[1] == 1 : least[0] == 1 || greatest[1] == 1;
+    private static BitSet atEnds(AtEnds e, Column least, Column greatest) {
+        int count = least.rowCount();
+        byte[] low = LogicFunctions.truths(evaluator(e.slot(), least).evaluate(e.ofLeast()), e.ofLeast().type(), count);
+        byte[] high = LogicFunctions.truths(evaluator(e.slot(), greatest).evaluate(e.ofGreatest()),
+                e.ofGreatest().type(), count);
+        BitSet matching = new BitSet(count);
+        for (int i = 0; i < count; i++) {
+            matching.set(i, e.both() ? low[i] == 1 && high[i] == 1 : low[i] == 1 || high[i] == 1);
+        }
+        return matching;
     }
 
     private static Evaluator evaluator(Bound.Slot slot, Column range) {
-        return new Evaluator(new Batch(new Layout(List.of(slot)), List.of(range), 2));
+        return new Evaluator(new Batch(new Layout(List.of(slot)), List.of(range), range.rowCount()));
     }
 
     private boolean members(Members m, Column range) {

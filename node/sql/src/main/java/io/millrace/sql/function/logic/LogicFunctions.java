@@ -26,6 +26,10 @@ public final class LogicFunctions implements FunctionFamily {
     private static final byte FALSE = 0;
     private static final byte TRUE = 1;
     private static final byte UNKNOWN = 2;
+    // Truth tables, at 3 * left + right.
+    private static final byte[] AND = {FALSE, FALSE, FALSE, FALSE, TRUE, UNKNOWN, FALSE, UNKNOWN, UNKNOWN};
+    private static final byte[] OR = {FALSE, TRUE, UNKNOWN, TRUE, TRUE, TRUE, UNKNOWN, TRUE, UNKNOWN};
+    private static final byte[] XOR = {FALSE, TRUE, UNKNOWN, TRUE, FALSE, UNKNOWN, UNKNOWN, UNKNOWN, UNKNOWN};
 
     @Override
     public void register(FunctionRegistry.Registration r) {
@@ -79,14 +83,13 @@ public final class LogicFunctions implements FunctionFamily {
 
     /** Combines {@code more} into {@code out}, value by value. */
     public static void combine(String name, byte[] out, byte[] more) {
+        byte[] table = switch (name) {
+            case "and" -> AND;
+            case "or" -> OR;
+            default -> XOR;
+        };
         for (int i = 0; i < out.length; i++) {
-            byte x = out[i];
-            byte y = more[i];
-            out[i] = switch (name) {
-                case "and" -> x == FALSE || y == FALSE ? FALSE : x == UNKNOWN || y == UNKNOWN ? UNKNOWN : TRUE;
-                case "or" -> x == TRUE || y == TRUE ? TRUE : x == UNKNOWN || y == UNKNOWN ? UNKNOWN : FALSE;
-                default -> x == UNKNOWN || y == UNKNOWN ? UNKNOWN : (byte) (x ^ y);
-            };
+            out[i] = table[3 * out[i] + more[i]];
         }
     }
 
@@ -112,11 +115,7 @@ public final class LogicFunctions implements FunctionFamily {
         byte[] nulls = type.isNullable() ? ColumnShapes.nullMask(flat) : null;
         Column values = ColumnShapes.withoutNulls(flat);
         if (values instanceof ByteColumn bytes) {
-            byte[] in = bytes.values();
-            int from = bytes.offset();
-            for (int i = 0; i < rowCount; i++) {
-                out[i] = in[from + i] != 0 ? TRUE : FALSE;
-            }
+            Truths.ofBytes(bytes.values(), bytes.offset(), out);
         } else {
             DoubleInput in = DoubleInput.of(values, TypeTraits.plain(type));
             for (int i = 0; i < rowCount; i++) {

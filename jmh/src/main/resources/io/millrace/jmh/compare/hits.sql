@@ -1,0 +1,2 @@
+CREATE TABLE hits (t DateTime, user UInt32, action LowCardinality(String), url String, amount Float64, code UInt16) ENGINE = MergeTree ORDER BY (action, t)
+INSERT INTO hits SELECT toDateTime('2026-01-01 00:00:00') + intDiv(number, 100), (number * 2654435761) % 1000003, arrayElement(['click','view','purchase','scroll','login'], 1 + (number * 7919) % 5), concat('/page/', toString((number * 48271) % 20011), '?ref=', toString(number % 97)), ((number * 16807) % 100000) / 100, number % 400 FROM numbers($rows)

@@ -1,0 +1,113 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Queries skip columns and granules of parts. A Memory table with the same rows in the same order tells the right answers. */
+class LazyReadsIT {
+    private static final long SEED = Long.getLong("seed", 1);
+    private static final int ROUNDS = Integer.getInteger("rounds", 60);
+    private static final List<String> KEYS = List.of("k", "t", "few", "f", "n", "low", "s", "big", "added", "(few, n)",
+            "t % 7", "1 + 1");
+    private static final List<String> TERMS = List.of("k > 9000", "k % 5000 = 1", "few != 0", "n > 10", "n IS NULL",
+            "f < 30000", "f",
+            "low = 'l3'", "low IN ('l1', 'l2')", "s LIKE '%77%'", "(t < 3 OR t > 30)",
+            "few != 0 AND intDiv(9, few) = 3", "added = 7", "0");
+
+    @TempDir
+    private static Path dir;
+    private static TestNode node;
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = TestNode.alone(dir.resolve("data"), "");
+        node.run("""
+                CREATE TABLE parts ENGINE = MergeTree PARTITION BY k < 20000 ORDER BY (low, k) AS
+                SELECT number AS k, toUInt32(intDiv(k, 1000)) AS t, toInt8(k % 7 - 3) AS few, if(k % 15000 = 5, nan, k * 1.5) AS f,
+                    nullIf(k % 50, 3) AS n, toLowCardinality(concat('l', toString(intDiv(k, 9000)))) AS low, toString(intHash64(k)) AS s,
+                    bitShiftLeft(k, 48) AS big
+                FROM numbers(45000)""");
+        node.run("ALTER TABLE parts ADD COLUMN added UInt8 DEFAULT 7");
+        node.run("CREATE TABLE plain ENGINE = Memory AS SELECT * FROM parts");
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    private static String any(Random random, List<String> choices) {
+        return choices.get(random.nextInt(choices.size()));
+    }
+
+    private static String key(Random random) {
+        return any(random, KEYS) + any(random, List.of("", " DESC", " NULLS FIRST", " DESC NULLS FIRST"));
+    }
+
+    private static String source(Random random) {
+        return any(random,
+                List.of("$table", "$table", "$table WHERE " + any(random, TERMS) + " AND " + any(random, TERMS),
+                        "(SELECT * FROM $table WHERE " + any(random, TERMS) + ") WHERE " + any(random, TERMS)));
+    }
+
+    private static String answer(String query, String table) throws Exception {
+        return node.ask(query.replace("$table", table));
+    }
+
+    private static long read(String what, String query) throws Exception {
+        HttpResponse<String> response = node.send("wait_end_of_query=1", query);
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return Long.parseLong(response.headers()
+                .firstValue("X-ClickHouse-Summary")
+                .orElseThrow()
+                .replaceAll(".*\"read_" + what + "\":\"(\\d+).*", "$1"));
+    }
+
+    @Test
+    void aLimitedSortGivesTheStartOfTheWholeSort() throws Exception {
+        Random random = new Random(SEED);
+        for (int round = 0; round < ROUNDS; round++) {
+            String sort = "SELECT *, length(s) FROM " + source(random) + " ORDER BY " + key(random)
+                    + any(random, List.of("", ", " + key(random)));
+            String limit = " LIMIT " + any(random, List.of("1", "10", "1500, 5", "9000, 5", "12000, 5"));
+            assertThat(answer(sort + limit, "parts")).as("seed %d: %s", SEED, sort + limit)
+                    .doesNotContain("Exception")
+                    .isEqualTo(answer("SELECT * FROM (" + sort + ")" + limit, "plain"));
+        }
+    }
+
+    @Test
+    void groupsGetTheSameRowsInTheSameOrder() throws Exception {
+        Random random = new Random(SEED);
+        for (int round = 0; round < ROUNDS; round++) {
+            String query = "SELECT few, count(), any(s), cityHash64(groupArray(k)) FROM " + source(random)
+                    + " GROUP BY few WITH TOTALS";
+            assertThat(answer(query, "parts")).as("seed %d: %s", SEED, query)
+                    .doesNotContain("Exception")
+                    .isEqualTo(answer(query, "plain"));
+        }
+    }
+
+    @Test
+    void rowsBeforeTheLimitAreCountedExactly() throws Exception {
+        assertThat(node.ask("SELECT * FROM parts ORDER BY k DESC LIMIT 1 FORMAT JSON")).contains("at_least\": 45000");
+        assertThat(node.ask("SELECT * FROM parts WHERE k % 2 ORDER BY k DESC LIMIT 1 FORMAT JSON"))
+                .contains("at_least\": 22500");
+    }
+
+    @Test
+    void otherColumnsAreReadOnlyWhereRowsRemain() throws Exception {
+        long all = read("bytes", "SELECT * FROM parts FORMAT Null");
+        assertThat(read("bytes", "SELECT * FROM parts WHERE k + 1 = 5")).isLessThan(all / 2);
+        assertThat(read("bytes", "SELECT * FROM parts ORDER BY -k LIMIT 5")).isLessThan(all / 2);
+        assertThat(read("rows", "SELECT * FROM parts ORDER BY k DESC LIMIT 5")).isLessThan(20_000);
+    }
+}

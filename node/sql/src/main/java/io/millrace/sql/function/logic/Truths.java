@@ -1,0 +1,62 @@
+package io.millrace.sql.function.logic;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+
+/** Works on {@linkplain LogicFunctions#truths truth values}, eight at a time. Only a true one has its lowest bit set. */
+public final class Truths {
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final long ONES = 0x0101010101010101L;
+    private static final long LOW_BITS = 0x7F * ONES;
+
+    private Truths() {}
+
+    /** True for each byte that is not zero. */
+    static void ofBytes(byte[] values, int from, byte[] out) {
+        int whole = out.length & -Long.BYTES;
+        for (int i = 0; i < whole; i += Long.BYTES) {
+            long word = (long) WORDS.get(values, from + i);
+            WORDS.set(out, i, ((((word & LOW_BITS) + LOW_BITS) | word) >>> 7) & ONES);
+        }
+        for (int i = whole; i < out.length; i++) {
+            out[i] = (byte) (values[from + i] == 0 ? 0 : 1);
+        }
+    }
+
+    /** Leaves true only what is true in both. Does not tell false from NULL. */
+    public static void intersect(byte[] truths, byte[] other) {
+        for (int i = 0; i < truths.length; i++) {
+            truths[i] &= other[i];
+        }
+    }
+
+    public static int count(byte[] truths) {
+        int whole = truths.length & -Long.BYTES;
+        int count = 0;
+        for (int i = 0; i < whole; i += Long.BYTES) {
+            count += Long.bitCount((long) WORDS.get(truths, i) & ONES);
+        }
+        for (int i = whole; i < truths.length; i++) {
+            count += truths[i] & 1;
+        }
+        return count;
+    }
+
+    /** The rows that are true, given their {@link #count}. */
+    public static int[] rows(byte[] truths, int count) {
+        int[] rows = new int[count];
+        int found = 0;
+        int at = 0;
+        for (; count < truths.length / 8 && at <= truths.length - Long.BYTES; at += Long.BYTES) {
+            for (long word = (long) WORDS.get(truths, at) & ONES; word != 0; word &= word - 1) {
+                rows[found++] = at + Long.numberOfTrailingZeros(word) / Byte.SIZE;
+            }
+        }
+        for (; found < count; at++) {
+            rows[found] = at;
+            found += truths[at] & 1;
+        }
+        return rows;
+    }
+}

@@ -1,0 +1,104 @@
+package io.millrace.sql.operator;
+
+import io.millrace.sql.expression.Bound;
+import io.millrace.sql.expression.Evaluator;
+import io.millrace.sql.expression.Layout;
+import io.millrace.sql.expression.RowFilter;
+import io.millrace.sql.expression.SlotValues;
+import io.millrace.sql.plan.FilterNode;
+import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.plan.ProjectNode;
+import io.millrace.sql.plan.ScanNode;
+import io.millrace.sql.table.Granules;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ReadAhead.Piece;
+import io.millrace.values.column.Column;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A scan and the filters and projections above it, as a pure function of a granule. A column is read or computed only when something needs
+ * it, so a granule in which no row passes costs only the columns of the filter. For any thread.
+ *
+ * @param steps from the scan upwards
+ */
+record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps) {
+    /** Empty for any other plan, and for a table without granules. The caller closes the granules. */
+    static Optional<GranuleSteps> open(PlanNode plan, QueryContext context) {
+        List<PlanNode> steps = new ArrayList<>();
+        PlanNode node = plan;
+        for (; isPure(node); node = node.inputs().getFirst()) {
+            steps.addFirst(node);
+        }
+        return node instanceof ScanNode scan
+                ? scan.table()
+                        .granules(scan.request(), context)
+                        .map(granules -> new GranuleSteps(granules, scan.layout(), steps))
+                : Optional.empty();
+    }
+
+    private static boolean isPure(PlanNode node) {
+        return node instanceof FilterNode filter ? !filter.condition().isVolatile()
+                : node instanceof ProjectNode project && project.expressions().stream().noneMatch(Bound::isVolatile);
+    }
+
+    boolean hasFilter() {
+        return afterLastFilter() > 0;
+    }
+
+    private int afterLastFilter() {
+        int end = steps.size();
+        while (end > 0 && !(steps.get(end - 1) instanceof FilterNode)) {
+            end--;
+        }
+        return end;
+    }
+
+    /** The scanned column that an output slot passes on unchanged. */
+    OptionalInt columnOf(Bound.Slot output) {
+        Bound value = output;
+        for (PlanNode step : steps.reversed()) {
+            if (step instanceof ProjectNode project && value instanceof Bound.Slot slot) {
+                value = expressionOf(project, slot);
+            }
+        }
+        return value instanceof Bound.Slot slot ? OptionalInt.of(scanned.positionOf(slot.id())) : OptionalInt.empty();
+    }
+
+    /** @param picked the wanted rows, numbered among those that pass the filters; null for all of these */
+    Piece apply(int granule, List<Bound.Slot> outputs, int @Nullable [] picked) {
+        long[] readBytes = {0};
+        Evaluator stored = new Evaluator(new SlotValues(granules.rowCount(granule), slot -> {
+            Column column = granules.read(granule, scanned.positionOf(slot.id()));
+            readBytes[0] += column.sizeBytes();
+            return column;
+        }));
+        int split = afterLastFilter();
+        Evaluator passed = through(stored, 0, split);
+        Evaluator rows = through(picked == null ? passed : RowFilter.pick(passed, picked), split, steps.size());
+        List<Column> columns = new ArrayList<>();
+        for (int c = 0; rows.rowCount() > 0 && c < outputs.size(); c++) {
+            columns.add(rows.evaluate(outputs.get(c)));
+        }
+        return new Piece(granule, columns, rows.rowCount(), readBytes[0]);
+    }
+
+    private Evaluator through(Evaluator input, int fromStep, int endStepExclusive) {
+        Evaluator rows = input;
+        for (int i = fromStep; i < endStepExclusive; i++) {
+            Evaluator below = rows;
+            rows = steps.get(i) instanceof ProjectNode project
+                    ? new Evaluator(
+                            new SlotValues(below.rowCount(), slot -> below.evaluate(expressionOf(project, slot))))
+                    : RowFilter.where(below, ((FilterNode) steps.get(i)).condition());
+        }
+        return rows;
+    }
+
+    private static Bound expressionOf(ProjectNode project, Bound.Slot slot) {
+        return project.expressions().get(project.layout().positionOf(slot.id()));
+    }
+}

@@ -1,0 +1,25 @@
+package io.millrace.sql.table;
+
+import io.millrace.values.column.Column;
+import java.util.Optional;
+
+/**
+ * The rows of a scan as numbered granules, whose columns can be read one by one, in any order and by any thread. Columns are numbered as
+ * in the {@link ScanRequest}. The reader counts what it reads, and closes this after the last read has returned.
+ */
+public interface Granules extends AutoCloseable {
+    int count();
+
+    int rowCount(int granule);
+
+    /** What all requested columns of the granule take in memory, by the average of its part. */
+    long estimatedBytes(int granule);
+
+    Column read(int granule, int column);
+
+    /** A row for each granule, with its greatest or its least value; empty unless all are known. NULLs do not count. */
+    Optional<Column> bounds(int column, boolean isGreatest);
+
+    @Override
+    void close();
+}

@@ -1,0 +1,92 @@
+package io.millrace.storage.table;
+
+import io.millrace.storage.part.ChunkDecoder;
+import io.millrace.storage.part.ManifestColumn;
+import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.part.TableColumn;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.ColumnBuilder;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** The granules of a scan, numbered through all its parts. For any thread; valid while its snapshot is open. */
+public final class GranuleList {
+    private final ReadRequest request;
+    private final List<TableScan.Task> tasks;
+    /** The number of each task's first granule, then the count. */
+    private final int[] starts;
+    private final Queue<ChunkDecoder> spareDecoders = new ConcurrentLinkedQueue<>();
+
+    GranuleList(ReadRequest request, List<TableScan.Task> tasks) {
+        this.request = request;
+        this.tasks = tasks;
+        this.starts = new int[tasks.size() + 1];
+        for (int task = 0; task < tasks.size(); task++) {
+            starts[task + 1] = starts[task] + tasks.get(task).granules().length;
+        }
+    }
+
+    public int count() {
+        return starts[tasks.size()];
+    }
+
+    private int taskOf(int number) {
+        int found = Arrays.binarySearch(starts, number);
+        return found >= 0 ? found : -found - 2;
+    }
+
+    private VisiblePart partOf(int number) {
+        return tasks.get(taskOf(number)).part();
+    }
+
+    private int placeInPart(int number) {
+        int task = taskOf(number);
+        return tasks.get(task).granules()[number - starts[task]];
+    }
+
+    public int rowCount(int number) {
+        return (int) Math.min(PartLayout.GRANULE_ROWS,
+                partOf(number).fact().rowCount() - (long) placeInPart(number) * PartLayout.GRANULE_ROWS);
+    }
+
+    /** Of the requested columns in memory, by the average of the part. */
+    public long estimatedBytes(int number) {
+        PartManifest manifest = partOf(number).manifest();
+        long bytes = 0;
+        for (TableColumn column : request.columns()) {
+            ManifestColumn stored = manifest.column(column.id());
+            bytes += stored == null ? 0 : stored.sizeBytes();
+        }
+        return Math.ceilDiv(bytes, manifest.rowCount()) * rowCount(number);
+    }
+
+    /** @param column its place in the request */
+    public Column read(int number, int column) {
+        ChunkDecoder decoder = Objects.requireNonNullElseGet(spareDecoders.poll(), ChunkDecoder::new);
+        Column values = request.read(partOf(number).stored().newReader(decoder), request.columns().get(column),
+                placeInPart(number));
+        spareDecoders.add(decoder);
+        return values;
+    }
+
+    /** The greatest or the least value of each granule; empty unless all parts know them. */
+    public Optional<Column> bounds(int column, boolean isGreatest) {
+        TableColumn wanted = request.columns().get(column);
+        ColumnBuilder all = wanted.type().newBuilder(count());
+        for (TableScan.Task task : tasks) {
+            Column bounds = wanted.boundsIn(task.part().manifest(), isGreatest);
+            if (bounds == null) {
+                return Optional.empty();
+            }
+            for (int granule : task.granules()) {
+                all.appendFrom(bounds, granule);
+            }
+        }
+        return Optional.of(all.build());
+    }
+}
