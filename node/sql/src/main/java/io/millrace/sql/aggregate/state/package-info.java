@@ -43,7 +43,7 @@
  * simpleLinearRegression u64 count, f64 Σx, Σy, Σxx, Σxy
  * …TTest                 f64 count, Σx, Σxx, each for the first and the second sample
  * boundingRatio          01 none | 00, f64 x and y of the leftmost point, of the rightmost point
- * rankCorr               n, n, all x as f64, all y as f64
+ * rankCorr, lttb         n, n, all x as f64, all y as f64
  * histogram              f64 least, f64 greatest, n ≤ 2 bins, (f64 mean, f64 weight)
  * windowFunnel           flag (ignored), u64 count, (T time, u8 step)
  * sequenceMatch, …Count  flag (ignored), u64 count, (T time, u64 conditions)

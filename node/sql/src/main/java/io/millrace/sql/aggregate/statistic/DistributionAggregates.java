@@ -19,7 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** histogram, skewness, kurtosis, stable variances, regression and t-tests. */
+/** histogram, skewness, kurtosis, stable variances, regression, t-tests and downsampling. */
 public final class DistributionAggregates {
     private static final int MAX_BINS = 250;
 
@@ -35,6 +35,7 @@ public final class DistributionAggregates {
                                 List.of(RegressionSums::slope, RegressionSums::intercept))),
                 define("studentTTest", use -> test(use, new TwoSamples(true)), TAKES_PARAMETERS),
                 define("welchTTest", use -> test(use, new TwoSamples(false)), TAKES_PARAMETERS),
+                define("largestTriangleThreeBuckets", LargestTriangles::bind, TAKES_PARAMETERS).alias("lttb"),
                 define("rankCorr", use -> {
                     requireNumbers(use, 2);
                     return use.function(NumberType.FLOAT64, () -> new RankCorrelation(use.types()));
