@@ -1,6 +1,7 @@
 package io.millrace.sql.expression;
 
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -18,6 +19,17 @@ public final class Parts {
     private static boolean any(Bound expression, Predicate<Bound> predicate, Set<Bound> visited) {
         return visited.add(expression) && (predicate.test(expression)
                 || expression.children().stream().anyMatch(c -> any(c, predicate, visited)));
+    }
+
+    /** Whether the expression reads the parameter of a lambda around it. Lambdas inside it do not count. */
+    public static boolean readsOuterParameter(Bound expression) {
+        Set<Bound> own = new HashSet<>();
+        return any(expression, part -> {
+            if (part instanceof Bound.HigherOrder lambda) {
+                own.addAll(lambda.parameters());
+            }
+            return part instanceof Bound.Parameter && !own.contains(part);
+        });
     }
 
     /** Visits the expression and its parts, each once. */

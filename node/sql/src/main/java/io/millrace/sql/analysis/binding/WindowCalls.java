@@ -23,11 +23,9 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberType;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -142,15 +140,10 @@ public final class WindowCalls {
     }
 
     private void refuseOuterParameters(Bound input) {
-        Set<Bound> own = new HashSet<>();
-        Parts.each(input, part -> {
-            if (part instanceof Bound.HigherOrder lambda) {
-                own.addAll(lambda.parameters());
-            } else if (part instanceof Bound.Parameter && !own.contains(part)) {
-                throw refusal(ErrorCode.NOT_FOUND_COLUMN_IN_BLOCK,
-                        "A window function cannot read the parameter of a lambda around it");
-            }
-        });
+        if (Parts.readsOuterParameter(input)) {
+            throw refusal(ErrorCode.NOT_FOUND_COLUMN_IN_BLOCK,
+                    "A window function cannot read the parameter of a lambda around it");
+        }
     }
 
     private List<Bound> arguments(Expression.FunctionCall call) {
