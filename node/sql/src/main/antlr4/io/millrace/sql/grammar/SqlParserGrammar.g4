@@ -213,7 +213,9 @@ settingsClause: SETTINGS settingList;
 
 settingList: setting (COMMA setting)*;
 
-setting: identifier EQUALS (literal | DEFAULT);
+setting: identifier EQUALS (literal | DEFAULT | LBRACE (settingEntry (COMMA settingEntry)*)? RBRACE);
+
+settingEntry: STRING COLON STRING;
 
 // ------------------------------------------------------------------------------------------------------------- ALTER
 
@@ -366,6 +368,7 @@ tablePrimary
     | NULL LPAREN expressionList? RPAREN # nullTable
     | qualifiedName # namedTable
     | VIEW? LPAREN selectUnion RPAREN # subqueryTable
+    | IDENTIFIER LPAREN selectUnion ELSE tablePrimary RPAREN # permittedTable
     | LPAREN VALUES valuesRow (COMMA valuesRow)* RPAREN # valuesTable
     | LPAREN EXPLAIN explainKind? settingList? selectUnion RPAREN # explainTable
     | LPAREN tables RPAREN # nestedTables
@@ -461,7 +464,7 @@ columnTransformer
     ;
 applied: (identifier | LPAREN identifier RPAREN) ARROW expression | functionName (LPAREN expressionList RPAREN)?;
 
-parameter: LBRACE identifier COLON typeName RBRACE;
+parameter: LBRACE anyIdentifier COLON typeName RBRACE;
 
 literal
     : sign=(PLUS | MINUS) (NUMBER | INF | NAN) # signedNumber

@@ -226,7 +226,8 @@ final class PrimaryReader {
     private Expression parameter(ParameterContext context) {
         return tree.isIdentifierParameter(context)
                 ? Identifier.of(tree.identifier(context))
-                : new QueryParameter(TreeReader.identifier(context.identifier()), TypeReader.read(context.typeName()));
+                : new QueryParameter(TreeReader.identifier(context.anyIdentifier()),
+                        TypeReader.read(context.typeName()));
     }
 
     private Expression columns(ColumnsMatcherContext context) {

@@ -20,6 +20,7 @@ import io.millrace.sql.grammar.SqlParserGrammar.NamedTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.NestedTablesContext;
 import io.millrace.sql.grammar.SqlParserGrammar.NullTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.OffsetContext;
+import io.millrace.sql.grammar.SqlParserGrammar.PermittedTableContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SampleContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SampleRatioContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SelectContext;
@@ -288,6 +289,13 @@ final class QueryReader {
                         expressions().primaries().call(function.functionCall()), alias);
             case NullTableContext function -> new FromItem.Function(
                     Expression.FunctionCall.of("null", expressions().list(function.expressionList())), alias);
+            case PermittedTableContext view -> {
+                if (!view.IDENTIFIER().getText().equalsIgnoreCase("viewIfPermitted")) {
+                    throw new UserException(ErrorCode.SYNTAX_ERROR,
+                            "Only viewIfPermitted takes ELSE, not " + view.IDENTIFIER().getText());
+                }
+                yield new QuerySource(union(view.selectUnion()), alias); // every user may read every table
+            }
             case SubqueryTableContext subquery -> new QuerySource(union(subquery.selectUnion()), alias);
             case ValuesTableContext values -> StandardForms.values(
                     values.valuesRow().stream().map(row -> expressions().list(row.expressionList())).toList(), alias);

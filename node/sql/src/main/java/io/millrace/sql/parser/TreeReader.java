@@ -10,13 +10,17 @@ import io.millrace.sql.grammar.SqlParserGrammar.ParameterContext;
 import io.millrace.sql.grammar.SqlParserGrammar.QualifiedNameContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SettingContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SettingListContext;
+import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Setting;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.antlr.v4.runtime.ParserRuleContext;
+import org.antlr.v4.runtime.tree.TerminalNode;
 import org.jspecify.annotations.Nullable;
 
 /** Names and settings, and the readers of expressions and queries, which need each other. Owned by one parse. */
@@ -86,10 +90,11 @@ final class TreeReader {
     String identifier(ParameterContext context) {
         if (!isIdentifierParameter(context)) {
             throw new UserException(ErrorCode.BAD_QUERY_PARAMETER,
-                    "Query parameter `" + identifier(context.identifier()) + "` stands for a name, so its type must be "
+                    "Query parameter `" + identifier(context.anyIdentifier())
+                            + "` stands for a name, so its type must be "
                             + "Identifier, not " + context.typeName().getText());
         }
-        String name = identifier(context.identifier());
+        String name = identifier(context.anyIdentifier());
         String value = identifiers.get(name);
         if (value == null) {
             throw new UserException(ErrorCode.UNKNOWN_QUERY_PARAMETER, "Substitution `" + name + "` is not set");
@@ -101,7 +106,19 @@ final class TreeReader {
         return context == null ? List.of() : context.setting().stream().map(TreeReader::setting).toList();
     }
 
+    private static String quoted(TerminalNode string) {
+        return SqlText.string(LiteralReader.string(string.getText()).value());
+    }
+
     private static Setting setting(SettingContext context) {
+        if (context.LBRACE() != null) {
+            // A map is kept as its text, which is also how a URL or a profile gives it.
+            return new Setting(identifier(context.identifier()),
+                    new Literal.StringLiteral(context.settingEntry()
+                            .stream()
+                            .map(entry -> quoted(entry.STRING(0)) + ":" + quoted(entry.STRING(1)))
+                            .collect(Collectors.joining(",", "{", "}"))));
+        }
         LiteralContext literal = context.literal();
         return new Setting(identifier(context.identifier()), literal == null ? null : LiteralReader.read(literal));
     }
