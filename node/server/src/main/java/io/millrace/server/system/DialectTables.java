@@ -4,9 +4,14 @@ import io.millrace.formats.input.InputFormats;
 import io.millrace.formats.output.OutputFormats;
 import io.millrace.sql.aggregate.combinator.Combinator;
 import io.millrace.sql.parser.SqlWords;
+import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableFunctionNames;
+import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.UserException;
 import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.NullableType;
 import io.millrace.values.type.TypeFamily;
 import java.time.ZoneId;
 import java.util.List;
@@ -16,8 +21,8 @@ import java.util.stream.Stream;
 final class DialectTables {
     private DialectTables() {}
 
-    static List<RowTable> all(NodeFacts node) {
-        return List.of(typeFamilies(), FunctionTable.of(node), formats(),
+    static List<TableSource> all(NodeFacts node) {
+        return List.of(typeFamilies(), FunctionTable.of(node), formats(), completions(),
                 new RowTable("table_functions", "name String\ndescription String\nallow_readonly UInt8",
                         (sink, _) -> TableFunctionNames.ALL.forEach(name -> sink.row(name, "", true))),
                 new RowTable("aggregate_function_combinators", "name String\nis_internal UInt8",
@@ -25,6 +30,31 @@ final class DialectTables {
                 new RowTable("keywords", "keyword String", (sink, _) -> SqlWords.keywords().forEach(sink::row)),
                 new RowTable("time_zones", "time_zone String",
                         (sink, _) -> ZoneId.getAvailableZoneIds().stream().sorted().forEach(sink::row)));
+    }
+
+    /** clickhouse-client reads this when it starts, for the Tab key. */
+    private static SystemView completions() {
+        DataType text = DataTypes.parse("String");
+        List<Field> columns = List.of(new Field("word", text), new Field("context", text),
+                new Field("belongs", new NullableType(text)));
+        return new SystemView(TableDefinition.plain(SystemTables.DATABASE, "completions", "View", columns), """
+                SELECT name AS word, 'database' AS context, NULL AS belongs FROM system.databases
+                UNION ALL SELECT name, 'table', database FROM system.tables
+                UNION ALL SELECT name, 'column', table FROM system.columns
+                UNION ALL SELECT name, 'dictionary', NULL FROM system.dictionaries
+                UNION ALL SELECT name, 'function', NULL FROM system.functions
+                UNION ALL SELECT f.name || c.name, 'aggregate function combinator pair', NULL
+                    FROM system.functions AS f CROSS JOIN system.aggregate_function_combinators AS c WHERE f.is_aggregate
+                UNION ALL SELECT name, 'table engine', NULL FROM system.table_engines
+                UNION ALL SELECT name, 'table function', NULL FROM system.table_functions
+                UNION ALL SELECT name, 'format', NULL FROM system.formats
+                UNION ALL SELECT name, 'data type', NULL FROM system.data_type_families
+                UNION ALL SELECT name, 'setting', NULL FROM system.settings
+                UNION ALL SELECT name, 'merge tree setting', NULL FROM system.merge_tree_settings
+                UNION ALL SELECT keyword, 'keyword', NULL FROM system.keywords
+                UNION ALL SELECT DISTINCT cluster, 'cluster', NULL FROM system.clusters
+                UNION ALL SELECT macro, 'macro', NULL FROM system.macros
+                UNION ALL SELECT DISTINCT policy_name, 'policy', NULL FROM system.storage_policies""");
     }
 
     private static RowTable typeFamilies() {

@@ -1,9 +1,5 @@
 package io.millrace.server.system;
 
-import io.millrace.sql.syntax.Query;
-import io.millrace.sql.table.BlockStream;
-import io.millrace.sql.table.QueryContext;
-import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.registry.DataTypes;
@@ -12,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -176,20 +171,8 @@ final class InformationSchema {
                     .stream()
                     .map(column -> column.getValue() + " AS " + column.getKey().name())
                     .collect(Collectors.joining(", ", "SELECT ", " FROM " + from));
-            return bothCases("information_schema").flatMap(database -> bothCases(name).map(view -> new StandardView(
+            return bothCases("information_schema").flatMap(database -> bothCases(name).map(view -> new SystemView(
                     TableDefinition.plain(database, view, "View", List.copyOf(all.keySet())), select)));
-        }
-    }
-
-    private record StandardView(TableDefinition definition, String select) implements TableSource {
-        @Override
-        public Optional<Query> viewQuery() {
-            return Optional.of(TextRows.parse(select));
-        }
-
-        @Override
-        public BlockStream scan(ScanRequest request, QueryContext context) {
-            throw new IllegalStateException("a view is read through its query: " + definition.fullName());
         }
     }
 }
