@@ -28,8 +28,17 @@ public final class QueryPlanner {
     private static PlannedQuery plan(Analyzer analyzer, Query query, @Nullable SelectScope outer) {
         return switch (query) {
             case Query.Select select -> select(analyzer, select, outer);
-            case Query.Union union -> new SetOperations(analyzer, union).plan(outer);
+            case Query.Union union -> analyzer.withSettings(finalFilters(analyzer, union),
+                    () -> new SetOperations(analyzer, union).plan(outer));
         };
+    }
+
+    /** Table filters at the end of a statement apply to all members of its UNION. */
+    private static Map<String, String> finalFilters(Analyzer analyzer, Query.Union union) {
+        String filters = !analyzer.isInSubquery() && union.members().getLast() instanceof Query.Select last
+                ? Settings.texts(last.settings()).get(Settings.TABLE_FILTERS)
+                : null;
+        return filters == null ? Map.of() : Map.of(Settings.TABLE_FILTERS, filters);
     }
 
     private static PlannedQuery select(Analyzer analyzer, Query.Select select, @Nullable SelectScope outer) {

@@ -4,6 +4,8 @@ import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.SyntaxTrees;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +25,11 @@ public final class ViewSettings {
 
     /** The query as it is stored. */
     public static Query marked(Query query) {
+        // Renames and format levels would miss the names inside the filters' text.
+        if (query instanceof Query.Select own && Settings.texts(own.settings()).containsKey(Settings.TABLE_FILTERS)) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    Settings.TABLE_FILTERS + " is not supported in a view. Use WHERE");
+        }
         Query inner = SyntaxTrees.replaceBelow(query, Query.class, ViewSettings::marked);
         if (!(inner instanceof Query.Select select)
                 || select.settings().stream().noneMatch(s -> NEED_MARK.contains(s.name()))

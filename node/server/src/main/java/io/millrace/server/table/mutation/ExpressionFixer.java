@@ -9,6 +9,7 @@ import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
@@ -143,7 +144,8 @@ final class ExpressionFixer {
         // A set that was cut short would make NOT IN delete too much.
         try (SelectResult result = SelectExecutor.execute(query,
                 context.withSettings(Map.of("limit", "0", "offset", "0", "max_result_rows", "0",
-                        "max_result_bytes", "0", "max_rows_in_distinct", "0", "max_bytes_in_distinct", "0")),
+                        "max_result_bytes", "0", "max_rows_in_distinct", "0", "max_bytes_in_distinct", "0",
+                        Settings.TABLE_FILTERS, "")),
                 tables)) {
             List<Field> fields = IntStream.range(0, result.schema().size())
                     .mapToObj(i -> new Field("c" + i, result.schema().field(i).type()))

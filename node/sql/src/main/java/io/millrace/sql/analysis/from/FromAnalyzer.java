@@ -94,8 +94,12 @@ public final class FromAnalyzer {
             throw unknownTable(t, found);
         }
         analyzer.context().usage().addTable(QualifiedName.of(found, name.name()));
-        List<List<String>> qualifiers = qualifiers(t.alias(), found, name.name());
-        TableSource stored = behindMaterializedViews(source.get());
+        return new TableFilters(analyzer).apply(read(t, source.get(), qualifiers(t.alias(), found, name.name())), found,
+                t);
+    }
+
+    private FromClause read(FromItem.Table t, TableSource source, List<List<String>> qualifiers) {
+        TableSource stored = behindMaterializedViews(source);
         if (stored.samplingKey().isEmpty()) {
             refuseSample(t);
         }
@@ -110,9 +114,9 @@ public final class FromAnalyzer {
         if (t.sample() != null || readsLikeItsViews(stored)) {
             return scan(stored, "table", t.alias(), qualifiers, false, t.sample());
         }
-        Optional<Query> view = source.get().viewQuery();
+        Optional<Query> view = source.viewQuery();
         return view.isPresent() ? subquery(analyzer.plan(view.get(), null), t.alias(), qualifiers)
-                : scan(source.get(), "table", t.alias(), qualifiers, false, null);
+                : scan(source, "table", t.alias(), qualifiers, false, null);
     }
 
     /** A materialized view is {@code SELECT *} of its target. Without that subquery, the filter reaches the target's indexes. */

@@ -200,8 +200,8 @@ public final class Analyzer {
         }
     }
 
-    /** Plans a SELECT that has a SETTINGS clause. */
-    public PlannedQuery withSettings(Map<String, String> settings, Supplier<PlannedQuery> planning) {
+    /** Plans what a SETTINGS clause applies to. */
+    public <T> T withSettings(Map<String, String> settings, Supplier<T> planning) {
         clauses.push(settings);
         try {
             return planning.get();
