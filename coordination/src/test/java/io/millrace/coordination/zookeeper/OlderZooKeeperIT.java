@@ -28,7 +28,8 @@ class OlderZooKeeperIT extends ZnodesContract {
     static Path directory;
     private static OlderZooKeeper server;
     private final List<CuratorZnodes> clients = new ArrayList<>();
-    private final ZooKeeperConfig config = ZooKeeperConfig.of(server.connectString())
+    /** Each client reconnects once, and pauses for a second when it has tried all servers. So the server is listed twice. */
+    private final ZooKeeperConfig config = ZooKeeperConfig.of(server.connectString() + "," + server.connectString())
             .withBasePath("/it/" + BASES.incrementAndGet())
             .withTimeouts(Duration.ofSeconds(30), Duration.ofMinutes(1));
 

@@ -53,7 +53,9 @@ class BrokerIT {
     }
 
     private BrokerSettings settings() throws IOException {
-        return new BrokerSettings("127.0.0.1", freePort(), freePort(), directory.resolve("kafka"), Map.of());
+        // A restarted broker waits until its former session has ended.
+        return new BrokerSettings("127.0.0.1", freePort(), freePort(), directory.resolve("kafka"),
+                Map.of("broker.session.timeout.ms", "3000", "broker.heartbeat.interval.ms", "500"));
     }
 
     @Test

@@ -180,7 +180,7 @@ final class KafkaMessagesIT extends BrokerFixture {
         broker.createTopic(topic, 3);
         assertThat(select(Map.of())).isEmpty();
         produce(3, 0, 20_000);
-        assertThat(select(Map.of())).containsExactlyInAnyOrderElementsOf(produced);
+        assertThat(select(Map.of()).stream().sorted().toList()).isEqualTo(produced.stream().sorted().toList());
         assertThat(select(Map.of())).hasSize(20_000);
         KafkaTableConsumer table = node.table("queue", broker.bootstrap(), topic, group, FAST, Map.of());
         table.start();

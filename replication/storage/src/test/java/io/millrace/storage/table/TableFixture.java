@@ -10,8 +10,8 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 
 /** A table with a column of every type, and blocks for it. */
@@ -61,7 +61,11 @@ public final class TableFixture {
     }
 
     static List<List<Object>> sorted(List<List<Object>> rows) {
-        return rows.stream().sorted(Comparator.comparing(Object::toString)).toList();
+        return rows.stream()
+                .map(row -> Map.entry(row.toString(), row))
+                .sorted(Map.Entry.comparingByKey())
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     static List<List<Object>> readAll(TableStorage table, TableLayout layout) {
