@@ -94,6 +94,9 @@
     <skipITs>${skipTests}</skipITs>
     <!-- Integration tests mostly wait, so two classes run at a time. -->
     <it.forks>2</it.forks>
+    <!-- Tests are too short to gain from the optimizing compiler. Without it, a second class can use the second core. -->
+    <test.shortRunArgs>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.shortRunArgs>
+    <test.forks>2</test.forks>
     <test.logLevel>WARN</test.logLevel>
     <!-- Stacks as deep as a node has them. Native access for RocksDB and netty; Unsafe for netty and the Kafka broker. -->
     <test.jvmArgs>-Xmx1g -Xss8m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.logLevel=${test.logLevel} -Dlogback.configurationFile=${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</test.jvmArgs>
@@ -703,7 +706,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <skipTests>${skipUTs}</skipTests>
-          <argLine>@{argLine} ${test.jvmArgs}</argLine>
+          <forkCount>${test.forks}</forkCount>
+          <argLine>@{argLine} ${test.jvmArgs} ${test.shortRunArgs}</argLine>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
@@ -712,8 +716,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${it.forks}</forkCount>
-          <!-- These tests are too short to gain from the optimizing compiler. -->
-          <argLine>@{argLine} ${test.jvmArgs} -XX:TieredStopAtLevel=1</argLine>
+          <argLine>@{argLine} ${test.jvmArgs} ${test.shortRunArgs}</argLine>
           <useModulePath>false</useModulePath>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
