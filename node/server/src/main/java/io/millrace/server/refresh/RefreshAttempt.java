@@ -3,6 +3,7 @@ package io.millrace.server.refresh;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.RequestTooLargeException;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
@@ -16,6 +17,9 @@ import io.millrace.server.table.insert.StagedInsert;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.merging.TableMerges;
+import io.millrace.storage.replica.ReplicaChanges;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.store.PartRecord;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -31,6 +35,7 @@ import org.slf4j.LoggerFactory;
 final class RefreshAttempt {
     private static final Logger LOG = LoggerFactory.getLogger(RefreshAttempt.class);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
+private static final long FETCH_TIME_MS = 10_000;
 
     /** Sends the transaction of step 3 with these operations. Returns false if the claim has ended. */
     @FunctionalInterface
@@ -40,12 +45,14 @@ final class RefreshAttempt {
 
     private final RefreshServices shared;
     private final TableEntry view;
-    private final Query query;
+    private final long lastSuccessMs;
+private final Query query;
     private final QueryContext context;
     private final AtomicLong writtenRows = new AtomicLong();
     private final AtomicLong writtenBytes = new AtomicLong();
 
-    RefreshAttempt(RefreshServices shared, TableEntry view) {
+    RefreshAttempt(RefreshServices shared, TableEntry view, long lastSuccessMs) {
+this.lastSuccessMs = lastSuccessMs;
         this.shared = shared;
         this.view = view;
         this.query = view.query().orElseThrow();
@@ -87,7 +94,8 @@ final class RefreshAttempt {
                 writtenBytes.addAndGet(block.sizeBytes());
             });
             failpoints.reach(RefreshFailpoints.AFTER_QUERY);
-            long lastOldIndex = merges.map(table -> table.sync(PATIENCE)).orElse(0L);
+            if (isSwap) { shared.services().replicas().find(target.uuid()).ifPresent(this::awaitPeers); }
+long lastOldIndex = merges.map(table -> table.sync(PATIENCE)).orElse(0L);
             if (!send(commit, insert, target)) { // step 3
                 return false;
             }
@@ -109,6 +117,22 @@ final class RefreshAttempt {
                     "The refresh does not fit in one ZooKeeper transaction. Use fewer partitions in " + target.name(),
                     e);
         }
+    }
+
+    /** If swaps came faster than a replica fetches them, it would show its old rows for ever. */
+    private void awaitPeers(TableReplica table) {
+        long leftMs = Math.clamp(lastSuccessMs + FETCH_TIME_MS - shared.nowMs(), 0, FETCH_TIME_MS);
+        Deadline deadline = Deadline.after(shared.services().ticker(), Duration.ofMillis(leftMs));
+        Retry retry = Retry.doubling(Duration.ofMillis(10), Duration.ofMillis(200));
+        while (leftMs > 0 && !isFetched(table) && retry.pause(deadline)) {
+            context.checkRunning();
+        }
+    }
+
+    private static boolean isFetched(TableReplica table) {
+        List<PartId> parts = table.storage().partSet().stream().map(PartRecord::partId).toList();
+        ReplicaChanges changes = table.changes();
+        return changes.livePeers().stream().allMatch(peer -> changes.localPartsOf(peer).containsAll(parts));
     }
 
     private boolean send(Commit commit, StagedInsert insert, TableEntry target) {

@@ -245,7 +245,7 @@ final class RefreshTask {
         if (shared.catalog().require().attached(view.entry().name()).filter(view.entry()::equals).isEmpty()) {
             throw new RetriableException("the view is being changed");
         }
-        RefreshAttempt next = new RefreshAttempt(shared, view.entry());
+        RefreshAttempt next = new RefreshAttempt(shared, view.entry(), view.state().success().endMs());
         RefreshState claimed = view.state()
                 .claimed(shared.services().node(), shared.node().fence().instanceId(), nowMs);
         shared.services().failpoints().reach(RefreshFailpoints.BEFORE_CLAIM);

@@ -12,6 +12,7 @@ import io.millrace.server.catalog.Catalogs;
 import io.millrace.server.failpoint.FailpointNames;
 import io.millrace.server.system.RefreshStatus;
 import io.millrace.storage.memory.MemoryDisk;
+import io.millrace.storage.replica.ReplicaFailpoints;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -178,6 +180,20 @@ final class RefreshFaultsTest {
         hour.incrementAndGet();
         assertRefreshes(1);
         assertThat(others.get()).isEqualTo(before);
+    }
+
+    @Test
+    void theNextSwapWaitsForASlowReplica() {
+        start(PARTS, "");
+        assertThat(b.rows()).isZero();
+        Semaphore mayFetch = new Semaphore(0);
+        b.hooks.put(ReplicaFailpoints.BEFORE_FETCH, mayFetch::acquireUninterruptibly);
+        b.hooks.put(RefreshNode.ASKED, mayFetch::release);
+        a.work();
+        a.hooks.put(RefreshFailpoints.BEFORE_COMMIT, () -> assertThat(b.disk.parts()).hasSize(4));
+        a.system("REFRESH VIEW");
+        assertRefreshes(1);
+        assertThat(a.shared.successes().total()).isEqualTo(2);
     }
 
     @Test

@@ -60,7 +60,9 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** One run of a node over a ZooKeeper and a disk in memory. The test steps its view {@code v}, which writes to {@code t}. */
 final class RefreshNode implements AutoCloseable {
-    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    /** A hook: another node asks which parts this one has. */
+static final String ASKED = "asked";
+private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** Each runs once. */
     final Map<String, Runnable> hooks = new ConcurrentHashMap<>();
@@ -84,7 +86,7 @@ final class RefreshNode implements AutoCloseable {
         ReplicaContext context = new ReplicaContext(store, znodes, fence,
                 new Committer(znodes, fence, TIMEOUT, Failpoints.NONE), ephemerals, members, new Wire(peers),
                 Ticker.SYSTEM, Threads.PLATFORM, clock,
-                TableStorage.randomPartIds(), Failpoints.NONE, (where, failure) -> {
+                TableStorage.randomPartIds(), this::reach, (where, failure) -> {
                     throw new AssertionError(where, failure);
                 });
         Replicas replicas = new Replicas(context);
@@ -95,7 +97,7 @@ final class RefreshNode implements AutoCloseable {
                 new BlockInserter(context, TIMEOUT), new Macros(Map.of("shard", "01", "replica", name)),
                 null, null, () -> KafkaSection.EMPTY, null, 100, TableFixture.ZONE, TableFixture.CONTEXTS,
                 Ticker.SYSTEM,
-                step -> Optional.ofNullable(hooks.remove(step)).ifPresent(Runnable::run), Meters.NONE,
+                this::reach, Meters.NONE,
                 MergeServices.of(merges, limits, new ClusterLevel(znodes, members), Meters.NONE),
                 new Retention(context, merges, current)));
         pieces = List.of(tables, merges, replicas, ephemerals, znodes, store);
@@ -107,7 +109,9 @@ final class RefreshNode implements AutoCloseable {
         tables.start(catalog);
     }
 
-    private record Wire(Map<String, RefreshNode> peers) implements PartTransfers {
+    private void reach(String step) { Optional.ofNullable(hooks.remove(step)).ifPresent(Runnable::run); }
+
+private record Wire(Map<String, RefreshNode> peers) implements PartTransfers {
         @Override
         public PartHeader fetchPart(PeerAddress peer, PartId part, IncomingFile file, HeaderCheck check)
                 throws IOException, RefusedException {
@@ -127,7 +131,8 @@ final class RefreshNode implements AutoCloseable {
 
         @Override
         public TableState fetchState(PeerAddress peer, UUID table) throws RefusedException {
-            throw notHere();
+            peers.get(peer.host()).reach(ASKED);
+return peers.get(peer.host()).shared.services().replicas().source().state(table).orElseThrow(Wire::notHere);
         }
 
         private static RefusedException notHere() {
