@@ -108,6 +108,16 @@ final class KafkaPipelinesIT {
                 "20005\t2\tk\t['x']");
     }
 
+    @Test
+    void aRefreshAppendsToKafkaAndStartsNoConsumer() throws Exception {
+        broker.createTopic("refreshed", 1);
+        run("CREATE TABLE q (n UInt8) ENGINE = Kafka('" + broker.bootstrap() + "', 'refreshed', 'refreshed', 'TSV')",
+                "CREATE MATERIALIZED VIEW v REFRESH AFTER 1 YEAR APPEND TO q AS SELECT number AS n FROM numbers(4) SETTINGS max_block_size = 2, min_insert_block_size_rows = 2",
+                "CREATE MATERIALIZED VIEW reader REFRESH AFTER 1 YEAR ENGINE = Memory EMPTY AS SELECT n FROM q",
+                "SYSTEM WAIT VIEW v", "SYSTEM REFRESH VIEW v", "SYSTEM WAIT VIEW v");
+        await("SELECT groupArray(n) FROM q" + DIRECT, "[0,1,2,3,0,1,2,3]"); // refused while a view consumes the table
+    }
+
     private static String[] statements(String section) throws IOException {
         String page = Files.readString(Path.of("../../docs/cdc.md"));
         int from = page.indexOf("```sql", page.indexOf("## " + section)) + "```sql".length();
