@@ -16,7 +16,7 @@ final class Cells {
         all.addAll(MergeCells.all());
         all.addAll(MutationCells.all());
         all.addAll(PartitionCells.all());
-all.addAll(RefreshCells.all());
+        all.addAll(RefreshCells.all());
         all.addAll(NetworkCells.all());
         all.addAll(ZooKeeperCells.all());
         all.addAll(KafkaCells.all());
@@ -47,10 +47,10 @@ all.addAll(RefreshCells.all());
         }
         List<Cell> always = chosen.stream().filter(Cell::isAlways).toList();
         List<Cell> sample = new ArrayList<>(chosen.stream().filter(cell -> !cell.isAlways()).toList());
-List<Cell> slow = sample.stream().filter(cell -> cell.isMeantBy("V1")).toList();
-sample.removeAll(slow);
+        List<Cell> slow = sample.stream().filter(cell -> cell.isMeantBy("V1")).toList();
+        sample.removeAll(slow);
         Collections.shuffle(sample, new Random(seed));
-sample.addAll(slow); // last, where the short form never gets
+        sample.addAll(slow); // last, where the short form never gets
         List<Cell> order = new ArrayList<>();
         for (int i = 0; i < Math.max(always.size(), sample.size()); i++) {
             if (i < always.size()) {

@@ -21,12 +21,17 @@ final class RefreshCells {
     private RefreshCells() {}
 
     static List<Cell> all() {
-        return Stream.of("refresh.1.before", "refresh.1.after", "refresh.2.after", "refresh.3.before", "refresh.3.after", "refresh.4.after")
-                .map(failpoint -> new Cell("V1." + failpoint, "kill -9 at " + failpoint + " of a view with APPEND and of one without", false, (rig, random) -> {
-                    Node victim = rig.nodes().get(random.nextInt(rig.nodes().size()));
-                    appendsOnce(rig, victim, "appended_" + random.nextInt(1_000_000), failpoint);
-                    swapsWhole(rig, victim, "swapped_" + random.nextInt(1_000_000), failpoint);
-                })).toList();
+        return Stream
+                .of("refresh.1.before", "refresh.1.after", "refresh.2.after", "refresh.3.before", "refresh.3.after",
+                        "refresh.4.after")
+                .map(failpoint -> new Cell("V1." + failpoint,
+                        "kill -9 at " + failpoint + " of a view with APPEND and of one without", false,
+                        (rig, random) -> {
+                            Node victim = rig.nodes().get(random.nextInt(rig.nodes().size()));
+                            appendsOnce(rig, victim, "appended_" + random.nextInt(1_000_000), failpoint);
+                            swapsWhole(rig, victim, "swapped_" + random.nextInt(1_000_000), failpoint);
+                        }))
+                .toList();
     }
 
     /** The view has one slot, which a refresh of its dependency makes due. */
@@ -38,7 +43,10 @@ final class RefreshCells {
         dieRefreshing(rig, victim, view, failpoint);
         Node other = rig.others(victim).getFirst();
         Await.until("the slot of " + view + " is done", TIMEOUT,
-                () -> other.sql().number("SELECT count(last_success_time) FROM system.view_refreshes WHERE view = '" + view + "'") == 1, () -> other.explain(15));
+                () -> other.sql()
+                        .number("SELECT count(last_success_time) FROM system.view_refreshes WHERE view = '" + view
+                                + "'") == 1,
+                () -> other.explain(15));
         rig.comeBack(victim);
         for (Node node : rig.nodes()) {
             node.sql().run("SYSTEM WAIT VIEW " + view);
@@ -59,8 +67,10 @@ final class RefreshCells {
     }
 
     private static void create(Node node, String view, String refresh) throws Exception {
-        node.sql().run("CREATE MATERIALIZED VIEW " + view + " REFRESH " + refresh + " ENGINE = MergeTree PARTITION BY n % 5 ORDER BY n"
-                + " AS SELECT number AS n, now64(3) AS made FROM numbers(" + ROWS + ")");
+        node.sql()
+                .run("CREATE MATERIALIZED VIEW " + view + " REFRESH " + refresh
+                        + " ENGINE = MergeTree PARTITION BY n % 5 ORDER BY n"
+                        + " AS SELECT number AS n, now64(3) AS made FROM numbers(" + ROWS + ")");
     }
 
     private static void dieRefreshing(Rig rig, Node victim, String view, String failpoint) throws Exception {
@@ -87,7 +97,8 @@ final class RefreshCells {
 
     /** Returns a text that tells refreshes apart. */
     private static String requireOneRefresh(Node node, String view) throws Exception {
-        String rows = node.sql().value("SELECT concat(toString((count(), uniqExact(made))), toString(max(made))) FROM " + view);
+        String rows = node.sql()
+                .value("SELECT concat(toString((count(), uniqExact(made))), toString(max(made))) FROM " + view);
         assertThat(rows).as("the rows and refreshes that %s shows of %s", node, view).startsWith("(" + ROWS + ",1)");
         return rows;
     }

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 final class RefreshAttempt {
     private static final Logger LOG = LoggerFactory.getLogger(RefreshAttempt.class);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-private static final long FETCH_TIME_MS = 10_000;
+    private static final long FETCH_TIME_MS = 10_000;
 
     /** Sends the transaction of step 3 with these operations. Returns false if the claim has ended. */
     @FunctionalInterface
@@ -46,13 +46,13 @@ private static final long FETCH_TIME_MS = 10_000;
     private final RefreshServices shared;
     private final TableEntry view;
     private final long lastSuccessMs;
-private final Query query;
+    private final Query query;
     private final QueryContext context;
     private final AtomicLong writtenRows = new AtomicLong();
     private final AtomicLong writtenBytes = new AtomicLong();
 
     RefreshAttempt(RefreshServices shared, TableEntry view, long lastSuccessMs) {
-this.lastSuccessMs = lastSuccessMs;
+        this.lastSuccessMs = lastSuccessMs;
         this.shared = shared;
         this.view = view;
         this.query = view.query().orElseThrow();
@@ -94,8 +94,10 @@ this.lastSuccessMs = lastSuccessMs;
                 writtenBytes.addAndGet(block.sizeBytes());
             });
             failpoints.reach(RefreshFailpoints.AFTER_QUERY);
-            if (isSwap) { shared.services().replicas().find(target.uuid()).ifPresent(this::awaitPeers); }
-long lastOldIndex = merges.map(table -> table.sync(PATIENCE)).orElse(0L);
+            if (isSwap) {
+                shared.services().replicas().find(target.uuid()).ifPresent(this::awaitPeers);
+            }
+            long lastOldIndex = merges.map(table -> table.sync(PATIENCE)).orElse(0L);
             if (!send(commit, insert, target)) { // step 3
                 return false;
             }

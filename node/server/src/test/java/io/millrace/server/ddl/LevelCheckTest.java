@@ -230,7 +230,7 @@ final class LevelCheckTest {
     @ValueSource(strings = {"CREATE TABLE t (a NotInventedYet) ENGINE = Log",
         "CREATE TABLE t (a JSON) ENGINE = NotInventedYet",
         "CREATE VIEW v AS SELECT 1 FROM system.not_invented_yet",
-"CREATE MATERIALIZED VIEW v REFRESH EVERY 1 DAY TO t AS SELECT 1", "ALTER TABLE v MODIFY REFRESH AFTER 1 DAY",
+        "CREATE MATERIALIZED VIEW v REFRESH EVERY 1 DAY TO t AS SELECT 1", "ALTER TABLE v MODIFY REFRESH AFTER 1 DAY",
         "CREATE TABLE t (d Date) ENGINE = MergeTree ORDER BY d TTL d TO DISK 's3'",
         "CREATE TABLE t (d Date) ENGINE = MergeTree ORDER BY d SETTINGS disk = 'default'",
         "CREATE MATERIALIZED VIEW v ENGINE = Log SETTINGS disk = 's3' AS SELECT 1 FROM t",

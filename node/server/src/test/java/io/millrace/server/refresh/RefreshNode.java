@@ -61,8 +61,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /** One run of a node over a ZooKeeper and a disk in memory. The test steps its view {@code v}, which writes to {@code t}. */
 final class RefreshNode implements AutoCloseable {
     /** A hook: another node asks which parts this one has. */
-static final String ASKED = "asked";
-private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    static final String ASKED = "asked";
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** Each runs once. */
     final Map<String, Runnable> hooks = new ConcurrentHashMap<>();
@@ -109,9 +109,11 @@ private static final Duration TIMEOUT = Duration.ofMinutes(1);
         tables.start(catalog);
     }
 
-    private void reach(String step) { Optional.ofNullable(hooks.remove(step)).ifPresent(Runnable::run); }
+    private void reach(String step) {
+        Optional.ofNullable(hooks.remove(step)).ifPresent(Runnable::run);
+    }
 
-private record Wire(Map<String, RefreshNode> peers) implements PartTransfers {
+    private record Wire(Map<String, RefreshNode> peers) implements PartTransfers {
         @Override
         public PartHeader fetchPart(PeerAddress peer, PartId part, IncomingFile file, HeaderCheck check)
                 throws IOException, RefusedException {
@@ -132,7 +134,7 @@ private record Wire(Map<String, RefreshNode> peers) implements PartTransfers {
         @Override
         public TableState fetchState(PeerAddress peer, UUID table) throws RefusedException {
             peers.get(peer.host()).reach(ASKED);
-return peers.get(peer.host()).shared.services().replicas().source().state(table).orElseThrow(Wire::notHere);
+            return peers.get(peer.host()).shared.services().replicas().source().state(table).orElseThrow(Wire::notHere);
         }
 
         private static RefusedException notHere() {
