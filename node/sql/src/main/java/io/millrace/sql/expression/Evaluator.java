@@ -249,6 +249,11 @@ public final class Evaluator {
     }
 
     private Column higherOrder(Bound.HigherOrder h) {
+        Column inSteps = ConstantArrays.evaluate(h, evaluate(h.arrays().getFirst()),
+                some -> over(some, some.length).evaluate(h));
+        if (inSteps != null) {
+            return inSteps;
+        }
         ArrayColumn[] arrays = new ArrayColumn[h.arrays().size()];
         for (int i = 0; i < arrays.length; i++) {
             arrays[i] = ColumnShapes.compact(evaluate(h.arrays().get(i)));

@@ -55,6 +55,20 @@ class StatementLimitsTest {
         assertThat(budget.takenBytes()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"length(arrayMap(x -> x + 1, range(50000))) = 50000",
+        "arrayMap(x -> x + 1, range(50000))[number + 1] = number + 1",
+        "has(arraySort(x -> -x, range(3000)), number)",
+        "arraySum(arrayMap(x -> range(50000)[x + 1], range(50000))) = 1249975000",
+        "arrayAll(x -> x <= arrayMax(range(50000)), range(50000))",
+        "arrayMap(y -> arrayCount(x -> x < y, range(40)), [1, 2]) = [1, 2]",
+        "arrayCount(x -> x < number, range(3000)) = number",
+        "arrayFilter(x -> x = number, range(3000)) = [number]"})
+    void aConstantArrayIsNotCopiedForAllRows(String condition) {
+        assertThat(rowCount("SELECT 1 FROM numbers(2000) WHERE " + condition, new Allowance(budget, 0, 0, false)))
+                .isEqualTo(2000);
+    }
+
     @Test
     void obeysTheLimitOfTheQuery() {
         String sql = "SELECT number FROM numbers(500000) ORDER BY number DESC";

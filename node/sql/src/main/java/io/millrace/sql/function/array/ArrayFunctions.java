@@ -15,6 +15,7 @@ import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.ConstColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
@@ -122,6 +123,11 @@ public final class ArrayFunctions implements FunctionFamily {
         });
     }
 
+    /** Compact. A constant has one row, so that it is not copied for each. */
+    private static ArrayColumn compactOrSingle(Column arrays) {
+        return ColumnShapes.compact(arrays instanceof ConstColumn constant ? constant.single() : arrays);
+    }
+
     private static Resolved element(List<Argument> a) {
         Signatures.count("arrayElement", a, 2);
         DataType element = Signatures.element("arrayElement", a, 0);
@@ -137,16 +143,17 @@ public final class ArrayFunctions implements FunctionFamily {
         DataType type = given.isNullable() ? TypeTraits.asNullable(element) : element;
         boolean widened = !type.equals(element);
         return new Resolved(type, (columns, n) -> {
-            ArrayColumn array = ColumnShapes.compact(columns[0]);
+            ArrayColumn array = compactOrSingle(columns[0]);
             LongInput index = LongInput.of(ColumnShapes.withoutNulls(columns[1]), indexType);
             ColumnBuilder out = element.newBuilder(n);
             for (int i = 0; i < n; i++) {
                 long at = columns[1].isNull(i) ? 0 : index.at(i);
-                int length = array.lengthAt(i);
+                int arrayRow = Math.min(i, array.rowCount() - 1);
+                int length = array.lengthAt(arrayRow);
                 if (at > 0 && at <= length) {
-                    out.appendFrom(array.elements(), array.startAt(i) + (int) at - 1);
+                    out.appendFrom(array.elements(), array.startAt(arrayRow) + (int) at - 1);
                 } else if (at < 0 && -at <= length && at != Long.MIN_VALUE) {
-                    out.appendFrom(array.elements(), array.endAt(i) + (int) at);
+                    out.appendFrom(array.elements(), array.endAt(arrayRow) + (int) at);
                 } else {
                     out.appendDefault();
                 }
@@ -180,17 +187,21 @@ public final class ArrayFunctions implements FunctionFamily {
         Conversion toElement = Casts.of(element, common, c.serverZone());
         Conversion toValue = Casts.of(a.get(1).type(), common, c.serverZone());
         return new Resolved(type, (columns, n) -> {
-            ArrayColumn array = ColumnShapes.compact(columns[0]);
+            ArrayColumn array = compactOrSingle(columns[0]);
             RowComparator order = RowComparator.of(common, Columns.full(toElement.apply(array.elements())),
                     toValue.apply(
                             columns[1]));
             return Kernels.longs(type, n, row -> {
+                if (array.rowCount() < n && row % 64 == 0) {
+                    Allowance.checkCurrent(); // no memory limit bounds the work on a constant
+                }
                 long first = 0;
                 long count = 0;
-                for (int e = array.startAt(row); e < array.endAt(row); e++) {
+                int arrayRow = Math.min(row, array.rowCount() - 1);
+                for (int e = array.startAt(arrayRow); e < array.endAt(arrayRow); e++) {
                     if (order.compare(e, row) == 0) {
                         count++;
-                        first = first == 0 ? e - array.startAt(row) + 1 : first;
+                        first = first == 0 ? e - array.startAt(arrayRow) + 1 : first;
                     }
                 }
                 return found.answer(first, count);
