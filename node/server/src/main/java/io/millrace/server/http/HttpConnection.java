@@ -12,12 +12,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.DuplexChannel;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
@@ -138,7 +135,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         RequestTarget target = RequestTarget.parse(request.uri());
         ResponseChannel responses = new ResponseChannel(ctx.channel(), server.options().limits().sendTimeout());
         HttpExchange[] made = new HttpExchange[1];
-        RequestBody body = new RequestBody(() -> sendContinue(made[0]), this::roomAgain,
+        RequestBody body = new RequestBody(() -> made[0].sendContinue(), this::roomAgain,
                 server.options().limits().receiveTimeout().plus(server.options().limits().receiveTimeout()));
         HttpExchange exchange = new HttpExchange(request, target, body, responses);
         made[0] = exchange;
@@ -156,16 +153,6 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             answered(ctx, true);
         }
         read(ctx);
-    }
-
-    /** The worker is about to wait for the body. */
-    private static void sendContinue(HttpExchange exchange) {
-        if (exchange.isContinueOwed() && !exchange.body().isComplete()) {
-            exchange.continueSent();
-            exchange.responses()
-                    .send(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE,
-                            Unpooled.EMPTY_BUFFER));
-        }
     }
 
     private void content(ChannelHandlerContext ctx, HttpContent content) {

@@ -2,10 +2,13 @@ package io.millrace.server.http;
 
 import io.millrace.server.wire.RequestBody;
 import io.millrace.server.wire.ResponseChannel;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import org.jspecify.annotations.Nullable;
@@ -81,8 +84,13 @@ final class HttpExchange {
         return expectsContinue && !continueSent;
     }
 
-    void continueSent() {
-        continueSent = true;
+    /** Call it when the worker is about to wait for the body. */
+    void sendContinue() {
+        if (isContinueOwed() && !body.isComplete()) {
+            continueSent = true;
+            responses.send(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE,
+                    Unpooled.EMPTY_BUFFER));
+        }
     }
 
     RequestBody body() {

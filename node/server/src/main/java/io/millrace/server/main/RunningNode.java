@@ -72,7 +72,7 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
 
     @Override
     public List<TableDefinition> systemTables() {
-        return tables.systemTableDefinitions();
+        return tables.names().systemTableDefinitions();
     }
 
     @Override

@@ -71,7 +71,7 @@ final class Shows {
             return texts(List.of("statement"), List.of(List.of(ShownStatements.temporaryText(temporary.get()))));
         }
         QualifiedName name = s.name().inDatabase(context.currentDatabase());
-        Optional<TableSource> builtIn = tables.builtIn(name);
+        Optional<TableSource> builtIn = tables.names().builtIn(name);
         if (builtIn.isPresent()) {
             return texts(List.of("statement"), List.of(List.of(ShownStatements.builtIn(builtIn.get()))));
         }
@@ -171,7 +171,7 @@ final class Shows {
 
                 Optional<TableEntry> entry = catalog.catalog().attached(name);
                 yield s.temporary() ? context.temporaryTable(s.name()).isPresent()
-                        : (tables.builtIn(name).isPresent() || entry.isPresent()
+                        : (tables.names().builtIn(name).isPresent() || entry.isPresent()
                                 && (s.kind() == Statement.EntityKind.TABLE || entry.get().kind().isView()));
             }
         };

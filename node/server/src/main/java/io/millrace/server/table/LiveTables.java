@@ -31,7 +31,6 @@ import io.millrace.sql.table.TableSource;
 import io.millrace.storage.recovery.BlockReplay;
 import io.millrace.storage.store.DiskRoom;
 import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +39,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -354,23 +352,11 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
     @Override
     public Optional<TableSource> table(String database, String name) {
         QualifiedName full = QualifiedName.of(database, name);
-        return builtIn(full).or(() -> catalog.attached(full).map(entry -> liveOf(entry).rows()));
+        return names().builtIn(full).or(() -> catalog.attached(full).map(entry -> liveOf(entry).rows()));
     }
 
-    /** A system table or standard view. A stored table that had the name first keeps it. */
-    public Optional<TableSource> builtIn(QualifiedName name) {
-        return Optional.ofNullable(systemTables)
-                .flatMap(system -> system.table(name))
-                .filter(_ -> SystemTables.DATABASE.equals(name.database()) || catalog.entry(name).isEmpty());
-    }
-
-    /** All that {@link #builtIn} finds, by name. */
-    public List<TableDefinition> systemTableDefinitions() {
-        return Stream.ofNullable(systemTables)
-                .flatMap(system -> system.all().stream())
-                .map(TableSource::definition)
-                .filter(t -> builtIn(QualifiedName.of(t.database(), t.name())).isPresent())
-                .toList();
+    public VisibleNames names() {
+        return new VisibleNames(catalog, systemTables);
     }
 
     /** The columns that a view's query answers now, as they would be written; none when it cannot run. */
@@ -388,25 +374,17 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     @Override
     public List<String> similarTables(String database, String name) {
-        return NearestNames.of(name, tableNames(database)).stream().map(near -> database + "." + near).toList();
+        return names().similarTables(database, name);
     }
 
     @Override
     public List<String> tableNames(String database) {
-        Stream<String> known = database.equals(SystemTables.DATABASE)
-                ? systemTableDefinitions().stream()
-                        .filter(t -> t.database().equals(database))
-                        .map(TableDefinition::name)
-                : catalog.tables()
-                        .filter(t -> t.database().equals(database) && !t.isDetached())
-                        .map(t -> t.name().name());
-        return known.toList();
+        return names().tableNames(database);
     }
 
     @Override
     public boolean databaseExists(String database) {
-        return database.equals(SystemTables.DATABASE) || SystemTables.STANDARD_DATABASES.contains(database)
-                || catalog.database(database).isPresent();
+        return names().databaseExists(database);
     }
 
     @Override
