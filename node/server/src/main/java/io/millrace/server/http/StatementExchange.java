@@ -364,11 +364,12 @@ final class StatementExchange implements ClientLink {
                 response.headers().set(HttpHeaderNames.CONTENT_ENCODING, compression.token());
             }
         }
-        if (streaming) {
+        if (streaming || rows != null) {
+            // Also when no failure can follow: without a tag, clickhouse-go takes data that look like the marker for an error.
             response.headers().set(AnswerHeaders.EXCEPTION_TAG, headers.exceptionTag());
-            if (!exchange.chunkedAllowed()) {
-                response.headers().set(HttpHeaderNames.CONNECTION, "close");
-            }
+        }
+        if (streaming && !exchange.chunkedAllowed()) {
+            response.headers().set(HttpHeaderNames.CONNECTION, "close");
         }
         response.headers()
                 .set(AnswerHeaders.SUMMARY, AnswerHeaders.summary(progress, rowsSent,

@@ -40,6 +40,16 @@ final class LongAnswersIT extends WithHttpServer {
         }
     }
 
+    @Test
+    void aShortAnswerHasAnExceptionTagToo() throws IOException {
+        fixture.queries.behaviour = (request, text) -> long100KiBBlocks(Map.of(), 1);
+        try (RawClient client = fixture.connect()) {
+            Answer answer = client.post("/", "SELECT");
+            assertThat(answer.header("Content-Length")).isEqualTo("102400");
+            assertThat(answer.header("X-ClickHouse-Exception-Tag")).matches("[a-z]{16}");
+        }
+    }
+
     /** Of answers of so many sizes one is longer than what the system keeps, by less than what the server keeps. */
     @Test
     void whoTakesTheEndOfAnAnswerLateGetsItWhole() throws Exception {
