@@ -29,13 +29,13 @@ record QueryPacket(String queryId, Sender sender, Map<String, String> settings, 
     /** A server may ignore an unknown setting that has neither of these flags. */
     private static final int IMPORTANT_OR_CUSTOM = 0b11;
 
-    /** Where the client says that it runs. */
-    record Sender(String osUser, String hostName) {}
+    /** What the client says of itself. The program may differ from query to query, and may be empty. */
+    record Sender(String osUser, String hostName, String program) {}
 
     /** Reads what follows the packet's kind. */
     static QueryPacket read(PacketInput in, int revision) {
         String queryId = in.readName();
-        Sender sender = in.readByte() == NO_CLIENT_INFO ? new Sender("", "") : readClientInfo(in, revision);
+        Sender sender = in.readByte() == NO_CLIENT_INFO ? new Sender("", "", "") : readClientInfo(in, revision);
         Map<String, String> settings = readEntries(in,
                 name -> revision >= Revisions.SETTINGS_AS_TEXT ? textSetting(name, in)
                         : Optional.of(binarySetting(name, in)));
@@ -66,8 +66,7 @@ record QueryPacket(String queryId, Sender sender, Map<String, String> settings, 
         if (in.readByte() != TCP_INTERFACE) {
             throw fromServer();
         }
-        Sender sender = new Sender(in.readName(), in.readName());
-        in.readName(); // program
+        Sender sender = new Sender(in.readName(), in.readName(), in.readName());
         in.readNumber(); // major version
         in.readNumber(); // minor version
         in.readNumber(); // revision

@@ -127,7 +127,8 @@ final class TcpStatement implements ClientLink {
             // step 2
             QueryPacket query = held.during(input::readQuery);
             queryId = query.queryId();
-            session.client(new ClientFacts(ClientFacts.Door.TCP, socket.clientAddress(), hello.clientName(),
+            String program = query.sender().program().isEmpty() ? hello.clientName() : query.sender().program();
+            session.client(new ClientFacts(ClientFacts.Door.TCP, socket.clientAddress(), program,
                     query.sender().osUser(), query.sender().hostName(), ""));
             readExternalTables();
             slot = services.admission().beginStatement();

@@ -122,6 +122,12 @@ final class NativeProtocolIT {
     }
 
     @Test
+    void theClientNameOfAQueryReplacesThatOfItsConnection() throws IOException {
+        assertThat(client.run("SELECT client_name FROM system.processes WHERE query LIKE '%client_name%'"))
+                .contains("('wire report')");
+    }
+
+    @Test
     void anInsertAnswersEachBlockAndMakesOnePart() throws IOException {
         client.run("CREATE TABLE sent (a UInt32, b String DEFAULT 'x') ORDER BY a");
         client.sendQuery("INSERT INTO sent FORMAT Native");

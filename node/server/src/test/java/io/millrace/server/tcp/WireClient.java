@@ -66,7 +66,8 @@ public final class WireClient implements AutoCloseable {
     public static byte[] queryPacket(String sql, boolean isCompressed, Map<String, String> settings,
             Map<String, String> parameters) {
         byte[] trace = fields(1, new byte[24], "state", 1);
-        byte[] client = fields(1, "", "", "0.0.0.0:0", new byte[8], 1, "me", "laptop", "wire", 26, 7, 54_485, "", 0, 2,
+        byte[] client = fields(1, "", "", "0.0.0.0:0", new byte[8], 1, "me", "laptop", "wire report", 26, 7, 54_485, "",
+                0, 2,
                 trace, 0, 0, 0);
         return fields(1, "", client, entries(settings, 1), "", 2, isCompressed ? 1 : 0, sql, entries(parameters, 2));
     }
