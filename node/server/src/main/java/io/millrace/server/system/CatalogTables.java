@@ -209,6 +209,7 @@ final class CatalogTables {
                     .filter(t -> !t.isDetached())
                     .forEach(t -> columnsOf(node, t, wantsSizes ? PartColumnTable.sums(node, t) : Map.of(), sink));
             node.systemTables().forEach(t -> columnsOf(t, sink));
+            scan.context().temporaryTables().values().forEach(t -> columnsOf(t.definition(), sink));
         });
     }
 
