@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
  * @param what
  *            is done, in a few words
  * @param isAlways
- *            whether the short form runs it every time; of the others it runs a sample
+ *            whether a run with a time limit takes it early; of the others it runs a sample
  * @param fault
  *            what is done
  */

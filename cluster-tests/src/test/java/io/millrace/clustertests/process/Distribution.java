@@ -13,6 +13,8 @@ public final class Distribution {
     /** Ends the child when its standard input is closed; a main class of the distribution, known by its name alone. */
     private static final String SUPERVISED = "io.millrace.deploy.local.Supervised";
     private static final String PROPERTY = "millrace.distribution";
+    /** In a short test, the optimizing compilers of all the processes cost more than they save. The long forms turn them on. */
+    private static final boolean IS_OPTIMIZED = Boolean.getBoolean("millrace.tests.optimized");
 
     private final Path home;
     private final Path jar;
@@ -58,6 +60,9 @@ public final class Distribution {
         List<String> command = new ArrayList<>(List.of(java().toString(), "-Xmx" + heapMb + "m", "-XX:+UseSerialGC",
                 "-XX:+ExitOnOutOfMemoryError", "-Djava.awt.headless=true", "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow"));
+        if (!IS_OPTIMIZED) {
+            command.add("-XX:TieredStopAtLevel=1");
+        }
         command.addAll(options);
         command.addAll(List.of("-cp", jar.toString(), SUPERVISED, mainClass));
         command.addAll(arguments);
