@@ -25,6 +25,7 @@ final class Cells {
         all.addAll(DataCells.all());
         all.addAll(PoisonCells.all());
         all.addAll(QuorumCells.all());
+        all.addAll(AsyncInsertCells.all());
         all.addAll(OutboxCells.all());
         all.addAll(TtlCells.all());
         all.addAll(LossCells.all());
