@@ -131,9 +131,10 @@ final class TcpStatement implements ClientLink {
             session.client(new ClientFacts(ClientFacts.Door.TCP, socket.clientAddress(), program,
                     query.sender().osUser(), query.sender().hostName(), ""));
             readExternalTables();
+            byte[] text = FileClauses.removedFor(hello.clientName(), query.text());
             slot = services.admission().beginStatement();
             try (QueryResult result = services.queries()
-                    .execute(new QueryRequest(queryId, session, user.name(), new ByteArrayInputStream(query.text()),
+                    .execute(new QueryRequest(queryId, session, user.name(), new ByteArrayInputStream(text),
                             query.settings(), query.parameters(), user.user().isReadOnly(), this))) {
                 return result instanceof QueryResult.Rows rows ? rows.during(() -> sendUntilCancelled(rows))
                         : result.progress();

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.antlr.v4.runtime.Token;
 
 /**
- * {@code INSERT … FROM INFILE 'path' [COMPRESSION 'method']}. The client reads the file. A node refuses the clause.
+ * {@code INSERT … FROM INFILE 'path' [COMPRESSION 'method']}. The client reads the file. The grammar lacks the clause.
  *
  * @param statement without the clause; it ends with the name of its format, if it has one
  * @param compression in lower case; {@code auto} if not given

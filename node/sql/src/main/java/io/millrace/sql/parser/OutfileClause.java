@@ -9,7 +9,7 @@ import org.antlr.v4.runtime.Token;
 
 /**
  * {@code INTO OUTFILE 'path' [APPEND | TRUNCATE] [AND STDOUT] [COMPRESSION 'method' [LEVEL n]]}. The client writes the file, so it takes
- * the clause out of the statement. A node refuses the clause.
+ * the clause out of the statement. The grammar lacks the clause.
  *
  * @param statement with spaces in place of the clause, so that positions in errors stay right
  * @param compression in lower case; {@code auto} if not given
