@@ -225,7 +225,7 @@ public final class FromAnalyzer {
         return FromClause.of(table, scan::build, scan::owns, isFinal || sample != null ? null : source);
     }
 
-    private static FromClause subquery(PlannedQuery planned, @Nullable String alias, List<List<String>> known) {
+    private FromClause subquery(PlannedQuery planned, @Nullable String alias, List<List<String>> known) {
         List<List<String>> qualifiers = new ArrayList<>(known);
         if (alias != null && known.isEmpty()) {
             qualifiers.add(List.of(alias));
@@ -238,7 +238,7 @@ public final class FromAnalyzer {
                     () -> new Bound.Slot(slot.id(), slot.declaredType(), name)));
         }
         ScopeTable table = new ScopeTable("subquery", qualifiers, alias == null ? "" : alias, columns);
-        return FromClause.of(table, (filter, limit) -> planned.node(),
+        return FromClause.of(table, (filter, limit) -> new FilterPushdown(binder).into(planned.node(), filter),
                 id -> planned.outputs().stream().anyMatch(o -> o.id() == id), null);
     }
 
@@ -255,7 +255,8 @@ public final class FromAnalyzer {
             PlanNode input = left.build().apply(null, Long.MAX_VALUE);
             List<Bound.Slot> all = new ArrayList<>(input.layout().slots());
             all.addAll(slots);
-            return new ArrayJoinNode(input, arrays, new Layout(all), a.keepEmpty());
+            return new FilterPushdown(binder).into(new ArrayJoinNode(input, arrays, new Layout(all), a.keepEmpty()),
+                    filter);
         }, id -> left.owns().test(id) || slots.stream().anyMatch(s -> s.id() == id), null);
     }
 

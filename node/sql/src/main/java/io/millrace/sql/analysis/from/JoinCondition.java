@@ -184,6 +184,9 @@ final class JoinCondition {
     private static boolean isExact(DataType left, DataType right) {
         DataType a = TypeTraits.plain(left);
         DataType b = TypeTraits.plain(right);
+        if (NumberRules.isInteger(a) && NumberRules.isInteger(b)) {
+            return true;
+        }
         return a.equals(b) && !NumberRules.isFloating(a) && !NothingType.isNothing(a);
     }
 
@@ -207,7 +210,13 @@ final class JoinCondition {
         return false;
     }
 
-    private static List<Bound> conjuncts(Bound condition) {
+    /** Their AND; null if there are none. */
+    static @Nullable Bound all(List<Bound> conditions, ExpressionBinder binder) {
+        return conditions.isEmpty() ? null
+                : conditions.size() == 1 ? conditions.getFirst() : binder.calls().call("and", conditions);
+    }
+
+    static List<Bound> conjuncts(Bound condition) {
         return condition instanceof Bound.Call call && call.function().name().equals("and")
                 ? call.arguments().stream().flatMap(a -> conjuncts(a).stream()).toList()
                 : List.of(condition);

@@ -48,21 +48,17 @@ record JoinPlan(ExpressionBinder binder, JoinNode.Kind kind, FromClause left, Fr
                             new Layout(slots)),
                     condition.onBoth());
         }
-        return new JoinNode(leftNode, rightNode, condition.leftKeys(), condition.rightKeys(), all(condition.onBoth()),
+        return new JoinNode(leftNode, rightNode, condition.leftKeys(), condition.rightKeys(),
+                JoinCondition.all(condition.onBoth(), binder),
                 on.asof(),
                 used, new Layout(slots));
     }
 
     private PlanNode side(FromClause side, List<Bound> conditions) {
-        return filtered(side.build().apply(all(conditions), Long.MAX_VALUE), conditions);
+        return filtered(side.build().apply(JoinCondition.all(conditions, binder), Long.MAX_VALUE), conditions);
     }
 
-    private @Nullable Bound all(List<Bound> conditions) {
-        return conditions.isEmpty() ? null
-                : conditions.size() == 1 ? conditions.getFirst() : binder.calls().call("and", conditions);
-    }
-
-    private static PlanNode filtered(PlanNode input, List<Bound> conditions) {
+    static PlanNode filtered(PlanNode input, List<Bound> conditions) {
         PlanNode node = input;
         for (Bound condition : conditions) {
             node = new FilterNode(node, condition);
