@@ -8,11 +8,13 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * The pure step of the catalog. Statements are complete: every name has its database, every CREATE its UUID. Depends on nothing
@@ -94,7 +96,7 @@ public final class CatalogMachine {
             throw new UserException(ErrorCode.UNKNOWN_STORAGE, "Unknown database engine: " + s.engine().name()
                     + ". Databases here behave as Replicated; leave ENGINE out");
         }
-        return new CatalogStep(catalog.with(new DatabaseEntry(s.name(), DatabaseIds.of(s.name(), catalog.ddlIndex()),
+        return new CatalogStep(catalog.with(new DatabaseEntry(s.name(), databaseId(s.name(), catalog.ddlIndex()),
                 Map.of())), List.of());
     }
 
@@ -333,5 +335,10 @@ public final class CatalogMachine {
             throw new UserException(ErrorCode.NAMED_COLLECTION_IS_USED,
                     "Named collection " + collection + " is used by " + users + ", so " + consequence);
         }
+    }
+
+    /** The same on every node, and another one when the database is created again. */
+    private static UUID databaseId(String name, long ddlIndex) {
+        return UUID.nameUUIDFromBytes((ddlIndex + "/" + name).getBytes(StandardCharsets.UTF_8));
     }
 }
