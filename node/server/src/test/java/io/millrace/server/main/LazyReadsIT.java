@@ -110,4 +110,18 @@ class LazyReadsIT {
         assertThat(read("bytes", "SELECT * FROM parts ORDER BY -k LIMIT 5")).isLessThan(all / 2);
         assertThat(read("rows", "SELECT * FROM parts ORDER BY k DESC LIMIT 5")).isLessThan(20_000);
     }
+
+    @Test
+    void aScanKnowsItsRowsBeforeItReadsThem() throws Exception {
+        node.run("CREATE TABLE latest ENGINE = ReplacingMergeTree ORDER BY k AS SELECT k FROM parts WHERE k < 20000");
+        for (String rows : List.of("k FROM parts", "k FROM latest FINAL")) {
+            assertThat(node.send("max_threads=1", "SELECT " + rows + " WHERE k < 20000 LIMIT 1")
+                    .headers()
+                    .firstValue("X-ClickHouse-Summary")
+                    .orElseThrow())
+                    .as(rows)
+                    .contains("\"total_rows_to_read\":\"20000\"")
+                    .doesNotContain("\"read_rows\":\"20000\"");
+        }
+    }
 }

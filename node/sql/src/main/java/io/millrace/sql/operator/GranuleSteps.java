@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,12 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps) {
         return node instanceof ScanNode scan
                 ? scan.table()
                         .granules(scan.request(), context)
-                        .map(granules -> new GranuleSteps(granules, scan.layout(), steps))
+                        .map(granules -> {
+                            context.usage()
+                                    .expectRows(
+                                            IntStream.range(0, granules.count()).mapToLong(granules::rowCount).sum());
+                            return new GranuleSteps(granules, scan.layout(), steps);
+                        })
                 : Optional.empty();
     }
 

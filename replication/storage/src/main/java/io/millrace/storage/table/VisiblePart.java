@@ -2,6 +2,7 @@ package io.millrace.storage.table;
 
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
 import io.millrace.storage.store.StoredPart;
 
@@ -25,5 +26,14 @@ public record VisiblePart(StoredPart stored, PartFact fact, String origin, long 
     /** Row counts, columns, and min, max and marks for pruning. */
     public PartManifest manifest() {
         return stored.manifest();
+    }
+
+    /** The rows of some of its granules. It does not need the manifest. */
+    public long rowCount(int[] granules) {
+        long count = 0;
+        for (int granule : granules) {
+            count += Math.min(PartLayout.GRANULE_ROWS, fact().rowCount() - (long) granule * PartLayout.GRANULE_ROWS);
+        }
+        return count;
     }
 }

@@ -74,7 +74,13 @@ final class FinalScan implements BlockStream {
         names.addAll(keys.sortingColumns());
         names.addAll(rule.columnsFor(shown));
         this.merged = List.copyOf(names);
-        this.groups = groups(table, snapshot.parts(), request, context).iterator();
+        List<Group> all = groups(table, snapshot.parts(), request, context);
+        context.usage()
+                .expectRows(all.stream()
+                        .flatMap(group -> group.parts().stream())
+                        .mapToLong(each -> each.part().rowCount(each.granules()))
+                        .sum());
+        this.groups = all.iterator();
     }
 
     /** What a scan reads of these parts. */
