@@ -90,6 +90,16 @@ const allTypes = table({separator: '|', isHeader: cells => cells[0] === 'RowBina
     return {1: packed(bytes, file), 2: packed(await clickHouse.convert(bytes, columns, format, 'RowBinary', settings), readBack)};
 });
 
+const moreTypes = table({separator: '|'}, async (clickHouse, [columns, ...files]) => {
+    const rows = unpacked(files[0].split(' ')[1]);
+    const answers = {};
+    for (const [i, [format, file]] of files.map(cell => cell.split(' ')).entries()) {
+        const bytes = await clickHouse.convert(rows, columns, 'RowBinary', format, {output_format_write_statistics: '0'});
+        answers[i + 1] = `${format} ${packed(bytes, file)}`;
+    }
+    return answers;
+});
+
 /** The files are inputs. The answer is whether ClickHouse finds the rows of the RowBinary line in them. */
 const columnarFiles = table({separator: '|', isHeader: cells => cells[0] === 'RowBinary', entryCell: 4},
     async (clickHouse, [format, , file], [, columns, rows]) => {
@@ -121,6 +131,7 @@ const TABLES = new Map(Object.entries({
     'avro-all-types.txt': avroFiles,
     'schemaless.tsv': schemaless,
     'all-types.txt': allTypes,
+    'more-types.txt': moreTypes,
     'arrow-files.txt': columnarFiles,
     'orc-files.txt': columnarFiles,
     'parquet-files.txt': columnarFiles,
