@@ -10,8 +10,9 @@
  * <li>It joins a batch. If there is no room, or the catalog has changed since step 1, it commits by itself.
  * <li>The queue's thread writes one set of parts for the batch.
  * <li>One multi commits the parts and the block hashes of all inserts. They are the hashes that normal INSERTs would have. If one exists,
- * nothing is applied, and step 3 is repeated without that insert.
- * <li>Each insert that was left out is committed as a normal INSERT, which decides what of it is a duplicate.
+ * nothing is applied. That insert is committed as a normal INSERT, which decides what of it is a duplicate. Then step 3 is repeated
+ * without it.
+ * <li>An insert that repeats a hash of its own batch was left out so far. It is committed alone, without the rows that are stored now.
  * <li>The waiting clients get their answers.
  * </ol>
  * Steps 3 to 5 pass the failpoints of any insert.

@@ -33,7 +33,8 @@ public final class BatchCommit {
     private static final Logger LOG = LoggerFactory.getLogger(BatchCommit.class);
 
     private final Map<SmallInsert, RuntimeException> failures = new HashMap<>();
-    private final Set<SmallInsert> duplicates = new HashSet<>();
+    /** Of the inserts that have succeeded. A batch can be larger than a table's window, so the table may have forgotten them. */
+    private final Set<BlockHash> stored = new HashSet<>();
     /** Set when a commit has given up on ZooKeeper, so that the next ones do not each wait as long. */
     private @Nullable UserException outage;
 
@@ -46,37 +47,36 @@ public final class BatchCommit {
     public static Map<SmallInsert, RuntimeException> run(List<SmallInsert> inserts) {
         BatchCommit batch = new BatchCommit();
         Set<BlockHash> seen = new HashSet<>();
+        List<SmallInsert> firsts = new ArrayList<>();
+        List<SmallInsert> repeats = new ArrayList<>();
         for (SmallInsert insert : inserts) {
-            if (!Collections.disjoint(seen, insert.hashes())) {
-                batch.duplicates.add(insert);
-            }
+            (Collections.disjoint(seen, insert.hashes()) ? firsts : repeats).add(insert);
             seen.addAll(insert.hashes());
         }
-        batch.commitNew(inserts);
-        inserts.stream().filter(batch.duplicates::contains).forEach(insert -> batch.commit(List.of(insert))); // step 5
+        batch.commit(firsts);
+        repeats.forEach(insert -> batch.commit(List.of(insert))); // step 5
         return batch.failures;
     }
 
-    private void commitNew(List<SmallInsert> inserts) {
-        List<SmallInsert> fresh = inserts.stream().filter(insert -> !duplicates.contains(insert)).toList();
-        if (!fresh.isEmpty()) {
-            commit(fresh);
-        }
-    }
-
     private void commit(List<SmallInsert> inserts) {
+        if (inserts.isEmpty()) {
+            return;
+        }
         try {
             if (outage != null) {
                 throw outage;
             } else if (inserts.size() == 1) {
-                inserts.getFirst().commitAlone();
+                inserts.getFirst().without(stored).ifPresent(SmallInsert::commitAlone);
             } else if (!commitTogether(inserts)) {
                 commit(inserts.subList(0, inserts.size() / 2));
                 commit(inserts.subList(inserts.size() / 2, inserts.size()));
+                return;
             }
+            inserts.forEach(insert -> stored.addAll(insert.hashes()));
         } catch (HashTakenException e) {
-            IntStream.range(0, inserts.size()).filter(e::isAbout).mapToObj(inserts::get).forEach(duplicates::add);
-            commitNew(inserts);
+            // These first: the hashes of the others could push theirs out of the window.
+            IntStream.range(0, inserts.size()).filter(e::isAbout).forEach(i -> commit(List.of(inserts.get(i))));
+            commit(IntStream.range(0, inserts.size()).filter(i -> !e.isAbout(i)).mapToObj(inserts::get).toList());
         } catch (RuntimeException e) {
             inserts.forEach(insert -> failures.put(insert, e));
             if (e instanceof UserException user

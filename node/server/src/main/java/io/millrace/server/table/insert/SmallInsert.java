@@ -10,6 +10,7 @@ import io.millrace.values.type.ColumnShapes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
@@ -76,6 +77,12 @@ public final class SmallInsert {
                         .findFirst()
                         .flatMap(Piece::hash),
                 false);
+    }
+
+    /** Leaves out the rows that have one of these hashes. Empty if none are left. */
+    Optional<SmallInsert> without(Set<BlockHash> hashes) {
+        List<Piece> left = pieces.stream().filter(piece -> piece.hash().filter(hashes::contains).isEmpty()).toList();
+        return left.isEmpty() ? Optional.empty() : Optional.of(new SmallInsert(writer, left));
     }
 
     List<BlockHash> hashes() {
