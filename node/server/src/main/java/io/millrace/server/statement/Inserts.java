@@ -113,6 +113,7 @@ final class Inserts {
 
     private TableWriter writer(TableEntry table, TableWriter.Options options, EffectiveSettings settings) {
         TableWriter writer = tables.writer(table, options);
+        writer.setBeforeCommit(queues::flushAnswered); // of two rows with one key, the later insert must win
         writer.setIgnoresViewErrors(text(settings, ViewErrorMode.IGNORE_ERRORS).equals("1"));
         writer.setKeeperMapStrict(text(settings, "keeper_map_strict_mode").equals("1"));
         return writer;

@@ -132,11 +132,18 @@ public final class AsyncInserts implements AutoCloseable {
 
     /** Waits a short time for such rows, if they may be in this table. A table without parts may show the rows of any other. */
     public void flushAnswered(TableEntry table) {
+        flushAnsweredIn(table.kind().has(TableKind.Feature.PARTS) ? table.uuid()::equals : _ -> true);
+    }
+
+    /** The same for exactly these tables. */
+    public void flushAnswered(List<UUID> tables) {
+        flushAnsweredIn(tables::contains);
+    }
+
+    private void flushAnsweredIn(Predicate<UUID> isWanted) {
         if (hasEarlyAnswers()) {
-            boolean isAny = !table.kind().has(TableKind.Feature.PARTS);
             flush(flusher -> !flusher.queue.isStuck(ticker.nanoTime()) && flusher.queue.inserts()
-                    .anyMatch(insert -> !insert.isAwaited
-                            && (isAny || insert.rows.tables().anyMatch(table.uuid()::equals))),
+                    .anyMatch(insert -> !insert.isAwaited && insert.rows.tables().anyMatch(isWanted)),
                     BatchQueue.PATIENCE);
         }
     }

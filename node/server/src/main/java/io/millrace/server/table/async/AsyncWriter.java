@@ -76,10 +76,10 @@ public final class AsyncWriter implements InsertWriter {
 
     /** Earlier inserts of the same client must be stored first. */
     private void stopGathering() {
-        queues.flushAnswered(table);
         SmallInsert first = held;
         held = null;
         if (first != null) {
+            queues.flushAnswered(first.tables().toList());
             first.commitAlone();
         }
     }

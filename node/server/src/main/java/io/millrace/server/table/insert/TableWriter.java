@@ -51,6 +51,7 @@ public final class TableWriter implements InsertWriter {
     private final AtomicLong bytes = new AtomicLong();
     private boolean isKeeperMapStrict;
     private boolean ignoresViewErrors;
+    private Consumer<List<UUID>> beforeCommit = _ -> {};
 
     /**
      * How to insert.
@@ -118,6 +119,7 @@ public final class TableWriter implements InsertWriter {
         if (later != null && small.isPresent()) {
             later.accept(small.get());
         } else {
+            beforeCommit.accept(routed.stream().map(each -> each.table().entry().uuid()).toList());
             commitAlone(routed, hashes, options.optimize());
         }
         blockNumber++;
@@ -235,6 +237,11 @@ public final class TableWriter implements InsertWriter {
     /** {@code materialized_views_ignore_errors}: a view that fails on a value goes without the block. */
     public void setIgnoresViewErrors(boolean ignores) {
         ignoresViewErrors = ignores;
+    }
+
+    /** The action gets the tables that a block reaches, before {@link #write} commits it. */
+    public void setBeforeCommit(Consumer<List<UUID>> action) {
+        beforeCommit = action;
     }
 
     @Override
