@@ -158,6 +158,16 @@ public final class DdlService {
         return !wanted.attributes().isEmpty() && hasLevel(FormatLevel.FOURTH) ? wanted : StatementTerms.NONE;
     }
 
+    /**
+     * For expressions and types that every node has to read, although they are not in the DDL log.
+     *
+     * @param syntax what the analysis of the expressions has found
+     * @throws UserException SUPPORT_IS_DISABLED (344) naming the nodes that are behind
+     */
+    public void requireLevelOf(List<Expression> expressions, List<TypeName> types, Set<CompositeSyntax> syntax) {
+        level.require(expressions, types, syntax);
+    }
+
     /** Whether all nodes have a format level. */
     public boolean hasLevel(int formatLevel) {
         return level.behind(formatLevel).isEmpty();

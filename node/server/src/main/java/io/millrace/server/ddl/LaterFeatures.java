@@ -22,6 +22,7 @@ import io.millrace.sql.syntax.DictionaryClauses;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement.EntityKind;
+import io.millrace.sql.syntax.TypeName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -60,10 +61,18 @@ final class LaterFeatures {
             case DdlStatement.CreateMaterializedView s -> keys(s.definition(), s.storage(), types);
             default -> Stream.empty();
         };
-        return Stream
-                .of(clauses(statement), LaterNames.in(statement), LaterStorage.in(statement), keys,
-                        syntax.stream().map(s -> new LaterFeature(s.text(), s.formatLevel())))
-                .flatMap(features -> features)
+        return highest(Stream.of(clauses(statement), LaterNames.in(statement), LaterStorage.in(statement), keys)
+                .flatMap(features -> features), syntax);
+    }
+
+    /** The same for expressions and types that are stored outside the DDL log. */
+    static Optional<LaterFeature> highest(List<Expression> expressions, List<TypeName> types,
+            Set<CompositeSyntax> syntax) {
+        return highest(LaterNames.inTrees(List.of(expressions, types)), syntax);
+    }
+
+    private static Optional<LaterFeature> highest(Stream<LaterFeature> written, Set<CompositeSyntax> syntax) {
+        return Stream.concat(written, syntax.stream().map(s -> new LaterFeature(s.text(), s.formatLevel())))
                 .reduce((first, next) -> next.formatLevel() > first.formatLevel() ? next : first);
     }
 

@@ -51,7 +51,11 @@ final class LaterNames {
     private LaterNames() {}
 
     static Stream<LaterFeature> in(DdlStatement statement) {
-        List<Record> nodes = nodesOf(statement);
+        return inTrees(List.of(statement));
+    }
+
+    static Stream<LaterFeature> inTrees(List<?> syntaxTrees) {
+        List<Record> nodes = nodesOf(syntaxTrees);
         Map<String, Expression> aliases = new HashMap<>();
         for (Record node : nodes) {
             if (node instanceof Expression.Aliased aliased) {

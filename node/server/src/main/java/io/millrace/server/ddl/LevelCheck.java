@@ -10,6 +10,8 @@ import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.sql.analysis.scope.CompositeSyntax;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.TypeName;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
@@ -34,6 +36,11 @@ final class LevelCheck {
      */
     int require(DdlStatement statement, ColumnTypes types, Set<CompositeSyntax> syntax) {
         return require(LaterFeatures.highest(statement, types, syntax));
+    }
+
+    /** The same for the expressions and types of a mutation. */
+    void require(List<Expression> expressions, List<TypeName> types, Set<CompositeSyntax> syntax) {
+        require(LaterFeatures.highest(expressions, types, syntax));
     }
 
     /** The same for what depends on the table and not on the text. */

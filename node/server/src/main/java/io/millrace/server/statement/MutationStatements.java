@@ -5,6 +5,7 @@ import io.millrace.coordination.log.MutationCommand;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
+import io.millrace.server.ddl.DdlService;
 import io.millrace.server.system.TextRows;
 import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.mergetree.MergeTreeSource;
@@ -38,10 +39,12 @@ final class MutationStatements {
 
     private final LiveTables tables;
     private final RetentionStatements parts;
+    private final DdlService ddl;
 
-    MutationStatements(LiveTables tables, RetentionStatements parts) {
+    MutationStatements(LiveTables tables, RetentionStatements parts, DdlService ddl) {
         this.tables = tables;
         this.parts = parts;
+        this.ddl = ddl;
     }
 
     static boolean isMutation(DdlStatement.AlterTable statement) {
@@ -168,7 +171,7 @@ final class MutationStatements {
             MutationCommand command = new MutationCommand(shown.stream().map(SqlText::format).toList(),
                     partitions.contains(Optional.empty()) ? List.of()
                             : partitions.stream().flatMap(Optional::stream).toList(),
-                    table.schemaVersion(), isLightweight, planner.program(settings));
+                    table.schemaVersion(), isLightweight, planner.program(settings, ddl::requireLevelOf));
             if (isLightweight) {
                 tryOut(command);
             }

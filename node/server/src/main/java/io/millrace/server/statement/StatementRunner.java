@@ -70,7 +70,7 @@ public final class StatementRunner implements QueryService {
         this.ddl = ddl;
         this.merges = merges;
         this.retention = retention;
-        this.mutations = new MutationStatements(tables, retention);
+        this.mutations = new MutationStatements(tables, retention, ddl);
         this.small = new SmallTableStatements(catalog, tables, retention);
         this.memory = memory;
         this.tables = tables;

@@ -3,6 +3,7 @@ package io.millrace.server.table.mutation;
 import io.millrace.coordination.codec.Fields;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.TypeName;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;
@@ -56,6 +57,14 @@ final class FixedTables implements TableResolver {
         Expression subquery = add(
                 new Block(new Schema(List.of(new Field("value", type))), List.of(Columns.full(value)), 1));
         return new Expression.Cast(subquery, SqlParser.parseType(type.text()));
+    }
+
+    List<TypeName> types() {
+        return blocks.values()
+                .stream()
+                .flatMap(block -> block.schema().fields().stream())
+                .map(field -> SqlParser.parseType(field.declaredType().text()))
+                .toList();
     }
 
     @Override

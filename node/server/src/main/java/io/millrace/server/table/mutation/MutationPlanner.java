@@ -6,6 +6,7 @@ import io.millrace.server.catalog.MergeVariant;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.table.definition.AliasColumns;
 import io.millrace.server.table.definition.ExpressionTraits;
+import io.millrace.sql.analysis.scope.CompositeSyntax;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.syntax.AlterAction;
@@ -13,6 +14,7 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.TypeName;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.storage.part.TableLayout;
@@ -144,8 +146,14 @@ public final class MutationPlanner {
         }
     }
 
+    /** Refuses a program that some replica could not run. */
+    @FunctionalInterface
+    public interface ReplicaCheck {
+        void require(List<Expression> expressions, List<TypeName> constantTypes, Set<CompositeSyntax> syntax);
+    }
+
     /** The program of the commands so far. */
-    public String program(Map<String, String> settings) {
+    public String program(Map<String, String> settings, ReplicaCheck replicas) {
         List<MutationProgram.UsedColumn> stored = table.columns()
                 .stream()
                 .filter(this::isStored)
@@ -155,7 +163,10 @@ public final class MutationPlanner {
                 new MutationProgram(stored, steps, constants, context.serverZone(), settings), table.schemaVersion());
         String text = new MutationProgram(checked.usedColumns(), steps, constants, context.serverZone(), settings)
                 .encode();
-        new CompiledMutation(MutationProgram.decode(text), table.schemaVersion()); // as every replica will
+        Set<CompositeSyntax> syntax = CompositeSyntax.usedDuring(() -> {
+            var _ = new CompiledMutation(MutationProgram.decode(text), table.schemaVersion()); // as every replica will
+        });
+        replicas.require(steps.stream().flatMap(MutationProgram.Step::expressions).toList(), constants.types(), syntax);
         return text;
     }
 

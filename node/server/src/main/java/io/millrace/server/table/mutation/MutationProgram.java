@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The durable form of a change of rows: type {@code mutation-program}, with expressions as SQL.
@@ -32,7 +33,11 @@ record MutationProgram(List<UsedColumn> columns, List<Step> steps, FixedTables c
      *
      * @param stages new values by column; each stage sees the results of those before
      */
-    record Step(Optional<String> partition, Expression where, boolean isDelete, List<Map<String, Expression>> stages) {}
+    record Step(Optional<String> partition, Expression where, boolean isDelete, List<Map<String, Expression>> stages) {
+        Stream<Expression> expressions() {
+            return Stream.concat(Stream.of(where), stages.stream().flatMap(stage -> stage.values().stream()));
+        }
+    }
 
     Schema schema() {
         return new Schema(columns.stream().map(UsedColumn::field).toList());
