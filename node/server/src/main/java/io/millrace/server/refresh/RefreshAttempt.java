@@ -56,8 +56,7 @@ final class RefreshAttempt {
         this.shared = shared;
         this.view = view;
         this.query = view.query().orElseThrow();
-        this.context = BackgroundInsert.context(query, shared.services().contexts().get(), view.database(),
-                shared.memory());
+        this.context = BackgroundInsert.context(query, shared.services(), view.database(), shared.memory());
     }
 
     void cancel() {

@@ -1,6 +1,7 @@
 package io.millrace.server.statement;
 
 import io.millrace.server.query.EffectiveSettings;
+import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.insert.TableWriter;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
@@ -12,6 +13,7 @@ import io.millrace.sql.table.TableResolver;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.type.Block;
+import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -21,10 +23,21 @@ public final class BackgroundInsert {
     private BackgroundInsert() {}
 
     /** Close its allowance when the work is done. */
-    public static QueryContext context(Query query, QueryContext server, String database, MemoryBudget memory) {
+    public static QueryContext context(Query query, TableServices services, String database, MemoryBudget memory) {
+        QueryContext server = services.contexts().get();
         Map<String, String> settings = settingsOf(server);
         StatementRunner.mergeOf(query, settings);
-        return server.withSettings(settings).forTask(database, StatementRunner.allowance(settings, memory));
+        String zone = StatementRunner.text(settings, "session_timezone");
+        return QueryContext.builder()
+                .now(server.now())
+                .serverZone(zone.isEmpty() ? server.serverZone() : ZoneId.of(zone))
+                .currentDatabase(database)
+                .hostName(server.hostName())
+                .uptimeSeconds(server.uptimeSeconds())
+                .settings(settings)
+                .macros(services.macros().ofNode())
+                .allowance(StatementRunner.allowance(settings, memory))
+                .build();
     }
 
     public static TableWriter.Options options(Query query, QueryContext context) {

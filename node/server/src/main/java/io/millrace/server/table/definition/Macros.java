@@ -18,6 +18,10 @@ public final class Macros {
         this.node = Map.copyOf(node);
     }
 
+    public Map<String, String> ofNode() {
+        return node;
+    }
+
     public String shard() {
         return node.getOrDefault("shard", "01");
     }
