@@ -4,7 +4,10 @@ import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.server.letter.ViewErrorMode;
+import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.RefreshSettings;
+import io.millrace.sql.settings.Settings;
+import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -25,6 +28,9 @@ final class RefreshCheck {
         }
         if (view.query().flatMap(ViewErrorMode::of).isPresent()) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "An error mode is not supported for a refreshable view");
+        }
+        if (view.query().orElseThrow() instanceof Query.Select select) { // as each refresh will
+            Settings.texts(select.settings()).forEach(KnownSettings.get()::check);
         }
         if (clause.isAppend()) {
             return;
