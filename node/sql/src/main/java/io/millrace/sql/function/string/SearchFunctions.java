@@ -8,6 +8,7 @@ import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
@@ -20,6 +21,7 @@ import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -27,12 +29,10 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.IntStream;
 
 /** Finding in strings: plain, LIKE, and regular expressions (Java's, which are close to RE2's). */
 public final class SearchFunctions implements FunctionFamily {
-    /** A character of UTF-8 where each byte is a char. */
-    private static final String ANY_CHARACTER = "(?>[\\xC0-\\xFF][\\x80-\\xBF]*+|.)";
-
     @Override
     public void register(FunctionRegistry.Registration r) {
         position(r, "position", List.of(), false, false);
@@ -76,11 +76,11 @@ public final class SearchFunctions implements FunctionFamily {
         });
         any(r, "multiSearchAny", false);
         any(r, "multiMatchAny", true);
-        r.add("hasToken", (a, c) -> token("hasToken", a, 0));
-        r.add("hasTokenCaseInsensitive", (a, c) -> token("hasTokenCaseInsensitive", a, Pattern.CASE_INSENSITIVE));
+        r.add("hasToken", (a, c) -> token("hasToken", a, false));
+        r.add("hasTokenCaseInsensitive", (a, c) -> token("hasTokenCaseInsensitive", a, true));
     }
 
-    private static Resolved token(String name, List<Argument> a, int flags) {
+    private static Resolved token(String name, List<Argument> a, boolean fold) {
         Signatures.count(name, a, 2);
         Signatures.string(name, a, 0);
         String token = latin1(Signatures.constantString(name, a, 1));
@@ -88,11 +88,33 @@ public final class SearchFunctions implements FunctionFamily {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Needle must not contain whitespace or separator characters");
         }
-        Pattern pattern = Pattern.compile("(?<![A-Za-z0-9\\x80-\\xFF])" + Pattern.quote(token)
-                + "(?![A-Za-z0-9\\x80-\\xFF])", flags);
-        return Kernels.measureString(name, a.subList(0, 1), Kernels.UINT8,
-                (b, from, end) -> !token.isEmpty() && WatchedText.matcher(pattern, latin1(b, from, end)).find() ? 1
-                        : 0);
+        byte[] bytes = token.getBytes(StandardCharsets.ISO_8859_1);
+        byte[] wanted = fold ? AsciiCase.lower(bytes, 0, bytes.length) : bytes;
+        return new Resolved(Kernels.UINT8, (columns, n) -> {
+            StringInput text = fold ? AsciiCase.lower(StringInput.of(columns[0]), n) : StringInput.of(columns[0]);
+            byte[] truths = new byte[n];
+            if (wanted.length > 0) {
+                TextSearch.forRowsWith(text, n, wanted,
+                        row -> truths[row] = (byte) (hasToken(text, row, wanted) ? 1 : 0));
+            }
+            return ColumnShapes.ofBytes(truths, n);
+        });
+    }
+
+    private static boolean hasToken(StringInput text, int row, byte[] token) {
+        byte[] bytes = text.bytes();
+        int at = text.start(row);
+        while (at < text.end(row)) {
+            int from = at;
+            while (at < text.end(row) && (bytes[at] < 0 || Character.isLetterOrDigit(bytes[at]))) {
+                at++;
+            }
+            if (Arrays.equals(bytes, from, at, token, 0, token.length)) {
+                return true;
+            }
+            at++;
+        }
+        return false;
     }
 
     /** Regular expressions see one char per byte, so that positions are byte positions and nothing is malformed. */
@@ -144,9 +166,14 @@ public final class SearchFunctions implements FunctionFamily {
                 StringInput part = StringInput.of(columns[1]);
                 LongInput start = a.size() == 3 ? Kernels.integers(columns, a, 2) : null;
                 return Kernels.longs(NumberType.UINT64, n, row -> {
+                    long from = start == null ? 0 : Math.max(0, start.at(row) - 1);
+                    if (!fold && !utf8 && from <= text.length(row)) {
+                        int at = TextSearch.indexOf(text.bytes(), text.start(row) + (int) from, text.end(row),
+                                part.bytes(), part.start(row), part.end(row));
+                        return at < 0 ? 0 : at - text.start(row) + 1;
+                    }
                     String t = utf8 ? text.string(row) : text.latin1(row);
                     String p = utf8 ? part.string(row) : part.latin1(row);
-                    long from = start == null ? 0 : Math.max(0, start.at(row) - 1);
                     if (from > t.length()) {
                         return 0;
                     }
@@ -186,9 +213,12 @@ public final class SearchFunctions implements FunctionFamily {
             int count = ColumnShapes
                     .compact(Objects.requireNonNull(a.get(1).constant()))
                     .lengthAt(0);
+            if (!regexp) {
+                return anyPart(IntStream.range(0, count).mapToObj(parts::copy).toList());
+            }
             Pattern[] patterns = new Pattern[count];
             for (int i = 0; i < count; i++) {
-                patterns[i] = compile(regexp ? parts.string(i) : Pattern.quote(parts.string(i)), 0);
+                patterns[i] = compile(parts.string(i), 0);
             }
             return Kernels.measureString(name, a.subList(0, 1), Kernels.UINT8, (b, from, end) -> {
                 String text = latin1(b, from, end);
@@ -202,58 +232,44 @@ public final class SearchFunctions implements FunctionFamily {
         });
     }
 
+    private static Resolved anyPart(List<byte[]> parts) {
+        return new Resolved(Kernels.UINT8, (columns, n) -> {
+            StringInput text = StringInput.of(columns[0]);
+            byte[] truths = new byte[n];
+            for (byte[] part : parts) {
+                Allowance.checkCurrent();
+                TextSearch.forRowsWith(text, n, part, row -> truths[row] = 1);
+            }
+            return ColumnShapes.ofBytes(truths, n);
+        });
+    }
+
     private static void like(FunctionRegistry.Registration r, String name, boolean fold, boolean negated) {
         r.add(name, (a, c) -> {
             Signatures.count(name, a, 2);
             Signatures.string(name, a, 0);
             Signatures.string(name, a, 1);
-            Pattern constant = a.get(1).isConstant() ? likePattern(a.get(1).string(), fold) : null;
+            LikePattern constant = a.get(1).isConstant() ? new LikePattern(a.get(1).string(), fold) : null;
             return new Resolved(Kernels.UINT8, (columns, n) -> {
-                StringInput text = StringInput.of(columns[0]);
-                StringInput like = StringInput.of(columns[1]);
-                return Kernels.longs(Kernels.UINT8, n, row -> {
-                    Pattern p = constant == null ? likePattern(like.string(row), fold) : constant;
-                    String t = fold ? text.string(row) : text.latin1(row);
-                    return WatchedText.matcher(p, t).matches() != negated ? 1 : 0;
-                });
+                byte[] truths = constant == null ? likeByRow(columns, n, fold)
+                        : constant.matches(StringInput.of(columns[0]), n);
+                for (int row = 0; negated && row < n; row++) {
+                    truths[row] ^= 1;
+                }
+                return ColumnShapes.ofBytes(truths, n);
             });
         });
     }
 
-    /**
-     * What stands between two %, found where it first comes, need never be looked for further on. So these parts are atomic
-     * groups, and only what follows the last % is tried in several places.
-     */
-    private static Pattern likePattern(String like, boolean fold) {
-        StringBuilder regexp = new StringBuilder();
-        StringBuilder part = new StringBuilder();
-        boolean afterPercent = false;
-        String text = fold ? like : latin1(like);
-        for (int i = 0; i < text.length(); i++) {
-            char ch = text.charAt(i);
-            if (ch == '\\' && i + 1 == text.length()) {
-                throw new UserException(ErrorCode.CANNOT_PARSE_ESCAPE_SEQUENCE,
-                        "Invalid escape sequence at the end of LIKE pattern '" + like + "'");
-            }
-            if (ch == '\\' && "%_\\".indexOf(text.charAt(i + 1)) >= 0) {
-                part.append(Pattern.quote(String.valueOf(text.charAt(++i))));
-            } else if (ch == '%') {
-                if (!afterPercent) {
-                    regexp.append(part);
-                } else if (!part.isEmpty()) {
-                    regexp.append("(?>.*?").append(part).append(')');
-                }
-                part.setLength(0);
-                afterPercent = true;
-            } else if (ch == '_') {
-                part.append(fold ? "." : ANY_CHARACTER);
-            } else {
-                part.append(Pattern.quote(String.valueOf(ch)));
-            }
+    private static byte[] likeByRow(Column[] columns, int rowCount, boolean fold) {
+        StringInput like = StringInput.of(columns[1]);
+        byte[] truths = new byte[rowCount];
+        for (int row = 0; row < rowCount; row++) {
+            truths[row] = new LikePattern(like.string(row), fold).matches(
+                    StringInput.of(columns[0].slice(row, row + 1)),
+                    1)[0];
         }
-        regexp.append(afterPercent ? ".*" : "").append(part);
-        return Pattern.compile(regexp.toString(),
-                Pattern.DOTALL | (fold ? Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE : 0));
+        return truths;
     }
 
     private static Resolved matches(String name, List<Argument> a) {

@@ -1,7 +1,12 @@
 package io.millrace.sql.function.string;
 
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.StringInput;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.function.IntConsumer;
 
 /**
  * Finds one text in another in linear time. What the JDK does for that takes the product of both lengths at worst, and the
@@ -10,6 +15,9 @@ import java.util.Arrays;
 public final class TextSearch {
     /** The plain search is faster for parts up to here, and bad by this factor at most. */
     private static final int SHORT_PART = 256;
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final long ONES = 0x0101010101010101L;
+    private static final long HIGH_BITS = ONES << 7;
 
     @FunctionalInterface
     private interface Units {
@@ -34,13 +42,44 @@ public final class TextSearch {
         if (length > SHORT_PART) {
             return indexOfLong(i -> text[i], from, end, i -> part[partFrom + i], length);
         }
-        byte first = part[partFrom];
-        for (int i = from; i <= end - length; i++) {
-            if (text[i] == first && Arrays.equals(text, i, i + length, part, partFrom, partEnd)) {
-                return i;
+        // Eight places at a time, by the first and the last byte of the part.
+        long first = (part[partFrom] & 0xFF) * ONES;
+        long last = (part[partEnd - 1] & 0xFF) * ONES;
+        int at = from;
+        for (int lastWord = end - length - 7; at <= lastWord; at += Long.BYTES) {
+            long differences = ((long) WORDS.get(text, at) ^ first) | ((long) WORDS.get(text, at + length - 1) ^ last);
+            // Marks each zero byte, and perhaps some above one.
+            for (long marks = (differences - ONES) & ~differences & HIGH_BITS; marks != 0; marks &= marks - 1) {
+                int place = at + (Long.numberOfTrailingZeros(marks) >>> 3);
+                if (Arrays.equals(text, place, place + length, part, partFrom, partEnd)) {
+                    return place;
+                }
+            }
+        }
+        for (; at <= end - length; at++) {
+            if (text[at] == (byte) first && Arrays.equals(text, at, at + length, part, partFrom, partEnd)) {
+                return at;
             }
         }
         return -1;
+    }
+
+    /** Calls {@code action} for each row that contains the part. It searches the bytes of all rows at once. */
+    static void forRowsWith(StringInput texts, int rowCount, byte[] part, IntConsumer action) {
+        boolean isByRow = texts.isConstant() || part.length == 0 || part.length > SHORT_PART;
+        for (int row = 0; row < rowCount; row++) {
+            int end = texts.end(isByRow ? row : rowCount - 1);
+            int found = indexOf(texts.bytes(), texts.start(row), end, part, 0, part.length);
+            if (found < 0 && !isByRow) {
+                return;
+            }
+            while (!isByRow && texts.end(row) <= found) {
+                row++;
+            }
+            if (found >= 0 && found + part.length <= texts.end(row)) {
+                action.accept(row);
+            }
+        }
     }
 
     /** The algorithm of Knuth, Morris and Pratt. */

@@ -16,6 +16,8 @@ import java.util.List;
 /** Parts of URLs, found without checking the whole for validity. */
 public final class UrlFunctions implements FunctionFamily {
 
+    private static final byte[] AFTER_SCHEME = {':', '/', '/'};
+
     /** From a URL to a part of it. */
     interface Part {
         String of(String url);
@@ -24,7 +26,7 @@ public final class UrlFunctions implements FunctionFamily {
     @Override
     public void register(FunctionRegistry.Registration r) {
         part(r, "protocol", UrlFunctions::protocol);
-        part(r, "domain", UrlFunctions::domain);
+        r.add("domain", (a, c) -> Kernels.mapString("domain", a, UrlFunctions::domain));
         part(r, "domainWithoutWWW", url -> domain(url).startsWith("www.") ? domain(url).substring(4) : domain(url));
         part(r, "topLevelDomain", url -> {
             String domain = domain(url);
@@ -143,17 +145,36 @@ public final class UrlFunctions implements FunctionFamily {
     }
 
     /** The host: what stands before port and path and behind a user's name. */
-    static String domain(String url) {
-        int start = url.indexOf("://");
-        String rest = start >= 0 ? url.substring(start + 3) : url.startsWith("//") ? url.substring(2) : url;
-        String authority = beforeAny(rest, "/?#");
-        int at = authority.indexOf('@');
-        // A colon before the at sign is a password, which ClickHouse's domain does not look behind.
-        if (at >= 0 && authority.lastIndexOf(':', at) >= 0) {
-            return "";
+    private static void domain(byte[] b, int from, int end, ByteSink out) {
+        int scheme = TextSearch.indexOf(b, from, end, AFTER_SCHEME, 0, AFTER_SCHEME.length);
+        int start = scheme >= 0 ? scheme + AFTER_SCHEME.length
+                : end - from >= 2 && b[from] == '/' && b[from + 1] == '/' ? from + 2 : from;
+        int colon = -1;
+        boolean hasUser = false;
+        boolean hasDot = false;
+        int at = start;
+        for (; at < end && b[at] != '/' && b[at] != '?' && b[at] != '#'; at++) {
+            if (b[at] == '@' && !hasUser) {
+                if (colon >= 0) {
+                    return; // a password, which ClickHouse's domain does not look behind
+                }
+                hasUser = true;
+                start = at + 1;
+            } else if (colon < 0) {
+                colon = b[at] == ':' ? at : -1;
+                hasDot |= b[at] == '.';
+            }
         }
-        String host = beforeAny(authority.substring(at + 1), ":");
-        return host.indexOf('.') < 0 || host.endsWith(".") && host.length() == 1 ? "" : host;
+        int length = (colon < 0 ? at : colon) - start;
+        if (hasDot && !(length == 1 && b[start] == '.')) {
+            out.put(b, start, length);
+        }
+    }
+
+    static String domain(String url) {
+        ByteSink host = new ByteSink(url.length());
+        domain(url.getBytes(StandardCharsets.ISO_8859_1), 0, url.length(), host);
+        return SearchFunctions.latin1(host.array(), 0, host.length());
     }
 
     private static String pathFull(String url) {
