@@ -7,6 +7,8 @@ import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.ParseFailure;
+import java.util.Optional;
+import java.util.function.IntFunction;
 
 /**
  * The states of all groups of one aggregate function. The same calls in the same order give the same bytes on every machine. Writing
@@ -39,6 +41,14 @@ public abstract class Accumulator {
 
     /** Heap bytes of the states, roughly. */
     public abstract long sizeBytes(int groupCount);
+
+    /**
+     * This function's {@link #result} for a count of groups, from an accumulator that gets the same rows. Empty unless that one has the
+     * same states, which this function can then also merge.
+     */
+    public Optional<IntFunction<Column>> resultFrom(Accumulator other) {
+        return Optional.empty();
+    }
 
     /** Makes room for the groups below {@code groupCount}. */
     public final void reserve(int groupCount) {

@@ -4,6 +4,7 @@ import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
+import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.table.SizeLimit;
 import io.millrace.sql.value.KeyIndex;
@@ -12,14 +13,24 @@ import io.millrace.values.column.Column;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Columns;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntFunction;
 
 /** The groups of one run of an {@link AggregateNode}. Owned by the thread that runs the query. */
 final class Aggregation {
+    private record Fed(List<Bound> arguments, Accumulator states) {}
+
+    /** Of a call. Its states may be those of an earlier call. */
+    private record Answer(Accumulator states, IntFunction<Column> result) {}
+
     private final AggregateNode node;
     private final Run run;
     private final KeyIndex index;
-    private final List<Accumulator> accumulators;
+    private final List<Fed> fed = new ArrayList<>();
+    private final List<Answer> answers = new ArrayList<>();
     private final SizeLimit limit;
     private boolean isFull; // rows of new groups are left out
     private long heldBytes;
@@ -28,8 +39,25 @@ final class Aggregation {
         this.node = node;
         this.run = run;
         this.index = new KeyIndex(node.keys().stream().map(Bound::type).toList());
-        this.accumulators = node.calls().stream().map(call -> call.function().accumulator().get()).toList();
         this.limit = SizeLimit.of(SizeLimit.Kind.GROUP_BY, run.context());
+        Map<List<Bound>, List<Accumulator>> byArguments = new HashMap<>();
+        for (AggregateCall call : node.calls()) {
+            answers.add(answerOf(call, byArguments.computeIfAbsent(call.arguments(), _ -> new ArrayList<>())));
+        }
+    }
+
+    /** @param alike the accumulators that get the same arguments */
+    private Answer answerOf(AggregateCall call, List<Accumulator> alike) {
+        Accumulator own = call.function().newAccumulator();
+        for (Accumulator other : alike) {
+            Optional<IntFunction<Column>> result = own.resultFrom(other);
+            if (result.isPresent()) {
+                return new Answer(other, result.get());
+            }
+        }
+        alike.add(own);
+        fed.add(new Fed(call.arguments(), own));
+        return new Answer(own, own::result);
     }
 
     /** A row per group. */
@@ -53,8 +81,8 @@ final class Aggregation {
         for (int k = 0; k < node.keys().size(); k++) {
             out.add(keyColumns[k].slice(0, groupCount));
         }
-        for (Accumulator accumulator : accumulators) {
-            out.add(Allowance.leaving(Column::sizeBytes, () -> Columns.full(accumulator.result(groupCount))));
+        for (Answer answer : answers) {
+            out.add(Allowance.leaving(Column::sizeBytes, () -> Columns.full(answer.result().apply(groupCount))));
         }
         hold(stateBytes() + out.stream().mapToLong(Column::sizeBytes).sum());
         return new Batch(node.layout(), out, groupCount);
@@ -62,14 +90,14 @@ final class Aggregation {
 
     /** The states of a call, with a group for each row of the result. */
     Accumulator states(int call) {
-        return accumulators.get(call);
+        return answers.get(call).states();
     }
 
     private long stateBytes() {
         int groupCount = node.keys().isEmpty() ? 1 : index.size();
         long bytes = index.sizeBytes();
-        for (Accumulator accumulator : accumulators) {
-            bytes += accumulator.sizeBytes(groupCount);
+        for (Fed each : fed) {
+            bytes += each.states().sizeBytes(groupCount);
         }
         return bytes;
     }
@@ -116,13 +144,13 @@ final class Aggregation {
     }
 
     private void add(Evaluator evaluator, int[] groups, int rowCount, int groupCount) {
-        for (int c = 0; c < accumulators.size(); c++) {
-            List<Bound> arguments = node.calls().get(c).arguments();
+        for (Fed each : fed) {
+            List<Bound> arguments = each.arguments();
             Column[] columns = new Column[arguments.size()];
             for (int i = 0; i < columns.length; i++) {
                 columns[i] = ColumnShapes.withoutDictionary(Columns.full(evaluator.evaluate(arguments.get(i))));
             }
-            accumulators.get(c).add(columns, groups, rowCount, groupCount);
+            each.states().add(columns, groups, rowCount, groupCount);
         }
     }
 }

@@ -1,20 +1,42 @@
 package io.millrace.sql.aggregate.quantile;
 
+import io.millrace.sql.aggregate.quantile.ValuePages.Page;
 import io.millrace.sql.aggregate.state.StateInput;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.text.ByteSink;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/** All values of one group. */
+/** All values of one group. Many narrow ones are kept in pages, because one array that doubles needs up to three times their size. */
 sealed class KeptValues permits Reservoir {
     private static final long[] NO_WORDS = {};
+    private static final int PAGE_WORDS = 1 << 18;
+
+    /** Numbers, and where among them the one of a rank is. */
+    record Ranked(long[] words, IntUnaryOperator placeOf) {}
 
     final QuantileNumbers numbers;
+    /** The values after those in {@link #fullPages}. */
     long[] words = NO_WORDS;
     int count;
+    private List<Page> fullPages = List.of();
+    private int pagedCount;
+    private long pagedWords;
 
     KeptValues(QuantileNumbers numbers) {
         this.numbers = numbers;
+    }
+
+    final int totalCount() {
+        return pagedCount + count;
+    }
+
+    final long heldWords() {
+        return pagedWords + words.length;
     }
 
     /** Takes the number at {@code index} of {@code source}. */
@@ -23,11 +45,32 @@ sealed class KeptValues permits Reservoir {
         set(count++, source, index);
     }
 
+    /** Takes the numbers {@code [from, endExclusive)} of {@code source}. */
+    void addAll(long[] source, int from, int endExclusive) {
+        int size = numbers.wordCount();
+        makeRoom(endExclusive - from);
+        System.arraycopy(source, from * size, words, count * size, (endExclusive - from) * size);
+        count += endExclusive - from;
+    }
+
     private void makeRoom(int more) {
         long length = ((long) count + more) * numbers.wordCount();
-        if (length > words.length) {
-            words = Arrays.copyOf(words, Allowance.grownLength(words.length, Math.max(8, length), Long.BYTES));
+        if (length <= words.length) {
+            return;
         }
+        if (numbers.wordCount() > 1 || count < PAGE_WORDS / 2) {
+            words = Arrays.copyOf(words, Allowance.grownLength(words.length, Math.max(8, length), Long.BYTES));
+            return;
+        }
+        int pageWords = Math.max(PAGE_WORDS, more);
+        Allowance.arrayLength((long) totalCount() + pageWords, 0); // ranks are ints
+        long[] next = new long[Allowance.arrayLength(pageWords, Long.BYTES)];
+        fullPages = fullPages.isEmpty() ? new ArrayList<>() : fullPages;
+        fullPages.add(new Page(words, count));
+        pagedCount += count;
+        pagedWords += words.length;
+        words = next;
+        count = 0;
     }
 
     final void set(int at, long[] source, int index) {
@@ -40,19 +83,27 @@ sealed class KeptValues permits Reservoir {
     }
 
     void merge(KeptValues other) {
-        for (int i = 0; i < other.count; i++) {
-            add(other.words, i);
+        for (Page page : other.fullPages) {
+            addAll(page.values(), 0, page.count());
         }
+        addAll(other.words, 0, other.count);
     }
 
     void write(ByteSink out) {
-        out.putVarint(count);
+        out.putVarint(totalCount());
         writeValues(out);
     }
 
     final void writeValues(ByteSink out) {
-        for (int i = 0; i < count; i++) {
-            numbers.write(words, i, out);
+        for (Page page : fullPages) {
+            write(page.values(), page.count(), out);
+        }
+        write(words, count, out);
+    }
+
+    private void write(long[] some, int someCount, ByteSink out) {
+        for (int i = 0; i < someCount; i++) {
+            numbers.write(some, i, out);
         }
     }
 
@@ -68,8 +119,15 @@ sealed class KeptValues permits Reservoir {
         }
     }
 
-    long[] sort() {
-        numbers.sort(words, count);
-        return words;
+    /** Valid for these ranks only. */
+    Ranked rank(int[] ranks) {
+        if (fullPages.isEmpty()) {
+            numbers.arrange(words, count, ranks);
+            return new Ranked(words, IntUnaryOperator.identity());
+        }
+        int[] ascending = IntStream.of(ranks).sorted().distinct().toArray();
+        List<Page> all = Stream.concat(fullPages.stream(), Stream.of(new Page(words, count))).toList();
+        return new Ranked(new ValuePages(all, totalCount()).valuesAt(ascending),
+                rank -> Arrays.binarySearch(ascending, rank));
     }
 }

@@ -9,7 +9,7 @@ import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.DataType;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.function.IntPredicate;
+import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 
@@ -46,24 +46,34 @@ final class Quantile extends Accumulator implements SlidingState.Source {
 
     @Override
     protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
-        long[] number = new long[numbers.wordCount()];
-        IntPredicate load = numbers.loader(arguments[0], number);
-        for (int row = 0; row < rowCount; row++) {
-            if (load.test(row)) {
-                KeptValues kept = of(groups[row]);
-                int before = kept.words.length;
-                kept.add(number, 0);
-                heldWords += kept.words.length - before;
+        long[] words = numbers.wordsOf(arguments[0], rowCount);
+        int row = 0;
+        while (row < rowCount) {
+            int from = row;
+            while (row < rowCount && groups[row] == groups[from] && numbers.counts(words, row)) {
+                row++;
             }
+            if (row == from) {
+                row++;
+                continue;
+            }
+            KeptValues kept = of(groups[from]);
+            long before = kept.heldWords();
+            if (row == from + 1) {
+                kept.add(words, from);
+            } else {
+                kept.addAll(words, from, row);
+            }
+            heldWords += kept.heldWords() - before;
         }
     }
 
     @Override
     public void merge(int group, Accumulator other, int otherGroup) {
         KeptValues kept = of(group);
-        int before = kept.words.length;
+        long before = kept.heldWords();
         kept.merge(((Quantile) other).of(otherGroup));
-        heldWords += kept.words.length - before;
+        heldWords += kept.heldWords() - before;
     }
 
     @Override
@@ -74,16 +84,31 @@ final class Quantile extends Accumulator implements SlidingState.Source {
     @Override
     public void read(int group, StateInput in) {
         KeptValues kept = of(group);
-        int before = kept.words.length;
+        long before = kept.heldWords();
         kept.read(in);
-        heldWords += kept.words.length - before;
+        heldWords += kept.heldWords() - before;
     }
 
     @Override
     protected Column finish(int groupCount) {
+        return resultOf(this, groupCount);
+    }
+
+    /** Dashboards ask for several levels of one column, and its values are kept once. */
+    @Override
+    public Optional<IntFunction<Column>> resultFrom(Accumulator other) {
+        return other instanceof Quantile that && newValues.get().getClass() == that.newValues.get().getClass()
+                ? Optional.of(groupCount -> resultOf(that, groupCount))
+                : Optional.empty();
+    }
+
+    private Column resultOf(Quantile holder, int groupCount) {
+        holder.reserve(groupCount);
         ColumnBuilder out = each.newBuilder(groupCount);
         for (int g = 0; g < groupCount; g++) {
-            append(of(g).sort(), IntUnaryOperator.identity(), of(g).count, out);
+            KeptValues kept = holder.of(g);
+            KeptValues.Ranked ranked = kept.rank(rule.ranks(kept.totalCount(), levels.all()));
+            append(ranked.words(), ranked.placeOf(), kept.totalCount(), out);
         }
         return levels.result(out, groupCount);
     }
@@ -110,6 +135,6 @@ final class Quantile extends Accumulator implements SlidingState.Source {
 
     @Override
     public long sizeBytes(int groupCount) {
-        return 8 * heldWords + 64L * groupCount;
+        return 8 * heldWords + 80L * groupCount;
     }
 }

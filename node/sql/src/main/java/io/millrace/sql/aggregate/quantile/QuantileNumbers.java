@@ -65,6 +65,26 @@ final class QuantileNumbers {
         return row -> { words[0] = keys.applyAsLong(row); return !narrow.isNaN(words[0]); };
     }
 
+    /** The numbers of all rows, also those that do not count. */
+    long[] wordsOf(Column column, int rowCount) {
+        if (wordCount == 1) {
+            return narrow.keysOf(column, rowCount);
+        }
+        long[] words = new long[Allowance.arrayLength((long) rowCount * wordCount, Long.BYTES)];
+        long[] number = new long[wordCount];
+        IntPredicate load = loader(column, number);
+        for (int row = 0; row < rowCount; row++) {
+            var _ = load.test(row); // wide numbers have no NaN
+            System.arraycopy(number, 0, words, row * wordCount, wordCount);
+        }
+        return words;
+    }
+
+    /** NaN does not count. */
+    boolean counts(long[] words, int index) {
+        return wordCount > 1 || !narrow.isNaN(words[index]);
+    }
+
     void read(StateInput in, long[] words, int index) {
         if (wordCount == 1) {
             words[index] = narrow.read(in);
@@ -108,9 +128,10 @@ final class QuantileNumbers {
         return sign == 0 ? magnitude : -magnitude - 1;
     }
 
-    void sort(long[] words, int count) {
+    /** Reorders the numbers so that each rank holds what a sort would put there. */
+    void arrange(long[] words, int count, int[] ranks) {
         if (wordCount == 1) {
-            Arrays.sort(words, 0, count);
+            RankSelection.place(words, count, ranks);
             return;
         }
         long[] old = Arrays.copyOf(words, Allowance.arrayLength((long) count * wordCount, Long.BYTES));

@@ -20,11 +20,30 @@ enum QuantileRule {
         return this == EXACT_LOW && level == 0.5 ? (count - 1) / 2 : Math.min(count - 1, (int) (level * count));
     }
 
+    /** The ranks that these levels look at, some perhaps twice. */
+    int[] ranks(int count, double[] levels) {
+        int[] ranks = new int[count == 0 ? 0 : 2 * levels.length];
+        for (int i = 0; i < ranks.length; i++) {
+            double level = levels[i / 2];
+            ranks[i] = interpolates() ? Math.clamp(left(count, level) + (long) (i % 2), 0, count - 1)
+                    : index(count, level);
+        }
+        return ranks;
+    }
+
+    private double place(int count, double level) {
+        return level * (this == EXCLUSIVE ? count + 1 : count - 1);
+    }
+
+    private int left(int count, double level) {
+        return (int) place(count, level) - (this == EXCLUSIVE ? 1 : 0);
+    }
+
     /** For a rule that interpolates. There is at least one value. */
     double interpolate(IntToDoubleFunction sorted, int count, double level) {
-        double place = level * (this == EXCLUSIVE ? count + 1 : count - 1);
+        double place = place(count, level);
         double share = place - (int) place;
-        int left = (int) place - (this == EXCLUSIVE ? 1 : 0);
+        int left = left(count, level);
         if (left < 0 || left >= count - 1) {
             return sorted.applyAsDouble(left < 0 ? 0 : count - 1);
         }

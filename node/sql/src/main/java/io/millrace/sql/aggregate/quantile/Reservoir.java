@@ -3,6 +3,7 @@ package io.millrace.sql.aggregate.quantile;
 import io.millrace.sql.aggregate.state.StateBytes;
 import io.millrace.sql.aggregate.state.StateInput;
 import io.millrace.values.text.ByteSink;
+import java.util.function.IntUnaryOperator;
 
 /** A uniform sample of one group's values. Its generator (PCG, XSH-RS) has a fixed seed and is part of the state, as in ClickHouse. */
 final class Reservoir extends KeptValues {
@@ -38,6 +39,13 @@ final class Reservoir extends KeptValues {
         long place = nextBelow(total);
         if (place < SIZE) {
             set((int) place, source, index);
+        }
+    }
+
+    @Override
+    void addAll(long[] source, int from, int endExclusive) {
+        for (int i = from; i < endExclusive; i++) {
+            add(source, i);
         }
     }
 
@@ -94,11 +102,11 @@ final class Reservoir extends KeptValues {
         merge(that);
     }
 
-    /** Sorts a copy: the places decide what later values replace. */
+    /** Arranges a copy: the places decide what later values replace. */
     @Override
-    long[] sort() {
-        long[] sorted = words.clone();
-        numbers.sort(sorted, count);
-        return sorted;
+    Ranked rank(int[] ranks) {
+        long[] copy = words.clone();
+        numbers.arrange(copy, count, ranks);
+        return new Ranked(copy, IntUnaryOperator.identity());
     }
 }

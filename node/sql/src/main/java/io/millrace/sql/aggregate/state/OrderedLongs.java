@@ -1,5 +1,6 @@
 package io.millrace.sql.aggregate.state;
 
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Append;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
@@ -41,6 +42,23 @@ public final class OrderedLongs {
         }
         LongInput in = LongInput.of(column, type);
         return row -> in.at(row) ^ flip;
+    }
+
+    /** The same for the first rows at once. */
+    public long[] keysOf(Column column, int rowCount) {
+        long[] keys = new long[Allowance.arrayLength(rowCount, Long.BYTES)];
+        if (isFloating) {
+            DoubleInput in = DoubleInput.of(column, type);
+            for (int row = 0; row < rowCount; row++) {
+                keys[row] = ordered(Double.doubleToLongBits(in.at(row)));
+            }
+        } else {
+            LongInput in = LongInput.of(column, type);
+            for (int row = 0; row < rowCount; row++) {
+                keys[row] = in.at(row) ^ flip;
+            }
+        }
+        return keys;
     }
 
     /** Its own reverse. */
