@@ -8,6 +8,7 @@ import io.millrace.sql.aggregate.Accumulator;
 import io.millrace.sql.aggregate.AggregateDefinition;
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.AggregateUse;
+import io.millrace.values.column.Shape;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
@@ -41,15 +42,21 @@ public final class CollectingAggregates {
                 define("uniqTheta", CollectingAggregates::likeUniq, NEVER_NULL));
     }
 
-    /** Exact forms of the functions whose states estimate. */
+    /** The forms for plain calls, which are exact and keep no durable state. */
     public static List<AggregateDefinition> exactDefinitions() {
-        return Stream.concat(Stream.of("uniq", "uniqCombined", "uniqCombined64", "uniqHLL12", "uniqTheta")
-                .map(name -> define(name, CollectingAggregates::uniqExact, NEVER_NULL)),
+        return Stream.concat(Stream.of("uniq", "uniqExact", "uniqCombined", "uniqCombined64", "uniqHLL12", "uniqTheta")
+                .map(name -> define(name, CollectingAggregates::plainUniq, NEVER_NULL)),
                 Stream.of(define("topK", CollectingAggregates::exactTopK, TAKES_PARAMETERS))).toList();
     }
 
     private static AggregateFunction uniqExact(AggregateUse use) {
         return counting(use, () -> new UniqExact(use.types()));
+    }
+
+    private static AggregateFunction plainUniq(AggregateUse use) {
+        return use.types().size() == 1 && use.types().getFirst().shape() instanceof Shape.OfInteger
+                ? counting(use, () -> new DistinctIntegers(use.types().getFirst()))
+                : uniqExact(use);
     }
 
     private static AggregateFunction exactTopK(AggregateUse use) {

@@ -1,0 +1,90 @@
+package io.millrace.sql.aggregate.collecting;
+
+import io.millrace.sql.aggregate.Accumulator;
+import io.millrace.sql.aggregate.SlidingState;
+import io.millrace.sql.aggregate.state.StateInput;
+import io.millrace.values.column.Column;
+import io.millrace.values.text.ByteSink;
+import io.millrace.values.type.ColumnShapes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.LongInput;
+import io.millrace.values.type.number.NumberType;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Counts distinct integers, for a plain call. It takes a fraction of the memory of {@link UniqExact}, because it keeps no order. So its
+ * bytes are never stored in a part.
+ */
+final class DistinctIntegers extends Accumulator implements SlidingState.Source {
+    private static final int SET_BYTES = 48;
+
+    private final DataType type;
+    private final int widthBytes;
+    private IntegerSet[] sets = new IntegerSet[0];
+    private long tableBytes;
+
+    /** @param type of up to 8 bytes */
+    DistinctIntegers(DataType type) {
+        this.type = type;
+        this.widthBytes = type.shape().widthBytes();
+    }
+
+    @Override
+    protected void resize(int capacity) {
+        sets = Arrays.copyOf(sets, capacity);
+    }
+
+    private IntegerSet of(int group) {
+        if (sets[group] == null) {
+            sets[group] = new IntegerSet(widthBytes > Integer.BYTES);
+        }
+        return sets[group];
+    }
+
+    @Override
+    protected void addRows(Column[] arguments, int[] groups, int rowCount, int groupCount) {
+        LongInput values = LongInput.of(arguments[0], false);
+        for (int row = 0; row < rowCount; row++) {
+            tableBytes += of(groups[row]).add(values.at(row));
+        }
+    }
+
+    @Override
+    public void merge(int group, Accumulator other, int otherGroup) {
+        tableBytes += of(group).addAll(((DistinctIntegers) other).of(otherGroup));
+    }
+
+    @Override
+    public void write(int group, ByteSink out) {
+        out.putVarint(of(group).size());
+        of(group).forEach(value -> out.putLittleEndian(value, widthBytes));
+    }
+
+    @Override
+    public void read(int group, StateInput in) {
+        int count = in.varintCount(widthBytes);
+        tableBytes += of(group).reserve(count);
+        for (int i = 0; i < count; i++) {
+            tableBytes += of(group).add(in.integer(widthBytes, false));
+        }
+    }
+
+    @Override
+    public Optional<SlidingState> slideOver(Column[] arguments, int rowCount) {
+        return Optional.of(new SlidingDistinct(List.of(type), arguments, rowCount));
+    }
+
+    @Override
+    protected Column finish(int groupCount) {
+        long[] out = new long[groupCount];
+        Arrays.setAll(out, group -> sets[group] == null ? 0 : sets[group].size());
+        return ColumnShapes.ofLongs(NumberType.UINT64, out, groupCount);
+    }
+
+    @Override
+    public long sizeBytes(int groupCount) {
+        return tableBytes + (long) SET_BYTES * groupCount;
+    }
+}
