@@ -1,6 +1,8 @@
 package io.millrace.sql.value;
 
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.StringColumn;
+import io.millrace.values.hash.IntHash;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -33,6 +35,32 @@ final class BytesTable {
             slot = slot + 1 & mask;
         }
         return -1;
+    }
+
+    /** Whether the table is unlikely to be in the processor's cache. */
+    boolean isLarge() {
+        return size > 1 << 15;
+    }
+
+    /** As {@link LongTable#touch}, for some rows. Each pass reads what the one before has found. */
+    long touch(StringColumn strings, int fromRow, int endRowExclusive) {
+        int[] places = new int[endRowExclusive - fromRow];
+        for (int i = 0; i < places.length; i++) {
+            places[i] = hash(strings.bytes(), strings.startAt(fromRow + i), strings.lengthAt(fromRow + i))
+                    & table.length - 1;
+        }
+        for (int i = 0; i < places.length; i++) {
+            places[i] = Math.max(0, table[places[i]] - 1);
+        }
+        long sum = 0;
+        for (int i = 0; i < places.length; i++) {
+            sum += hashes[places[i]] + (long) values[places[i]];
+            places[i] = ends[Math.max(0, places[i] - 1)];
+        }
+        for (int place : places) {
+            sum += keys[Math.min(place, keys.length - 1)];
+        }
+        return sum;
     }
 
     /** The key must be absent. */
@@ -80,15 +108,18 @@ final class BytesTable {
         long h = length * 0x9E3779B97F4A7C15L;
         int i = from;
         int end = from + length;
-        for (; i + 8 <= end; i += 8) {
+        for (; i + 8 < end; i += 8) {
             h = (h ^ (long) LONGS.get(source, i)) * 0xFF51AFD7ED558CCDL;
             h ^= h >>> 32;
         }
         long tail = 0;
-        for (; i < end; i++) {
-            tail = tail << 8 | source[i] & 0xFF;
+        if (length >= 8) {
+            tail = (long) LONGS.get(source, end - 8);
+        } else {
+            for (; i < end; i++) {
+                tail = tail << 8 | source[i] & 0xFF;
+            }
         }
-        h = (h ^ tail) * 0xC4CEB9FE1A85EC53L;
-        return (int) (h ^ h >>> 32);
+        return (int) IntHash.mix64(h ^ tail);
     }
 }

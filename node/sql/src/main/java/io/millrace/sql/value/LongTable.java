@@ -21,6 +21,21 @@ final class LongTable {
         return -1;
     }
 
+    /** Whether the table is unlikely to be in the processor's cache. */
+    boolean isLarge() {
+        return size > 1 << 15;
+    }
+
+    /**
+     * Brings a key's place into the cache. Unlike lookups, many such reads in a row wait for memory together.
+     *
+     * @return a number to be kept, lest the compiler drop the reads
+     */
+    long touch(long key) {
+        int slot = hash(key) & values.length - 1;
+        return values[slot] + keys[slot];
+    }
+
     /** The key must be absent. */
     void put(long key, int value) {
         if (++size * 2 > values.length) {

@@ -21,6 +21,8 @@ import java.util.Arrays;
  * looked up once per block instead of once per row. Owned by one thread.
  */
 final class ValueIndex {
+    private static final int TOUCHED_ROWS = 256;
+
     private final DataType type;
     private final ColumnBuilder distinct;
     private final BytesTable bytes;
@@ -28,6 +30,8 @@ final class ValueIndex {
     private final boolean byLong;
     private int nullCode = -1;
     private int size;
+    @SuppressWarnings("UnusedVariable") // see LongTable.touch
+    private long touched;
     private final TextKey key = new TextKey();
 
     ValueIndex(DataType type) {
@@ -71,8 +75,12 @@ final class ValueIndex {
             }
             default -> {
                 Reader reader = reader(column);
-                for (int i = 0; i < rowCount; i++) {
-                    out[i] = reader.code(column, i, add);
+                for (int from = 0; from < rowCount; from += TOUCHED_ROWS) {
+                    int end = Math.min(rowCount, from + TOUCHED_ROWS);
+                    touched += reader.touch(from, end);
+                    for (int i = from; i < end; i++) {
+                        out[i] = reader.code(column, i, add);
+                    }
                 }
             }
         }
@@ -110,6 +118,9 @@ final class ValueIndex {
 
         abstract int codeOf(Column whole, int wholeRow, int valueRow, boolean add);
 
+        /** See {@link LongTable#touch}. */
+        abstract long touch(int fromRow, int endRowExclusive);
+
         int added(Column whole, int wholeRow) {
             distinct.appendFrom(whole, wholeRow);
             return size++;
@@ -120,6 +131,15 @@ final class ValueIndex {
         if (byLong) {
             LongSource source = longSource(values);
             return new Reader() {
+                @Override
+                long touch(int fromRow, int endRowExclusive) {
+                    long sum = 0;
+                    for (int row = fromRow; row < endRowExclusive && longs.isLarge(); row++) {
+                        sum += longs.touch(source.at(row));
+                    }
+                    return sum;
+                }
+
                 @Override
                 int codeOf(Column whole, int wholeRow, int valueRow, boolean add) {
                     long bits = source.at(valueRow);
@@ -133,6 +153,12 @@ final class ValueIndex {
             };
         }
         return new Reader() {
+            @Override
+            long touch(int fromRow, int endRowExclusive) {
+                return bytes.isLarge() && values instanceof StringColumn s ? bytes.touch(s, fromRow, endRowExclusive)
+                        : 0;
+            }
+
             @Override
             int codeOf(Column whole, int wholeRow, int valueRow, boolean add) {
                 byte[] source;
