@@ -55,6 +55,11 @@ class PieceWindowTest {
         }
 
         @Override
+        public boolean mayContain(int granule, int column, long value) {
+            return true;
+        }
+
+        @Override
         public Optional<Column> bounds(int column, boolean isGreatest) {
             return Optional.empty();
         }

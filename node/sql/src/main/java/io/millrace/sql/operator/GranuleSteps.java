@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param steps from the scan upwards
  */
-record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps) {
+record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, List<SoughtInteger> sought) {
     /** Empty for any other plan, and for a table without granules. The caller closes the granules. */
     static Optional<GranuleSteps> open(PlanNode plan, QueryContext context) {
         List<PlanNode> steps = new ArrayList<>();
@@ -41,7 +41,10 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps) {
                             context.usage()
                                     .expectRows(
                                             IntStream.range(0, granules.count()).mapToLong(granules::rowCount).sum());
-                            return new GranuleSteps(granules, scan.layout(), steps);
+                            return new GranuleSteps(granules, scan.layout(), steps,
+                                    !steps.isEmpty() && steps.getFirst() instanceof FilterNode first
+                                            ? SoughtInteger.in(first.condition(), scan.layout())
+                                            : List.of());
                         })
                 : Optional.empty();
     }
@@ -76,6 +79,11 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps) {
 
     /** @param picked the wanted rows, numbered among those that pass the filters; null for all of these */
     Piece apply(int granule, List<Bound.Slot> outputs, int @Nullable [] picked) {
+        for (SoughtInteger each : sought) {
+            if (!granules.mayContain(granule, each.column(), each.value())) {
+                return new Piece(granule, List.of(), 0, 0);
+            }
+        }
         long[] readBytes = {0};
         Evaluator stored = new Evaluator(new SlotValues(granules.rowCount(granule), slot -> {
             Column column = granules.read(granule, scanned.positionOf(slot.id()));

@@ -17,6 +17,9 @@ public interface Granules extends AutoCloseable {
 
     Column read(int granule, int column);
 
+    /** For a column of integers; far quicker than {@link #read}. False only if no row has the value. */
+    boolean mayContain(int granule, int column, long value);
+
     /** A row for each granule, with its greatest or its least value; empty unless all are known. NULLs do not count. */
     Optional<Column> bounds(int column, boolean isGreatest);
 

@@ -54,22 +54,74 @@ final class BitPacking {
             return;
         }
         long mask = bits == 64 ? -1L : (1L << bits) - 1;
-        int i = 0;
-        if (bits <= 56) {
-            // One unaligned load holds a whole value; the last few would read past the array.
-            long lastLoad = bytes.length - 8L;
-            long bit = 0;
-            for (; i < count; i++, bit += bits) {
-                int position = at + (int) (bit >>> 3);
-                if (position > lastLoad) {
-                    break;
-                }
-                values[to + i] = ((long) LONG.get(bytes, position) >>> (bit & 7) & mask) + base;
-            }
+        // Groups of eight values start at whole bytes. A load at the last few would read past the array.
+        int groupCount = Math.min(count / 8, Math.max(0, bytes.length - at - 2 * Long.BYTES) / bits);
+        if (bits <= 14) {
+            unpackNarrow(bytes, at, groupCount, bits, base, values, to);
+        } else {
+            unpackWide(bytes, at, groupCount * 8, bits, base, values, to);
         }
-        for (; i < count; i++) {
+        for (int i = groupCount * 8; i < count; i++) {
             values[to + i] = (slowValue(bytes, at, (long) i * bits, bits) & mask) + base;
         }
+    }
+
+    /** One load holds four values. */
+    private static void unpackNarrow(byte[] bytes, int at, int groupCount, int bits, long base, long[] values, int to) {
+        long mask = (1L << bits) - 1;
+        for (int half = 0; half < 2 * groupCount; half++) {
+            int nibble = half * bits;
+            long word = (long) LONG.get(bytes, at + (nibble >>> 1)) >>> 4 * (nibble & 1);
+            int i = to + 4 * half;
+            values[i] = (word & mask) + base;
+            values[i + 1] = (word >>> bits & mask) + base;
+            values[i + 2] = (word >>> 2 * bits & mask) + base;
+            values[i + 3] = (word >>> 3 * bits & mask) + base;
+        }
+    }
+
+    private static void unpackWide(byte[] bytes, int at, int count, int bits, long base, long[] values, int to) {
+        long mask = -1L >>> (64 - bits);
+        long bit = 0;
+        for (int i = 0; i < count; i++, bit += bits) {
+            int position = at + (int) (bit >>> 3);
+            int shift = (int) bit & 7;
+            long word = (long) LONG.get(bytes, position) >>> shift;
+            if (bits > 56) {
+                word |= (long) bytes[position + Long.BYTES] << 1 << (63 - shift);
+            }
+            values[to + i] = (word & mask) + base;
+        }
+    }
+
+    /** Whether {@link #unpack} without a base would give the value. It compares all values of a load at once. */
+    static boolean contains(byte[] bytes, int at, int count, int bits, long value) {
+        if (bits == 0 || bitsFor(value) > bits) {
+            return value == 0 && count > 0;
+        }
+        int perLoad = bits == 64 ? 1 : 56 / bits;
+        long ones = 0;
+        for (int i = 0; i < perLoad; i++) {
+            ones |= 1L << i * bits;
+        }
+        long highBits = ones << (bits - 1);
+        long repeated = ones * value;
+        // A load at the last few would read past the array.
+        long loadable = Math.min(count, 8L * Math.max(0, bytes.length - at - Long.BYTES) / bits);
+        int loadCount = perLoad == 0 ? 0 : (int) (loadable / perLoad);
+        long bit = 0;
+        for (int load = 0; load < loadCount; load++, bit += (long) perLoad * bits) {
+            long differences = (long) LONG.get(bytes, at + (int) (bit >>> 3)) >>> (bit & 7) ^ repeated;
+            if (((differences - ones) & ~differences & highBits) != 0) {
+                return true;
+            }
+        }
+        for (int i = loadCount * perLoad; i < count; i++) {
+            if ((slowValue(bytes, at, (long) i * bits, bits) & -1L >>> (64 - bits)) == value) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static long slowValue(byte[] bytes, int at, long bit, int bits) {

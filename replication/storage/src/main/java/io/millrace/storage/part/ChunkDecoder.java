@@ -92,22 +92,27 @@ public final class ChunkDecoder {
         long[] from = longs(count);
         IntCodec.decode(in, count, width, from);
         return switch (width) {
-            case 1 -> {
-                byte[] out = new byte[count];
-                for (int i = 0; i < count; i++) {
-                    out[i] = (byte) from[i];
-                }
-                yield new ByteColumn(out, 0, count);
-            }
-            case 2 -> {
-                short[] out = new short[count];
-                for (int i = 0; i < count; i++) {
-                    out[i] = (short) from[i];
-                }
-                yield new ShortColumn(out, 0, count);
-            }
+            case 1 -> new ByteColumn(bytes(from, count), 0, count);
+            case 2 -> new ShortColumn(shorts(from, count), 0, count);
             default -> new IntColumn(narrow(from, count), 0, count);
         };
+    }
+
+    // A method for each loop: the JIT compiles these in a fraction of the time that it needs for their caller.
+    private static byte[] bytes(long[] from, int count) {
+        byte[] out = new byte[count];
+        for (int i = 0; i < count; i++) {
+            out[i] = (byte) from[i];
+        }
+        return out;
+    }
+
+    private static short[] shorts(long[] from, int count) {
+        short[] out = new short[count];
+        for (int i = 0; i < count; i++) {
+            out[i] = (short) from[i];
+        }
+        return out;
     }
 
     private static int[] narrow(long[] from, int count) {

@@ -208,6 +208,19 @@ final class IntCodec {
         }
     }
 
+    /** Whether {@link #decode} may give a value with the same low {@code width} bytes. Only plain and packed values are searched. */
+    static boolean mayContain(ByteReader in, int count, int width, long value) {
+        int encoding = in.u8();
+        if (encoding != PLAIN && encoding != PACKED) {
+            return true;
+        }
+        long base = encoding == PLAIN ? 0 : in.i64();
+        int bits = encoding == PLAIN ? 8 * width : bits(in);
+        long stored = (value - base) & -1L >>> (64 - 8 * width);
+        return bits > 8 * width
+                || BitPacking.contains(in.bytes(), in.skip(BitPacking.sizeBytes(count, bits)), count, bits, stored);
+    }
+
     private static void decodeRuns(ByteReader in, int count, int width, long[] values) {
         int runs = in.count();
         require(runs <= count, "more runs than values");

@@ -3,9 +3,11 @@ package io.millrace.storage.part;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.log.ContentChecksum;
 import io.millrace.values.column.Column;
+import io.millrace.values.column.Shape;
 import io.millrace.values.type.Columns;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /** Reads columns of one part, granule by granule. Owned by one thread. */
@@ -44,9 +46,24 @@ public final class PartReader {
      */
     public Column read(int columnId, int granule) {
         ManifestColumn column = require(columnId);
+        return fromChunk(column, granule, chunk -> decoder.decode(column.type(), chunk, manifest.granuleRows(granule)));
+    }
+
+    /**
+     * Searches a granule of integers without decoding it. False only if no row has the value.
+     *
+     * @throws CorruptionException when the chunk is missing or damaged
+     */
+    public boolean mayContain(int columnId, int granule, long value) {
+        ManifestColumn column = require(columnId);
+        return !(column.type().shape() instanceof Shape.OfInteger shape) || fromChunk(column, granule,
+                chunk -> IntCodec.mayContain(new ByteReader(chunk), manifest.granuleRows(granule), shape.widthBytes(),
+                        value));
+    }
+
+    private <T> T fromChunk(ManifestColumn column, int granule, Function<byte[], T> use) {
         try {
-            byte[] chunk = source.chunk(manifest.partId(), columnId, granule);
-            return decoder.decode(column.type(), chunk, manifest.granuleRows(granule));
+            return use.apply(source.chunk(manifest.partId(), column.id(), granule));
         } catch (CorruptionException e) {
             throw damage.apply(new CorruptionException(
                     "part=" + manifest.partId() + " column=" + column.name() + " granule=" + granule + ": "

@@ -4,6 +4,7 @@ import io.millrace.storage.part.ChunkDecoder;
 import io.millrace.storage.part.ManifestColumn;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.part.PartReader;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
@@ -72,6 +73,14 @@ public final class GranuleList {
                 placeInPart(number));
         spareDecoders.add(decoder);
         return values;
+    }
+
+    /** See {@link PartReader#mayContain}. True for a part that lacks the column, or has it in an older type. */
+    public boolean mayContain(int number, int column, long value) {
+        VisiblePart part = partOf(number);
+        TableColumn wanted = request.columns().get(column);
+        return part.manifest().column(wanted.id()) == null || !wanted.isCurrentIn(part.manifest())
+                || part.stored().newReader(new ChunkDecoder()).mayContain(wanted.id(), placeInPart(number), value);
     }
 
     /** The greatest or the least value of each granule; empty unless all parts know them. */

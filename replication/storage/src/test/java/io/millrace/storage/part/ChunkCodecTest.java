@@ -13,9 +13,11 @@ import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.Shape;
 import io.millrace.values.registry.DataTypes;
 import io.millrace.values.type.DataType;
+import io.millrace.values.type.LongInput;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.string.StringType;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -108,6 +110,44 @@ class ChunkCodecTest {
         ByteWriter out = new ByteWriter(16);
         encoder.encode(column(DataTypes.parse(type), 8192, draw, random), out);
         return out.length();
+    }
+
+    @Test
+    void aSearchOfPackedValuesFindsExactlyThoseThatAreThere() {
+        Random random = new Random(16);
+        for (int round = 0; round < 2000; round++) {
+            int bits = round % 65;
+            long[] values = random.longs(1 + random.nextInt(1 << random.nextInt(9)))
+                    .map(value -> bits == 0 ? 0 : value >>> 64 - bits)
+                    .toArray();
+            ByteWriter out = new ByteWriter(16);
+            BitPacking.pack(values, 0, values.length, 0, bits, out);
+            byte[] packed = Arrays.copyOf(out.copyBytes(), out.length() + random.nextInt(20));
+            long some = values[random.nextInt(values.length)];
+            for (long sought : new long[] {some, values[values.length - 1], some ^ 1L << random.nextInt(64), 0}) {
+                assertThat(BitPacking.contains(packed, 0, values.length, bits, sought))
+                        .as("round %d: %d", round, sought)
+                        .isEqualTo(Arrays.stream(values).anyMatch(value -> value == sought));
+            }
+        }
+    }
+
+    @Test
+    void aSearchOfAChunkMissesNoValue() {
+        Random random = new Random(17);
+        for (String name : List.of("Int8", "UInt8", "Int16", "UInt16", "Int32", "UInt32", "Int64", "UInt64")) {
+            DataType type = DataTypes.parse(name);
+            for (Draw draw : Draw.values()) {
+                Column column = column(type, 200, draw, random);
+                ByteWriter out = new ByteWriter(16);
+                encoder.encode(column, out);
+                LongInput values = LongInput.of(column, type);
+                for (int row = 0; row < 200; row++) {
+                    assertThat(IntCodec.mayContain(new ByteReader(out.copyBytes()), 200, type.shape().widthBytes(),
+                            values.at(row))).as("%s %s %d", name, draw, row).isTrue();
+                }
+            }
+        }
     }
 
     @Test

@@ -29,6 +29,11 @@ record PartGranules(PartSnapshot snapshot, GranuleList list) implements Granules
     }
 
     @Override
+    public boolean mayContain(int granule, int column, long value) {
+        return list.mayContain(granule, column, value);
+    }
+
+    @Override
     public Optional<Column> bounds(int column, boolean isGreatest) {
         return list.bounds(column, isGreatest);
     }

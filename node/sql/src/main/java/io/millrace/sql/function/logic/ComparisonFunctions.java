@@ -274,6 +274,10 @@ public final class ComparisonFunctions implements FunctionFamily {
     }
 
     private static void longs(Op op, DataType left, DataType right, Column[] columns, int n, byte[] out) {
+        if (withConstant(op, 1, columns[0], left, columns[1], right, out)
+                || withConstant(op, -1, columns[1], right, columns[0], left, out)) {
+            return;
+        }
         LongInput x = LongInput.of(columns[0], left);
         LongInput y = LongInput.of(columns[1], right);
         boolean leftWide = left == NumberType.UINT64;
@@ -299,6 +303,22 @@ public final class ComparisonFunctions implements FunctionFamily {
             }
             out[i] = (byte) (op.holds(c) ? 1 : 0);
         }
+    }
+
+    /**
+     * Returns false unless a narrow column meets a constant.
+     *
+     * @param sign -1 if the constant is the left argument
+     */
+    private static boolean withConstant(Op op, int sign, Column column, DataType type, Column other, DataType otherType,
+            byte[] out) {
+        if (!(other instanceof ConstColumn)) {
+            return false;
+        }
+        long constant = LongInput.of(other, otherType).at(0);
+        return new ConstantComparison(otherType == NumberType.UINT64 && constant < 0 ? Long.MAX_VALUE : constant,
+                op.holds(-sign), op.holds(0), op.holds(sign))
+                .apply(column, TypeTraits.isSigned(type), out);
     }
 
     private static void strings(Op op, Column[] columns, DataType left, DataType right, int n, byte[] out) {

@@ -1,0 +1,64 @@
+package io.millrace.sql.function.logic;
+
+import io.millrace.values.column.ByteColumn;
+import io.millrace.values.column.Column;
+import io.millrace.values.column.IntColumn;
+import io.millrace.values.column.ShortColumn;
+
+/**
+ * Compares integers of up to 4 bytes with a constant, without widening the column and without a branch. Each comparison holds for one
+ * range of the type's values, if a range may wrap around from the greatest value to the least.
+ *
+ * @param constant may be beyond the column's type
+ * @param ifLess whether it holds for a value that is less than the constant; likewise the others
+ */
+record ConstantComparison(long constant, boolean ifLess, boolean ifEqual, boolean ifGreater) {
+    private record Range(long first, long length) {}
+
+    /** Returns false, and does nothing, for any other column. */
+    boolean apply(Column column, boolean isSigned, byte[] out) {
+        switch (column) {
+            case ByteColumn c -> bytes(c.values(), c.offset(), range(Byte.SIZE, isSigned), out);
+            case ShortColumn c -> shorts(c.values(), c.offset(), range(Short.SIZE, isSigned), out);
+            case IntColumn c -> ints(c.values(), c.offset(), range(Integer.SIZE, isSigned), out);
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private Range range(int bits, boolean isSigned) {
+        long least = isSigned ? -1L << (bits - 1) : 0;
+        long end = least + (1L << bits);
+        long equalFrom = Math.clamp(constant, least, end);
+        long greaterFrom = Math.clamp(constant, least - 1, end - 1) + 1;
+        long length = (ifLess ? equalFrom - least : 0) + (ifEqual ? greaterFrom - equalFrom : 0)
+                + (ifGreater ? end - greaterFrom : 0);
+        return new Range(ifGreater && !ifEqual ? greaterFrom : ifLess ? least : equalFrom, length);
+    }
+
+    private static void bytes(byte[] values, int from, Range range, byte[] out) {
+        int first = (int) range.first();
+        int length = (int) range.length();
+        for (int i = 0; i < out.length; i++) {
+            out[i] = (byte) ((((values[from + i] - first) & 0xFF) - length) >>> 31);
+        }
+    }
+
+    private static void shorts(short[] values, int from, Range range, byte[] out) {
+        int first = (int) range.first();
+        int length = (int) range.length();
+        for (int i = 0; i < out.length; i++) {
+            out[i] = (byte) ((((values[from + i] - first) & 0xFFFF) - length) >>> 31);
+        }
+    }
+
+    private static void ints(int[] values, int from, Range range, byte[] out) {
+        int first = (int) range.first();
+        long length = range.length();
+        for (int i = 0; i < out.length; i++) {
+            out[i] = (byte) ((Integer.toUnsignedLong(values[from + i] - first) - length) >>> 63);
+        }
+    }
+}
