@@ -41,6 +41,7 @@ import io.millrace.server.failpoint.StartFailpoints;
 import io.millrace.server.initial.FirstStart;
 import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.meter.MeterList;
+import io.millrace.server.readahead.SpareThreads;
 import io.millrace.server.refresh.Refreshes;
 import io.millrace.server.rpc.AdminServer;
 import io.millrace.server.schema.NodeSchemas;
@@ -288,7 +289,8 @@ final class NodeParts {
                 new NodeCommands(inForce, schemas, catalog, replicas, mergeStatements, retentionStatements,
                         new ReplicaDrops(catalog::catalog, replicas, new Macros(config.macros()), znodes), tables,
                         refreshes.commands(), ticker),
-                mergeStatements, retentionStatements, memory, meters, schemas, activity, asyncInserts);
+                mergeStatements, retentionStatements, memory, SpareThreads.ofMachine(), meters, schemas, activity,
+                asyncInserts);
         FirstStart first = new FirstStart(config.nodeName(), znodes, new Leases(znodes, ephemerals), log,
                 () -> catalog.catalog().ddlIndex(), statements);
         patient.untilDone("the initial statements are running", () -> {

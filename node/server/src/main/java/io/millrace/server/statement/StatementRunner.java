@@ -24,6 +24,7 @@ import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ReadAhead;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.error.ErrorCode;
@@ -57,13 +58,14 @@ public final class StatementRunner implements QueryService {
     private final MutationStatements mutations;
     private final SmallTableStatements small;
     private final MemoryBudget memory;
+    private final ReadAhead readAhead;
     private final Instant startedAt = Instant.now();
     private final Activity activity;
     private final QueryMeters meters;
 
     public StatementRunner(Supplier<NodeConfig> config, CatalogHolder catalog, DdlService ddl, LiveTables tables,
             SystemCommands systemCommands, MergeStatements merges, RetentionStatements retention, MemoryBudget memory,
-            Meters meters, ExternalSchemas schemas, Activity activity, AsyncInserts asyncInserts) {
+            ReadAhead readAhead, Meters meters, ExternalSchemas schemas, Activity activity, AsyncInserts asyncInserts) {
         this.activity = activity;
         this.config = config;
         this.catalog = catalog;
@@ -73,6 +75,7 @@ public final class StatementRunner implements QueryService {
         this.mutations = new MutationStatements(tables, retention, ddl);
         this.small = new SmallTableStatements(catalog, tables, retention);
         this.memory = memory;
+        this.readAhead = readAhead;
         this.tables = tables;
         this.shows = new Shows(catalog, tables);
         this.inserts = new Inserts(catalog, tables, schemas, asyncInserts);
@@ -218,6 +221,7 @@ public final class StatementRunner implements QueryService {
                 .macros(config.get().macros())
                 .userFunctions(catalog.catalog().functions())
                 .allowance(allowance)
+                .readAhead(readAhead)
                 .readOnly(isReadOnly)
                 .build();
     }

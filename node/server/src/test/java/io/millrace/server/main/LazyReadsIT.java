@@ -1,6 +1,7 @@
 package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -20,7 +21,8 @@ class LazyReadsIT {
     private static final List<String> TERMS = List.of("k > 9000", "k % 5000 = 1", "few != 0", "n > 10", "n IS NULL",
             "f < 30000", "f",
             "low = 'l3'", "low IN ('l1', 'l2')", "s LIKE '%77%'", "(t < 3 OR t > 30)",
-            "few != 0 AND intDiv(9, few) = 3", "added = 7", "0");
+            "few != 0 AND intDiv(9, few) = 3", "added = 7", "0", "few = -3", "t = 7", "k = 33333",
+            "big = 9223372036854775808", "mixed = -77", "12345 = mixed", "mixed = 4294967219");
 
     @TempDir
     private static Path dir;
@@ -33,7 +35,7 @@ class LazyReadsIT {
                 CREATE TABLE parts ENGINE = MergeTree PARTITION BY k < 20000 ORDER BY (low, k) AS
                 SELECT number AS k, toUInt32(intDiv(k, 1000)) AS t, toInt8(k % 7 - 3) AS few, if(k % 15000 = 5, nan, k * 1.5) AS f,
                     nullIf(k % 50, 3) AS n, toLowCardinality(concat('l', toString(intDiv(k, 9000)))) AS low, toString(intHash64(k)) AS s,
-                    bitShiftLeft(k, 48) AS big
+                    bitShiftLeft(k, 48) AS big, toInt32(intHash32(k) % 20000 - 5000) AS mixed
                 FROM numbers(45000)""");
         node.run("ALTER TABLE parts ADD COLUMN added UInt8 DEFAULT 7");
         node.run("CREATE TABLE plain ENGINE = Memory AS SELECT * FROM parts");
@@ -97,6 +99,15 @@ class LazyReadsIT {
     }
 
     @Test
+    void spareThreadsReadAhead() throws Exception {
+        assumeTrue(Runtime.getRuntime().availableProcessors() > 1, "there is no spare core");
+        String query = "SELECT cityHash64(groupArray(s)) FROM parts WHERE s LIKE '%7%'";
+        assertThat(node.ask(query)).doesNotContain("Exception")
+                .isEqualTo(node.ask(query + " SETTINGS max_threads = 1"));
+        assertThat(Thread.getAllStackTraces().keySet()).anyMatch(thread -> thread.getName().startsWith("read-ahead-"));
+    }
+
+    @Test
     void rowsBeforeTheLimitAreCountedExactly() throws Exception {
         assertThat(node.ask("SELECT * FROM parts ORDER BY k DESC LIMIT 1 FORMAT JSON")).contains("at_least\": 45000");
         assertThat(node.ask("SELECT * FROM parts WHERE k % 2 ORDER BY k DESC LIMIT 1 FORMAT JSON"))
@@ -109,6 +120,18 @@ class LazyReadsIT {
         assertThat(read("bytes", "SELECT * FROM parts WHERE k + 1 = 5")).isLessThan(all / 2);
         assertThat(read("bytes", "SELECT * FROM parts ORDER BY -k LIMIT 5")).isLessThan(all / 2);
         assertThat(read("rows", "SELECT * FROM parts ORDER BY k DESC LIMIT 5")).isLessThan(20_000);
+    }
+
+    @Test
+    void aGranuleWithoutASoughtIntegerIsNotDecoded() throws Exception {
+        node.run(
+                "CREATE TABLE ids ENGINE = MergeTree ORDER BY () AS SELECT toUInt32(k * 7919 % 45001) AS id FROM parts");
+        String query = "SELECT count() FROM ids WHERE id = 23757";
+        assertThat(node.ask(query).strip()).isEqualTo("1");
+        assertThat(read("bytes", query)).isLessThanOrEqualTo(8192 * 4);
+        node.run("ALTER TABLE ids MODIFY COLUMN id UInt8");
+        assertThat(node.ask("SELECT count() FROM ids WHERE id = 205"))
+                .isEqualTo(node.ask("SELECT count() FROM ids WHERE id + 0 = 205"));
     }
 
     @Test
