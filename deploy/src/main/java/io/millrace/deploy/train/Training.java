@@ -12,6 +12,7 @@ import io.millrace.deploy.produce.EventProducer;
 import io.millrace.deploy.produce.Topics;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 
 /** What a node does while it is watched: both kinds of events from Kafka into tables, and some queries. Owned by one thread. */
 final class Training implements AutoCloseable {
@@ -24,6 +25,15 @@ final class Training implements AutoCloseable {
     private static final int POLL_MS = 200;
     private static final String FLUSH = "kafka_flush_interval_ms = 500";
     private static final String DATABASE = "KafkaEngine";
+    /** What dashboards ask. Without them, a node's first scans take several times as long as later ones. */
+    private static final List<String> QUERIES = List.of(
+            "SELECT event_type, count() FROM github GROUP BY event_type ORDER BY count() DESC",
+            "SELECT count() FROM github WHERE title LIKE '%fix%' AND number > 10",
+            "SELECT * FROM github WHERE number = 77 ORDER BY created_at DESC LIMIT 10",
+            "SELECT Action, count(), uniq(UserID) FROM sample GROUP BY Action",
+            "SELECT count() FROM sample WHERE duration = 300",
+            "SELECT toStartOfHour(EventDate) AS t, avg(duration), median(duration) FROM sample WHERE duration > 4000 GROUP BY t");
+    private static final int QUERY_ROUNDS = 3;
 
     private final LocalCluster cluster;
     private final LocalNode node;
@@ -54,8 +64,15 @@ final class Training implements AutoCloseable {
                 + cluster.bootstrap() + "', 'user', 'user', 'JSONEachRow') SETTINGS " + FLUSH);
         execute("CREATE MATERIALIZED VIEW user_mv TO user AS SELECT * FROM user_queue");
         await("user", USER_EVENTS);
-        execute("SELECT event_type, count() FROM github GROUP BY event_type ORDER BY count() DESC");
-        execute("SELECT Action, count(), uniq(UserID) FROM user GROUP BY Action");
+        execute("""
+                CREATE TABLE sample ENGINE = MergeTree ORDER BY () AS
+                SELECT UserID, Action, EventDate, toUInt16(intHash32(UserID + EventDate::UInt32) % 5000) AS duration
+                FROM user LIMIT 2000000""");
+        for (int round = 0; round < QUERY_ROUNDS; round++) {
+            for (String query : QUERIES) {
+                execute(query);
+            }
+        }
     }
 
     private void produce(String topic, long count, EventSource events) throws IOException, InterruptedException {
