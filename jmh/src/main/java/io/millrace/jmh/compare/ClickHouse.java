@@ -5,10 +5,12 @@ import io.millrace.jmh.measure.MeasuredProcess;
 import io.millrace.jmh.measure.ProcessUsage;
 import io.millrace.jmh.measure.Teardown;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -18,14 +20,15 @@ import java.util.function.Consumer;
  * directory; nothing else depends on it.
  *
  * @param directory
- *            where the package and the script are
+ *            where the package and the scripts are
  */
 record ClickHouse(Path directory) {
     private static final int SETTLE_MS = 500;
 
     /** Installs what {@code package.json} pins, if it is not there yet; wants {@code node} and {@code npm} on the PATH. */
-    static ClickHouse installed(Path sources, Path directory, Consumer<String> progress, Teardown teardown)
-            throws IOException, InterruptedException {
+    static ClickHouse installed(Consumer<String> progress, Teardown teardown) throws IOException, InterruptedException {
+        Path sources = Path.of("jmh", "clickhouse").toAbsolutePath();
+        Path directory = Path.of("jmh", "target", "clickhouse").toAbsolutePath();
         Files.createDirectories(directory);
         // written last: it says that the installation is complete
         Path installed = directory.resolve("installed");
@@ -37,6 +40,7 @@ record ClickHouse(Path directory) {
             Files.copy(sources.resolve("package.json"), installed, StandardCopyOption.REPLACE_EXISTING);
         }
         copy(sources, directory, "ingest.js");
+        copy(sources, directory, "answer.js");
         return new ClickHouse(directory);
     }
 
@@ -66,6 +70,22 @@ record ClickHouse(Path directory) {
         if (status != 0) {
             throw new CommandException(String.join(" ", command) + " in " + directory + " ended with status " + status);
         }
+    }
+
+    /** A new process for {@link #ask}, with its data in {@code scratch}. The caller closes it. */
+    MeasuredProcess startAnswering(Path scratch) throws IOException {
+        return MeasuredProcess.start("chdb",
+                List.of("node", directory.resolve("answer.js").toString(), scratch.resolve("data").toString()),
+                Map.of(),
+                scratch.resolve("chdb.log"));
+    }
+
+    /** @param sql in one line */
+    static TimedAnswer ask(MeasuredProcess process, String sql) throws IOException {
+        process.tell(sql);
+        String[] answer = (process.line("answer ") + " ").split(" ", -1);
+        return new TimedAnswer(new String(Base64.getDecoder().decode(answer[1]), StandardCharsets.UTF_8),
+                Double.parseDouble(answer[0]));
     }
 
     /** What one run gave, and which ClickHouse it was. */

@@ -12,7 +12,6 @@ import io.millrace.jmh.workload.Workload;
 import io.millrace.server.terminal.CommandLine;
 import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -20,9 +19,6 @@ import java.util.function.ToDoubleFunction;
 
 /** Millrace, ClickHouse and Jackson on the same messages, measured alike. See {@code jmh/README.md}. */
 public final class Compare {
-    private static final Path SOURCES = Path.of("jmh", "clickhouse");
-    private static final Path INSTALLED = Path.of("jmh", "target", "clickhouse");
-
     private Compare() {}
 
     public static void main(String[] args) {
@@ -43,8 +39,7 @@ public final class Compare {
         try (Teardown teardown = new Teardown()) {
             Scratch scratch = teardown.add(Scratch.of(options.keep()));
             ClickHouse clickHouse = options.engines().stream().anyMatch(Engine::isClickHouse)
-                    ? ClickHouse.installed(SOURCES.toAbsolutePath(), INSTALLED.toAbsolutePath(), Compare::note,
-                            teardown)
+                    ? ClickHouse.installed(Compare::note, teardown)
                     : null;
             LocalCluster services = teardown.add(LocalCluster.in(scratch.sub("services"))
                     .nodes(0)

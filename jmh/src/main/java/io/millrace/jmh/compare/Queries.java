@@ -1,0 +1,114 @@
+package io.millrace.jmh.compare;
+
+import io.millrace.deploy.cli.CommandException;
+import io.millrace.deploy.cli.Tool;
+import io.millrace.jmh.measure.Distribution;
+import io.millrace.jmh.measure.FreshNode;
+import io.millrace.jmh.measure.HeapSize;
+import io.millrace.jmh.measure.MeasuredProcess;
+import io.millrace.jmh.measure.NodeSql;
+import io.millrace.jmh.measure.Numbers;
+import io.millrace.jmh.measure.Scratch;
+import io.millrace.jmh.measure.Teardown;
+import io.millrace.server.terminal.CommandLine;
+import io.millrace.server.terminal.TextTable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/** The command {@code ./jmh/queries}: the same queries over the same rows, in Millrace and in ClickHouse. */
+public final class Queries {
+    private static final double MOST_RATIO = 5;
+    private static final Duration MERGE_POLL = Duration.ofSeconds(2);
+    private static final int MOST_MERGE_POLLS = 150;
+
+    private interface Server {
+        TimedAnswer ask(String sql) throws IOException, InterruptedException;
+    }
+
+    private Queries() {}
+
+    public static void main(String[] args) {
+        System.exit(Tool.run("./jmh/queries", Set.of(), Set.of("rows", "rounds", "heap", "jvm", "keep", "distribution"),
+                args, System.out, System.err, Queries::run));
+    }
+
+    private static int run(CommandLine line) throws IOException, InterruptedException {
+        int rowCount = line.integer("rows", 10_000_000, 1, 100_000_000);
+        int rounds = line.integer("rounds", 3, 1, 1000);
+        FreshNode.Options options = new FreshNode.Options(Distribution.at(line.path("distribution")), HeapSize.of(line),
+                line.all("jvm"));
+        try (Teardown teardown = new Teardown()) {
+            Scratch scratch = teardown.add(Scratch.of(line.path("keep")));
+            MeasuredProcess clickHouse = teardown
+                    .add(ClickHouse.installed(System.err::println, teardown).startAnswering(scratch.sub("clickhouse")));
+            NodeSql node = teardown.add(new NodeSql(FreshNode.start(options, scratch.sub("node"), teardown).http()));
+            Server ours = sql -> timed(node, sql);
+            Server theirs = sql -> ClickHouse.ask(clickHouse, sql);
+            fill("Millrace", ours, rowCount);
+            fill("ClickHouse", theirs, rowCount);
+            return compare(ours, theirs, rounds) ? Tool.OK : Tool.FAILED;
+        }
+    }
+
+    private static TimedAnswer timed(NodeSql node, String sql) throws IOException, InterruptedException {
+        long startNs = System.nanoTime();
+        String rows = node.run(sql);
+        return new TimedAnswer(rows, (System.nanoTime() - startNs) / 1e6);
+    }
+
+    /** Also waits for the merges, which would take a core from the queries of both servers. */
+    private static void fill(String name, Server server, int rowCount) throws IOException, InterruptedException {
+        System.err.println("filling the table in " + name);
+        for (String statement : statements("hits.sql")) {
+            server.ask(statement.replace("$rows", Integer.toString(rowCount)));
+        }
+        for (int poll = 0; poll < MOST_MERGE_POLLS; poll++) {
+            Thread.sleep(MERGE_POLL);
+            if (server.ask("SELECT count() FROM system.merges").rows().strip().equals("0")) {
+                return;
+            }
+        }
+        throw new CommandException(
+                name + " still merges after " + MERGE_POLL.multipliedBy(MOST_MERGE_POLLS).toSeconds() + " s");
+    }
+
+    /** Prints the times, and tells whether all are within the target. */
+    private static boolean compare(Server ours, Server theirs, int rounds) throws IOException, InterruptedException {
+        TextTable table = TextTable.markdown(List.of("query", "first ms", "best ms", "ClickHouse ms", "ratio", "met"));
+        boolean areAllMet = true;
+        for (String query : statements("queries.sql")) {
+            System.err.println(query);
+            double firstMs = 0;
+            double ourMs = Double.MAX_VALUE;
+            double theirMs = Double.MAX_VALUE;
+            for (int round = 0; round < rounds; round++) {
+                TimedAnswer our = ours.ask(query);
+                TimedAnswer their = theirs.ask(query);
+                if (!our.agreesWith(their)) {
+                    throw new CommandException("the answers differ: " + query + "\nMillrace:\n" + our.rows()
+                            + "ClickHouse:\n" + their.rows());
+                }
+                firstMs = round == 0 ? our.elapsedMs() : firstMs;
+                ourMs = Math.min(ourMs, our.elapsedMs());
+                theirMs = Math.min(theirMs, their.elapsedMs());
+            }
+            boolean isMet = ourMs <= MOST_RATIO * theirMs;
+            areAllMet &= isMet;
+            table.row(List.of(query, Numbers.decimal(firstMs), Numbers.decimal(ourMs), Numbers.decimal(theirMs),
+                    Numbers.decimal(ourMs / theirMs), isMet ? "yes" : "no"));
+        }
+        table.print(System.out);
+        return areAllMet;
+    }
+
+    private static List<String> statements(String resource) throws IOException {
+        try (InputStream text = Objects.requireNonNull(Queries.class.getResourceAsStream(resource), resource)) {
+            return new String(text.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+        }
+    }
+}
