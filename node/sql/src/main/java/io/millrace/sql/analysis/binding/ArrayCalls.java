@@ -75,6 +75,7 @@ final class ArrayCalls {
             }
             body = lambdaBody(lambda, given.stream().map(this::withoutLowCardinality).toList());
         }
+        analyzer.freeParameters(parameters.size());
         DataType result;
         try {
             result = function.resultType(call.name(), body.type(), elements.getFirst());
@@ -118,12 +119,7 @@ final class ArrayCalls {
         for (int i = 0; i < parameters.size(); i++) {
             names.put(lambda.parameters().get(i), parameters.get(i));
         }
-        scope.enterLambda(names);
-        try {
-            return binder.bind(lambda.body());
-        } finally {
-            scope.leaveLambda();
-        }
+        return scope.inLambda(names, lambda.body(), binder::bind);
     }
 
     /** {@code arrayFold((accumulator, element, …) -> …, array, …, initial)}. */
@@ -153,6 +149,7 @@ final class ArrayCalls {
             parameters.add(analyzer.newParameter(array.element()));
         }
         Bound body = lambdaBody(lambda, parameters);
+        analyzer.freeParameters(parameters.size());
         if (!body.type().equals(type)) {
             throw calls.inScope(new UserException(ErrorCode.TYPE_MISMATCH,
                     "Return type of lambda function must be the same as the accumulator type, inferred return type of "

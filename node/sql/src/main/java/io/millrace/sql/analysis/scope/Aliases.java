@@ -122,9 +122,8 @@ public final class Aliases {
         frames.push(new Frame(Map.copyOf(parameters)));
     }
 
-    /** @return how many parameters it had */
-    int leaveLambda() {
-        return frames.pop().parameters().size();
+    void leaveLambda() {
+        frames.pop();
     }
 
     /** What a lambda's parameter stands for; null when none is called so. */

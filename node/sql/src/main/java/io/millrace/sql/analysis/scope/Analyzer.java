@@ -153,7 +153,7 @@ public final class Analyzer {
     }
 
     /** Numbers go to the next lambda, so that two that read alike are equal; only nested ones have to differ. */
-    void freeParameters(int count) {
+    public void freeParameters(int count) {
         nextParameter -= count;
     }
 

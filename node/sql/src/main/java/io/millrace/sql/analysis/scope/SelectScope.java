@@ -163,14 +163,6 @@ public final class SelectScope {
                 known -> aggregatesForbidden == null || !containsAggregate(known));
     }
 
-    public void enterLambda(Map<String, Bound> parameters) {
-        aliases.enterLambda(parameters);
-    }
-
-    public void leaveLambda() {
-        analyzer.freeParameters(aliases.leaveLambda());
-    }
-
     /** Binds a lambda's body with values in place of its parameters. */
     public Bound inLambda(Map<String, ? extends Bound> parameters, Expression body,
             Function<Expression, Bound> binder) {
