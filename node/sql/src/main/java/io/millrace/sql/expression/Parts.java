@@ -23,13 +23,26 @@ public final class Parts {
 
     /** Whether the expression reads the parameter of a lambda around it. Lambdas inside it do not count. */
     public static boolean readsOuterParameter(Bound expression) {
-        Set<Bound> own = new HashSet<>();
-        return any(expression, part -> {
-            if (part instanceof Bound.HigherOrder lambda) {
-                own.addAll(lambda.parameters());
+        return !outerParameters(expression, new IdentityHashMap<>()).isEmpty();
+    }
+
+    /** A lambda behind an alias may have the same parameter as the one around it, so each counts only for its body. */
+    private static Set<Bound> outerParameters(Bound expression, IdentityHashMap<Bound, Set<Bound>> known) {
+        if (known.containsKey(expression)) {
+            return known.get(expression);
+        }
+        Set<Bound> found = new HashSet<>();
+        switch (expression) {
+            case Bound.Parameter parameter -> found.add(parameter);
+            case Bound.HigherOrder lambda -> {
+                found.addAll(outerParameters(lambda.body(), known));
+                lambda.parameters().forEach(found::remove);
+                lambda.arrays().forEach(array -> found.addAll(outerParameters(array, known)));
             }
-            return part instanceof Bound.Parameter && !own.contains(part);
-        });
+            default -> expression.children().forEach(child -> found.addAll(outerParameters(child, known)));
+        }
+        known.put(expression, found);
+        return found;
     }
 
     /** Visits the expression and its parts, each once. */

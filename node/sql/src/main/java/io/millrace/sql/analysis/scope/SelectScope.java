@@ -220,9 +220,12 @@ public final class SelectScope {
 
     /** @throws UserException if the array is not known before a lambda is called */
     public Bound.Slot unfold(Bound array, DataType element) {
-        if (Parts.any(array, b -> b instanceof Bound.Parameter)) {
+        if (Parts.readsOuterParameter(array)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Expression in arrayJoin cannot depend on lambda argument. In scope " + line());
+        }
+        if (Parts.any(array, b -> b instanceof Bound.Parameter)) {
+            CompositeSyntax.UNFOLDED_LAMBDA.note();
         }
         return unfoldings.computeIfAbsent(array, a -> new Unfolding(a, analyzer.newSlot(element, "arrayJoin"))).slot();
     }
