@@ -1,5 +1,6 @@
 package io.millrace.sql.analysis.binding;
 
+import io.millrace.sql.analysis.scope.CompositeSyntax;
 import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.syntax.Expression;
@@ -27,7 +28,7 @@ final class CallRewriter {
         List<Expression> a = call.arguments();
         return switch (call.name()) {
             case "caseWithExpression" -> caseWithExpression(a);
-            case "plus", "minus" -> a.size() == 2 ? interval(call, intervals) : null;
+            case "plus", "minus" -> a.size() == 2 ? interval(call, intervals, tuples) : null;
             case "tumble", "tumbleStart", "tumbleEnd" -> tumble(call, intervals);
             case "groupConcat", "group_concat", "GROUP_CONCAT", "string_agg", "STRING_AGG" ->
                 a.size() == 2 ? separatorAsParameter(call) : null;
@@ -79,7 +80,14 @@ final class CallRewriter {
     }
 
     private static @Nullable Expression interval(FunctionCall call,
-            Function<Expression, @Nullable FunctionCall> intervals) {
+            Function<Expression, @Nullable FunctionCall> intervals,
+            Function<Expression, @Nullable List<Expression>> tuples) {
+        List<Expression> several = tuples.apply(call.arguments().get(1));
+        if (several != null && !several.isEmpty() && several.stream().allMatch(e -> intervals.apply(e) != null)) {
+            CompositeSyntax.INTERVAL_TUPLE.note();
+            return several.stream()
+                    .reduce(call.arguments().getFirst(), (time, by) -> FunctionCall.of(call.name(), time, by));
+        }
         String verb = call.name().equals("plus") ? "add" : "subtract";
         FunctionCall right = intervals.apply(call.arguments().get(1));
         if (right != null) {

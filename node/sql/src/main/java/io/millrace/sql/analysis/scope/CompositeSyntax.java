@@ -24,6 +24,7 @@ public enum CompositeSyntax {
     MULTI_POLYGON("pointInPolygon with several polygons", 6),
     LATER_RESULT("an expression of type Variant", 6),
     UNFOLDED_LAMBDA("arrayJoin of a function with a lambda", 6),
+    INTERVAL_TUPLE("a tuple of intervals", 6),
     JSON_RANGE("a JSON path with a wildcard, a range or a name in brackets", 5);
 
     private static final ScopedValue<Set<CompositeSyntax>> USED = ScopedValue.newInstance();
