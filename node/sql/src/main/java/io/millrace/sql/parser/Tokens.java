@@ -54,6 +54,7 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
             }
         }
         tokens.add(endToken(tokens, end));
+        LeadingWith.move(tokens);
         ParameterValues.mark(tokens);
         DescendingKeys.mark(tokens);
         ReservedNames.mark(tokens);
