@@ -4,7 +4,10 @@ import io.millrace.sql.grammar.SqlLexer;
 import java.util.Arrays;
 import org.antlr.v4.runtime.Token;
 
-/** Also reads {@code $tag$text$tag$} as a string; a grammar cannot ask for the same tag twice. The tag may be empty. Owned by one parse. */
+/**
+ * Also reads {@code $tag$text$tag$} as a string; a grammar cannot ask for the same tag twice. The tag may be empty. Without the second
+ * dollar sign, {@code $tag} is a name. Owned by one parse.
+ */
 final class HeredocLexer extends SqlLexer {
     private final byte[] text;
 
@@ -28,6 +31,9 @@ final class HeredocLexer extends SqlLexer {
             tagEnd++;
         }
         if (tagEnd == text.length || text[tagEnd] != '$') {
+            if (tagEnd > start + 1) {
+                readUntil(tagEnd, IDENTIFIER);
+            }
             return;
         }
         int markBytes = tagEnd + 1 - start;
@@ -35,8 +41,12 @@ final class HeredocLexer extends SqlLexer {
         while (end <= text.length && !Arrays.equals(text, start, start + markBytes, text, end - markBytes, end)) {
             end++;
         }
-        setType(end <= text.length ? STRING : UNCLOSED_STRING);
-        while (getCharIndex() < Math.min(end, text.length)) {
+        readUntil(Math.min(end, text.length), end <= text.length ? STRING : UNCLOSED_STRING);
+    }
+
+    private void readUntil(int end, int type) {
+        setType(type);
+        while (getCharIndex() < end) {
             getInterpreter().consume(getInputStream());
         }
     }
