@@ -31,6 +31,7 @@ import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableResolver;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -39,8 +40,6 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
-import java.io.IOException;
-import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -55,7 +54,6 @@ import org.jspecify.annotations.Nullable;
 
 /** INSERT. Stateless; any thread. */
 final class Inserts {
-    private static final int CHUNK_BYTES = 64 << 10;
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final CatalogHolder catalog;
@@ -79,7 +77,12 @@ final class Inserts {
         List<ColumnDefinition> columns = columns(insert, writer.definition());
         context.usage().followWrites(writer::writtenRows, writer::writtenBytes);
         switch (insert.source()) {
-            case Statement.InsertSource.FromQuery q -> fromQuery(q.query(), columns, writer, settings, context);
+            case Statement.InsertSource.FromQuery q -> {
+                TablesWithInput sources = new TablesWithInput(tables,
+                        (table, schema) -> input(table, schema, text, client, settings, context));
+                fromQuery(q.query(), sources, columns, writer, settings, context);
+                sources.drain(context);
+            }
             case Statement.InsertSource.InlineData d -> {
                 Optional<Supplier<@Nullable Block>> blocks = text.hasData() ? Optional.empty()
                         : client.requestRows(writer.definition(), schema(columns), settings);
@@ -132,7 +135,7 @@ final class Inserts {
                 .stream()
                 .filter(ColumnDefinition::isOrdinary)
                 .toList();
-        fromQuery(query, columns, writer, settings, context);
+        fromQuery(query, tables, columns, writer, settings, context);
     }
 
     private static List<ColumnDefinition> columns(Statement.Insert insert, TableDefinition definition) {
@@ -205,13 +208,42 @@ final class Inserts {
         return new Schema(columns.stream().map(c -> new Field(c.name(), c.declaredType())).toList());
     }
 
-    private void fromQuery(Query query, List<ColumnDefinition> columns, InsertWriter writer, EffectiveSettings settings,
+    private static void fromQuery(Query query, TableResolver tables, List<ColumnDefinition> columns,
+            InsertWriter writer, EffectiveSettings settings,
             QueryContext context) {
         try (SelectResult result = SelectExecutor.execute(query, context, tables)) {
             SelectedColumns selected = new SelectedColumns(result.schema(), schema(columns),
                     text(settings, "insert_null_as_default").equals("1"), CastSettings.of(context));
             fromBlocks(result::next, _ -> selected, columns, writer, settings, context);
         }
+    }
+
+    /** The blocks of the table function {@code input}. */
+    private Supplier<@Nullable Block> input(TableDefinition table, Schema schema, SentStatement text, ClientLink client,
+            EffectiveSettings settings, QueryContext context) {
+        String format = text.parsed().format();
+        if (format == null) {
+            throw new UserException(ErrorCode.INVALID_USAGE_OF_INPUT,
+                    "Table function input needs FORMAT at the end of the statement, followed by the data");
+        }
+        Supplier<@Nullable Block> sent = text.hasData() ? null
+                : client.requestRows(table, schema, settings).orElse(null);
+        if (sent != null) {
+            return () -> {
+                Block block = sent.get();
+                return block == null || block.rowCount() == 0 ? block
+                        : converted(inOrderOf(schema, block), schema, context);
+            };
+        }
+        DecodedData data = decoded(format, text, schema, () -> new BlockBuilder(schema, 1024), settings, context);
+        return () -> {
+            BlockBuilder rows = data.next();
+            return rows == null ? null : rows.build();
+        };
+    }
+
+    private static Block converted(Block block, Schema schema, QueryContext context) {
+        return new SelectedColumns(block.schema(), schema, true, CastSettings.of(context)).apply(block, null, 0);
     }
 
     /** A client's blocks may have the columns in any order, and with other types. */
@@ -277,29 +309,36 @@ final class Inserts {
     private void fromData(String format, SentStatement text, List<ColumnDefinition> columns, InsertWriter writer,
             EffectiveSettings settings, QueryContext context) {
         Schema schema = schema(columns);
-        Map<String, String> formatSettings = new HashMap<>();
+        Supplier<BlockBuilder> blocks = () -> new BlockBuilder(schema, 1024, mask(columns));
+        if (text.isWhole()) {
+            RowDecoder decoder = InputFormats.decoder(format, schema, formatSettings(settings, context),
+                    new ValuesExpressions(context));
+            fromMemory(decoder, text, blocks.get(), number(settings, "max_insert_block_size"), writer);
+        } else {
+            fromStream(decoded(format, text, schema, blocks, settings, context), writer, context);
+        }
+    }
+
+    private FormatSettings formatSettings(EffectiveSettings settings, QueryContext context) {
+        Map<String, String> known = new HashMap<>();
         settings.values().forEach((name, value) -> {
             if (FormatSettings.isKnown(name)) {
-                formatSettings.put(name, value);
+                known.put(name, value);
             }
         });
-        FormatSettings options = FormatSettings.defaults(context.serverZone())
-                .withSchemas(schemas)
-                .with(formatSettings);
-        Supplier<BlockBuilder> blocks = () -> new BlockBuilder(schema, 1024, mask(columns));
-        long maxRows = number(settings, "max_insert_block_size");
-        if (text.isWhole()) {
-            RowDecoder decoder = InputFormats.decoder(format, schema, options, new ValuesExpressions(context));
-            fromMemory(decoder, text, blocks.get(), maxRows, writer);
-        } else {
-            int blockRows = Math.clamp(maxRows, 1, StreamDecoder.Limits.DEFAULT.rowCount());
-            long mostBytes = mostBlockBytes(context);
-            StreamDecoder.Limits limits = new StreamDecoder.Limits(blockRows,
-                    Math.min(mostBytes, StreamDecoder.Limits.DEFAULT.blockSizeBytes()),
-                    (int) Math.min(mostBytes, StreamDecoder.Limits.DEFAULT.rowSizeBytes()));
-            fromStream(new StreamDecoder(format, schema, options, limits, blocks, new ValuesExpressions(context)),
-                    text.data(), writer, context);
-        }
+        return FormatSettings.defaults(context.serverZone()).withSchemas(schemas).with(known);
+    }
+
+    private DecodedData decoded(String format, SentStatement text, Schema schema, Supplier<BlockBuilder> blocks,
+            EffectiveSettings settings, QueryContext context) {
+        int blockRows = Math.clamp(number(settings, "max_insert_block_size"), 1,
+                StreamDecoder.Limits.DEFAULT.rowCount());
+        long mostBytes = mostBlockBytes(context);
+        StreamDecoder.Limits limits = new StreamDecoder.Limits(blockRows,
+                Math.min(mostBytes, StreamDecoder.Limits.DEFAULT.blockSizeBytes()),
+                (int) Math.min(mostBytes, StreamDecoder.Limits.DEFAULT.rowSizeBytes()));
+        return new DecodedData(new StreamDecoder(format, schema, formatSettings(settings, context), limits, blocks,
+                new ValuesExpressions(context)), text.data(), context.allowance()::checkRunning);
     }
 
     /** Short data: nothing is inserted when any row of them is bad. */
@@ -327,23 +366,8 @@ final class Inserts {
     }
 
     /** Long data: blocks before a bad row are inserted, as ClickHouse does; sent again, they are found to be duplicates. */
-    private static void fromStream(StreamDecoder decoder, InputStream data, InsertWriter writer, QueryContext context) {
-        byte[] chunk = new byte[CHUNK_BYTES];
-        try {
-            for (int length = data.read(chunk); length >= 0; length = data.read(chunk)) {
-                decoder.feed(chunk, 0, length);
-                writeAll(decoder, writer, context);
-                context.allowance().checkRunning();
-            }
-        } catch (IOException e) {
-            throw SentStatement.unreadable(e);
-        }
-        decoder.finish();
-        writeAll(decoder, writer, context);
-    }
-
-    private static void writeAll(StreamDecoder decoder, InsertWriter writer, QueryContext context) {
-        for (BlockBuilder full = decoder.next(); full != null; full = decoder.next()) {
+    private static void fromStream(DecodedData data, InsertWriter writer, QueryContext context) {
+        for (BlockBuilder full = data.next(); full != null; full = data.next()) {
             OmittedMask omitted = full.omitted();
             write(full.build(), omitted, writer);
             context.allowance().nextBatch();

@@ -146,6 +146,18 @@ final class NativeProtocolIT {
     }
 
     @Test
+    void theTableFunctionInputAsksForItsOwnColumns() throws IOException {
+        client.run("CREATE TABLE doubled (a UInt32) ORDER BY a");
+        client.sendQuery("INSERT INTO doubled SELECT n * 2 FROM input('n UInt16') LIMIT 1 FORMAT Native");
+        assertThat(client.next()).isEqualTo("[n UInt16]");
+        client.sendData("", "n UInt8", "(21)");
+        client.sendData("", "n UInt16", "(5)");
+        client.sendEndMark();
+        assertThat(client.rest()).endsWith("end");
+        assertThat(client.run("SELECT groupArray(a) FROM doubled")).contains("([42])");
+    }
+
+    @Test
     void anInsertThatIsCancelledWrongOrCutOffLeavesNothing() throws Exception {
         client.run("CREATE TABLE unsent (a UInt8) ORDER BY a");
         beginInsert();

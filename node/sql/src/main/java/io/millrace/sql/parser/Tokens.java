@@ -22,6 +22,7 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
         int dataOffset = -1;
         int depth = 0;
         boolean insertHead = false;
+        boolean readsInput = false;
         int end = text.length;
         while (true) {
             Token token = lexer.nextToken();
@@ -42,6 +43,12 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
                 insertHead = type == SqlLexer.INSERT;
             }
             depth += depthChange(type);
+            readsInput |= opensInput(tokens);
+            if (readsInput && depth == 0 && namesFormat(tokens)) {
+                end = token.getStopIndex() + 1;
+                dataOffset = skipLineEnd(text, end);
+                break;
+            }
             if (insertHead && depth == 0 && tokens.size() > 2) {
                 insertHead = type != SqlLexer.SELECT && type != SqlLexer.WITH || followsName(tokens, 2);
                 insertHead &= !token.getText().equalsIgnoreCase("INFILE")
@@ -88,6 +95,24 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
             tokens.removeLast();
             tokens.set(last - 1, comment);
         }
+    }
+
+    /** {@code input(} as a table in an INSERT. */
+    private static boolean opensInput(List<Token> tokens) {
+        int last = tokens.size() - 1;
+        if (last < 4 || tokens.get(last).getType() != SqlLexer.LPAREN || tokens.getFirst().getType() != SqlLexer.INSERT) {
+            return false;
+        }
+        int before = tokens.get(last - 2).getType();
+        return (before == SqlLexer.FROM || before == SqlLexer.JOIN || before == SqlLexer.COMMA)
+                && tokens.get(last - 1).getText().equals("input");
+    }
+
+    /** {@code FORMAT name} at the end of a query. A column called format is followed by a keyword or a sign. */
+    private static boolean namesFormat(List<Token> tokens) {
+        int name = tokens.getLast().getType();
+        return tokens.get(tokens.size() - 2).getType() == SqlLexer.FORMAT
+                && (name == SqlLexer.IDENTIFIER || name == SqlLexer.VALUES);
     }
 
     /** {@code VALUES} or {@code FORMAT name}, where they are no part of the table's name. */

@@ -2,6 +2,7 @@ package io.millrace.sql.table;
 
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.Schema;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,6 +29,12 @@ public interface TableResolver {
     /** @throws UserException NOT_IMPLEMENTED (48) where the tables that a query reads must not change */
     default List<String> tableNames(String database) {
         throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Table function merge is not supported here");
+    }
+
+    /** The table function {@code input}: the data that follow an INSERT. */
+    default TableSource input(Schema columns) {
+        throw new UserException(ErrorCode.INVALID_USAGE_OF_INPUT,
+                "Table function input works only in INSERT … SELECT … FORMAT name, followed by the data");
     }
 
     /** Full names of tables that a mistyped name could have meant, best first; empty when none is near. */

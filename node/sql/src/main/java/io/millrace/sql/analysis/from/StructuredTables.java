@@ -31,7 +31,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Table functions that take their columns as a text: {@code null}, {@code format} and {@code generateRandom}. */
+/** Table functions that take their columns as a text: {@code null}, {@code format}, {@code input} and {@code generateRandom}. */
 record StructuredTables(ExpressionBinder binder, Expression.FunctionCall call) {
     private static final int DEFAULT_MAX_LENGTH = 10;
 
@@ -41,8 +41,14 @@ record StructuredTables(ExpressionBinder binder, Expression.FunctionCall call) {
             case "null" -> Optional.of(empty());
             case "format" -> Optional.of(decoded());
             case "generaterandom" -> Optional.of(random());
+            case "input" -> call.name().equals("input") ? Optional.of(input()) : Optional.empty();
             default -> Optional.empty();
         };
+    }
+
+    private TableSource input() {
+        Signatures.count(call.name(), call.arguments(), 1);
+        return binder.scope().analyzer().resolver().input(schema(0));
     }
 
     private TableSource empty() {
