@@ -4,6 +4,7 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.builtin.LongerForms;
 import io.millrace.sql.function.geo.GeoFunctions;
+import io.millrace.sql.function.hash.HashFunctions;
 import io.millrace.sql.function.json.JsonPath;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
@@ -25,6 +26,7 @@ public enum CompositeSyntax {
     LATER_RESULT("an expression of type Variant", 6),
     UNFOLDED_LAMBDA("arrayJoin of a function with a lambda", 6),
     INTERVAL_TUPLE("a tuple of intervals", 6),
+    HASH_CHAIN("several values in sipHash128, murmurHash3_128 or halfMD5", 6),
     JSON_RANGE("a JSON path with a wildcard, a range or a name in brackets", 5);
 
     private static final ScopedValue<Set<CompositeSyntax>> USED = ScopedValue.newInstance();
@@ -84,6 +86,8 @@ public enum CompositeSyntax {
             TUPLE_OPERATION.note();
         } else if (USED.isBound() && LongerForms.has(function, arguments.stream().map(Bound::type).toList())) {
             LONGER_FORM.note();
+        } else if (USED.isBound() && HashFunctions.isChain(function, arguments.stream().map(Bound::type).toList())) {
+            HASH_CHAIN.note();
         } else if (USED.isBound() && PATH_FUNCTIONS.contains(function) && arguments.size() == 2
                 && hasRanges(function, arguments.getLast())) {
             JSON_RANGE.note();

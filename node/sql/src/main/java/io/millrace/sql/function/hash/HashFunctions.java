@@ -2,6 +2,7 @@ package io.millrace.sql.function.hash;
 
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.ArgumentCasts;
+import io.millrace.sql.function.Composition;
 import io.millrace.sql.function.FunctionFamily;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
@@ -42,6 +43,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.LongBinaryOperator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +52,7 @@ import org.jspecify.annotations.Nullable;
 public final class HashFunctions implements FunctionFamily {
     private static final long OF_NOTHING = 0xe28dbde7fe22e41cL;
     private static final long OF_NULL = 0xc58ad2da03d9a871L;
+    private static final List<String> CHAINED = List.of("sipHash128", "murmurHash3_128", "halfMD5");
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     @Override
@@ -80,6 +84,8 @@ public final class HashFunctions implements FunctionFamily {
                     md5.update(b, from, end - from);
                     return Long.reverseBytes((long) LONGS.get(md5.digest(), 0));
                 })));
+        CHAINED.forEach(name -> r.overload(name, a -> isChain(name, a.stream().map(Argument::type).toList()),
+                Composition.of(f -> chain(name, f, f.argumentsFrom(0)))));
         r.add("CRC32", (a, c) -> Kernels.measureString("CRC32", a, NumberType.UINT32, (b, from, end) -> {
             CRC32 crc = new CRC32();
             crc.update(b, from, end - from);
@@ -87,6 +93,30 @@ public final class HashFunctions implements FunctionFamily {
         }), Trait.ANY_CASE);
         integer(r, "intHash64", NumberType.UINT64, (x, y) -> IntHash.hash64(x));
         integer(r, "intHash32", NumberType.UINT32, (x, y) -> IntHash.hash32(x));
+    }
+
+    /** Whether the call hashes several values with a function whose kernel takes one. */
+    public static boolean isChain(String function, List<DataType> types) {
+        return CHAINED.contains(function) && (types.size() > 1
+                || types.stream().anyMatch(type -> type instanceof TupleType tuple && !tuple.elements().isEmpty()));
+    }
+
+    /** The hash so far and that of the next value are hashed together. */
+    private static Composition.Term chain(String name, Composition f, List<Composition.Term> values) {
+        return values.stream()
+                .flatMap(value -> members(f, value))
+                .map(value -> f.call(name, value))
+                .reduce((before, next) -> f.call(name, f.call("concat", f.call("reinterpretAsFixedString", before),
+                        f.call("reinterpretAsFixedString", next))))
+                .orElseThrow();
+    }
+
+    private static Stream<Composition.Term> members(Composition f, Composition.Term value) {
+        return value.described().type() instanceof TupleType tuple && !tuple.elements().isEmpty()
+                ? IntStream.rangeClosed(1, tuple.elements().size())
+                        .boxed()
+                        .flatMap(place -> members(f, f.call("tupleElement", value, f.integer(place))))
+                : Stream.of(value);
     }
 
     private static void integer(FunctionRegistry.Registration r, String name, NumberType type,
