@@ -33,7 +33,8 @@ public final class FunctionCatalog {
                     + "toIntervalMonth toIntervalQuarter toIntervalYear",
             "Dictionary", "joinGet joinGetOrNull " + String.join(" ", DictionaryCalls.names()),
             "Logical", "caseWithExpression globalIn globalNotIn in isDistinctFrom notIn",
-            "Other", "finalizeAggregation grouping initializeAggregation runningAccumulate",
+            "Other",
+            "finalizeAggregation formatRow formatRowNoNewline grouping initializeAggregation runningAccumulate",
             "Tuple", "tuple untuple",
             AGGREGATES, "distinctDynamicTypes distinctJSONPaths distinctJSONPathsAndTypes");
 

@@ -84,6 +84,9 @@ public final class CallBinder {
             case "joinGet", "joinGetOrNull" -> {
                 return new Lookups(binder).joinGet(call);
             }
+            case "formatRow", "formatRowNoNewline" -> {
+                return RowFormatting.bind(call, binder);
+            }
             case "arrayFold" -> {
                 return arrays.fold(call);
             }

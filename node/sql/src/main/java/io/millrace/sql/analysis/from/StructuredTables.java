@@ -4,13 +4,10 @@ import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.input.InputFormats;
 import io.millrace.sql.analysis.binding.ExpressionBinder;
-import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.Signatures;
-import io.millrace.sql.settings.KnownSetting;
-import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.table.RandomTable;
@@ -18,7 +15,6 @@ import io.millrace.sql.table.TableSource;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
@@ -72,24 +68,13 @@ record StructuredTables(ExpressionBinder binder, Expression.FunctionCall call) {
         StringColumn data = string(2);
         BlockBuilder rows = new BlockBuilder(schema, 0);
         try {
-            InputFormats.decoder(format, schema, formatSettings())
+            InputFormats.decoder(format, schema, binder.scope().analyzer().formatSettings())
                     .decode(data.bytes(), data.startAt(0), data.endAt(0) - data.startAt(0), rows);
         } catch (DecoderUnavailableException e) {
             throw e.toUser("the data of format()");
         }
         binder.scope().analyzer().hold(rows.sizeBytes());
         return new InlineValues.Constants(call.name(), rows.build());
-    }
-
-    private FormatSettings formatSettings() {
-        Analyzer analyzer = binder.scope().analyzer();
-        FormatSettings settings = FormatSettings.defaults(analyzer.context().serverZone());
-        for (KnownSetting known : KnownSettings.get().all()) {
-            if (FormatSettings.isKnown(known.name()) && !analyzer.setting(known.name()).equals(known.defaultText())) {
-                settings = settings.with(known.name(), analyzer.setting(known.name()));
-            }
-        }
-        return settings;
     }
 
     private TableSource random() {

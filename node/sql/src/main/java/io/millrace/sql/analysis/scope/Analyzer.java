@@ -7,6 +7,7 @@ import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.operator.Operator;
 import io.millrace.sql.operator.Run;
+import io.millrace.sql.settings.KnownSetting;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.KeyedRows;
@@ -18,6 +19,7 @@ import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import java.util.ArrayDeque;
@@ -142,6 +144,16 @@ public final class Analyzer {
 
     public TableResolver resolver() {
         return resolver;
+    }
+
+    public FormatSettings formatSettings() {
+        FormatSettings settings = FormatSettings.defaults(context().serverZone());
+        for (KnownSetting known : KnownSettings.get().all()) {
+            if (FormatSettings.isKnown(known.name()) && !setting(known.name()).equals(known.defaultText())) {
+                settings = settings.with(known.name(), setting(known.name()));
+            }
+        }
+        return settings;
     }
 
     public Bound.Slot newSlot(DataType type, String name) {

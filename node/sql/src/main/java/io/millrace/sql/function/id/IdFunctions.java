@@ -40,7 +40,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** UUIDs as bytes, UUIDs of version 7 (RFC 9562), and the times in Snowflake IDs. */
+/** UUIDs as bytes, UUIDs of version 7 (RFC 9562), and Snowflake IDs. */
 public final class IdFunctions implements FunctionFamily {
     private static final int UUID_BYTES = 16;
     /** Where a column has each byte of a UUID: for the order of its text, and for Microsoft's order. */
@@ -50,6 +50,11 @@ public final class IdFunctions implements FunctionFamily {
     private static final int COUNTER_BITS = 12;
     /** Milliseconds and counter of the last generated UUID. It only grows, so the UUIDs of one node are in order. */
     private static final AtomicLong LAST_STAMP = new AtomicLong();
+
+    /** The same for Snowflake IDs. */
+    private static final AtomicLong LAST_SNOWFLAKE_STAMP = new AtomicLong();
+    private static final int MACHINE_MASK = (1 << (SNOWFLAKE_TIME_SHIFT - COUNTER_BITS)) - 1;
+    private static final long MACHINE = ThreadLocalRandom.current().nextLong();
 
     @Override
     public void register(FunctionRegistry.Registration r) {
@@ -78,6 +83,9 @@ public final class IdFunctions implements FunctionFamily {
                         row -> (ids.wordAt(row, 0) & 0xF000) == 0x7000 ? ids.wordAt(row, 0) >>> 16 : 0);
             });
         });
+        r.add("generateSnowflakeID", takes().optional(ANYTHING).optional(INTEGER),
+                (a, c) -> snowflakes(a.size() > 1 ? Signatures.constantInteger("generateSnowflakeID", a, 1) : MACHINE),
+                Trait.VOLATILE, Trait.HANDLES_NULLS);
         fromSnowflake(r, "snowflakeIDToDateTime", false);
         fromSnowflake(r, "snowflakeIDToDateTime64", true);
         toSnowflake(r, "dateTimeToSnowflakeID", DateTimeType.class::isInstance);
@@ -111,6 +119,16 @@ public final class IdFunctions implements FunctionFamily {
             out.putLittleEndian((random.nextLong() >>> 2) | Long.MIN_VALUE, Long.BYTES);
         }
         return new FixedBytesColumn(out.array(), UUID_BYTES, 0, n);
+    }
+
+    /** From the highest bit: milliseconds, machine, counter. */
+    private static Resolved snowflakes(long machine) {
+        return new Resolved(NumberType.UINT64, (columns, n) -> {
+            long now = System.currentTimeMillis() << COUNTER_BITS;
+            long first = LAST_SNOWFLAKE_STAMP.updateAndGet(last -> Math.max(last, now) + n) - n;
+            return Kernels.longs(NumberType.UINT64, n, row -> (((first + row) >>> COUNTER_BITS) << SNOWFLAKE_TIME_SHIFT)
+                    | ((machine & MACHINE_MASK) << COUNTER_BITS) | ((first + row) & ((1 << COUNTER_BITS) - 1)));
+        });
     }
 
     private static long epochMs(String name, List<Argument> a) {

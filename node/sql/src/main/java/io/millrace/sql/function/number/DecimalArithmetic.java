@@ -20,6 +20,8 @@ import java.util.function.UnaryOperator;
 
 /** Arithmetic with decimals: the wider precision, the scale by ClickHouse's rules; a float operand makes a float. */
 final class DecimalArithmetic {
+    private static final int MAX_PRECISION = 76;
+
     private DecimalArithmetic() {}
 
     static Resolved resolve(String name, List<Argument> a) {
@@ -122,6 +124,32 @@ final class DecimalArithmetic {
         });
     }
 
+    /** multiplyDecimal and divideDecimal: exact, then cut to the third argument or else to the larger scale. */
+    static Resolved atScale(String name, List<Argument> a, boolean isDivision) {
+        int p = scale(a.get(0).type());
+        int q = scale(a.get(1).type());
+        long scale = a.size() > 2 ? Signatures.constantInteger(name, a, 2) : Math.max(p, q);
+        if (scale < 0 || scale > MAX_PRECISION) {
+            throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
+                    "The scale of function " + name + " must be from 0 to " + MAX_PRECISION + ", not " + scale);
+        }
+        DecimalType type = new DecimalType(MAX_PRECISION, (int) scale);
+        BigInteger raise = BigInteger.TEN.pow((int) scale + (isDivision ? q : 0));
+        BigInteger lower = BigInteger.TEN.pow(p + (isDivision ? 0 : q));
+        return new Resolved(type, (columns, n) -> {
+            ColumnBuilder out = type.newBuilder(n);
+            for (int i = 0; i < n; i++) {
+                BigInteger x = value(columns[0], a.get(0).type(), i).multiply(raise);
+                BigInteger y = value(columns[1], a.get(1).type(), i);
+                if (isDivision && y.signum() == 0) {
+                    throw new UserException(ErrorCode.ILLEGAL_DIVISION, "Division by zero");
+                }
+                append(out, isDivision ? x.divide(y.multiply(lower)) : x.multiply(y).divide(lower));
+            }
+            return out.build();
+        });
+    }
+
     private static void append(ColumnBuilder out, BigInteger value) {
         if (!WideIntegers.append(out, value)) {
             throw new UserException(ErrorCode.DECIMAL_OVERFLOW, "Decimal math overflow");
@@ -151,7 +179,7 @@ final class DecimalArithmetic {
             case 4 -> 9;
             case 8 -> 18;
             case 16 -> 38;
-            default -> 76;
+            default -> MAX_PRECISION;
         };
     }
 

@@ -6,6 +6,7 @@ import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.Trait;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.Shape;
@@ -82,6 +83,12 @@ public final class DivisionFunctions implements FunctionFamily {
                         WideArithmetic.withAddresses((a, c) -> resolve(name, a, operation, failure)), traits);
             }
         }
+        Takes decimals = Takes.takes(DecimalType.class::isInstance, DecimalType.class::isInstance)
+                .optional(Takes.INTEGER);
+        r.add("multiplyDecimal", decimals, (a, c) -> DecimalArithmetic.atScale("multiplyDecimal", a, false),
+                Trait.MAY_THROW);
+        r.add("divideDecimal", decimals, (a, c) -> DecimalArithmetic.atScale("divideDecimal", a, true),
+                Trait.MAY_THROW);
         r.add("gcd", WideArithmetic.binary("gcd", (a, c) -> divisors("gcd", a, false)), Trait.MAY_THROW);
         r.add("lcm", WideArithmetic.binary("lcm", (a, c) -> divisors("lcm", a, true)), Trait.MAY_THROW);
     }
