@@ -16,6 +16,7 @@ import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.function.tuple.Subcolumn;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Expression.FunctionCall;
+import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.window.WindowFunctions;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
@@ -140,13 +141,26 @@ public final class CallBinder {
         Expression plain = expression.withoutAlias();
         if (plain instanceof FunctionCall call && call.name().startsWith("toInterval")
                 && call.arguments().size() == 1) {
-            return call;
+            return withNumericCount(call);
         }
         if (plain instanceof Expression.Identifier i && i.parts().size() == 1 && scope.parameter(i.joined()) == null) {
             Expression alias = scope.aliasOf(i.joined());
             return alias == null || alias.equals(plain) ? null : intervalOf(alias);
         }
         return null;
+    }
+
+    /** Standard SQL quotes the number: {@code INTERVAL '1' HOUR}. */
+    private static FunctionCall withNumericCount(FunctionCall interval) {
+        if (!(interval.arguments().getFirst() instanceof Literal.StringLiteral count)) {
+            return interval;
+        }
+        if (!count.value().matches("[+-]?[0-9]{1,18}")) {
+            throw new UserException(ErrorCode.CANNOT_PARSE_TEXT,
+                    "The length of an interval must be an integer, not '" + count.value() + "'");
+        }
+        CompositeSyntax.QUOTED_INTERVAL.note();
+        return FunctionCall.of(interval.name(), Literal.IntegerLiteral.of(Long.parseLong(count.value())));
     }
 
     /** The members of a tuple that is written out, perhaps behind an alias; null when the expression is none. */

@@ -27,6 +27,7 @@ public enum CompositeSyntax {
     UNFOLDED_LAMBDA("arrayJoin of a function with a lambda", 6),
     INTERVAL_TUPLE("a tuple of intervals", 6),
     HASH_CHAIN("several values in sipHash128, murmurHash3_128 or halfMD5", 6),
+    QUOTED_INTERVAL("an interval with a quoted number", 6),
     JSON_RANGE("a JSON path with a wildcard, a range or a name in brackets", 5);
 
     private static final ScopedValue<Set<CompositeSyntax>> USED = ScopedValue.newInstance();
