@@ -34,7 +34,7 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
                 end = type == Token.EOF ? text.length : token.getStartIndex();
                 break;
             }
-            tokens.add(token);
+            tokens.add(isFraction(tokens, token) ? asNumber(token) : token);
             joinUnclosedComment(tokens);
             if (isNoToken(tokens.getLast())) {
                 break;
@@ -83,6 +83,24 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
         };
     }
 
+    /** {@code .5} is a number where there is nothing of which it could be an element. */
+    private static boolean isFraction(List<Token> before, Token token) {
+        return token.getType() == SqlLexer.TUPLE_INDEX && !before.isEmpty() && switch (before.getLast().getType()) {
+            case SqlLexer.LPAREN, SqlLexer.LBRACKET, SqlLexer.COMMA, SqlLexer.PLUS, SqlLexer.MINUS, SqlLexer.STAR,
+                    SqlLexer.SLASH, SqlLexer.PERCENT, SqlLexer.EQUALS, SqlLexer.NOT_EQUALS, SqlLexer.LESS,
+                    SqlLexer.LESS_OR_EQUALS, SqlLexer.GREATER, SqlLexer.GREATER_OR_EQUALS, SqlLexer.QUESTION,
+                    SqlLexer.COLON, SqlLexer.ARROW ->
+                true;
+            default -> false;
+        };
+    }
+
+    private static Token asNumber(Token token) {
+        CommonToken number = new CommonToken(token);
+        number.setType(SqlLexer.NUMBER);
+        return number;
+    }
+
     /** A comment without end reads as a division and a star; in a text that can be read those never touch. */
     private static void joinUnclosedComment(List<Token> tokens) {
         int last = tokens.size() - 1;
@@ -100,7 +118,8 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
     /** {@code input(} as a table in an INSERT. */
     private static boolean opensInput(List<Token> tokens) {
         int last = tokens.size() - 1;
-        if (last < 4 || tokens.get(last).getType() != SqlLexer.LPAREN || tokens.getFirst().getType() != SqlLexer.INSERT) {
+        if (last < 4 || tokens.get(last).getType() != SqlLexer.LPAREN
+                || tokens.getFirst().getType() != SqlLexer.INSERT) {
             return false;
         }
         int before = tokens.get(last - 2).getType();
