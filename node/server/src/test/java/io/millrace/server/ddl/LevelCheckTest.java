@@ -89,7 +89,8 @@ final class LevelCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"if(1, 1, 'a')", "array(1, 'a')", "pointInPolygon((1, 1), [[[(0, 0)]]])",
-        "map(1, 1, 2, 'a')", "arrayJoin(arrayMap(x -> x, [1]))", "now() + INTERVAL '1 day 2 hours'", "sipHash128(1, 2)", "now() - INTERVAL '1' HOUR"})
+        "map(1, 1, 2, 'a')", "arrayJoin(arrayMap(x -> x, [1]))", "now() + INTERVAL '1 day 2 hours'", "sipHash128(1, 2)",
+        "now() - INTERVAL '1' HOUR", "now() - 1.5"})
     void anOldFunctionWithNewTypesWaitsForLevelSix(String value) {
         register("n1", FormatLevel.FIFTH);
         assertThatThrownBy(() -> requireView("SELECT toString(" + value + ")")).hasMessageContaining("format level 5");

@@ -2,6 +2,7 @@ package io.millrace.sql.analysis.scope;
 
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.Argument;
+import io.millrace.sql.function.builtin.ConvertedArguments;
 import io.millrace.sql.function.builtin.LongerForms;
 import io.millrace.sql.function.geo.GeoFunctions;
 import io.millrace.sql.function.hash.HashFunctions;
@@ -28,6 +29,7 @@ public enum CompositeSyntax {
     INTERVAL_TUPLE("a tuple of intervals", 6),
     HASH_CHAIN("several values in sipHash128, murmurHash3_128 or halfMD5", 6),
     QUOTED_INTERVAL("an interval with a quoted number", 6),
+    CONVERTED_ARGUMENT("a search in an Enum, or a time moved by a float", 6),
     JSON_RANGE("a JSON path with a wildcard, a range or a name in brackets", 5);
 
     private static final ScopedValue<Set<CompositeSyntax>> USED = ScopedValue.newInstance();
@@ -89,6 +91,8 @@ public enum CompositeSyntax {
             LONGER_FORM.note();
         } else if (USED.isBound() && HashFunctions.isChain(function, arguments.stream().map(Bound::type).toList())) {
             HASH_CHAIN.note();
+        } else if (USED.isBound() && ConvertedArguments.has(function, arguments.stream().map(Bound::type).toList())) {
+            CONVERTED_ARGUMENT.note();
         } else if (USED.isBound() && PATH_FUNCTIONS.contains(function) && arguments.size() == 2
                 && hasRanges(function, arguments.getLast())) {
             JSON_RANGE.note();

@@ -88,6 +88,7 @@ public final class BuiltInFunctions {
             new ComparisonFunctions(),
             new ConditionalFunctions(),
             new ConversionFunctions(),
+            new ConvertedArguments(),
             new DateTimeTextFunctions(),
             new DivisionFunctions(),
             new DynamicFunctions(),
