@@ -75,7 +75,8 @@ final class SentStatement {
         if (sqlLength > SHORT_BYTES) {
             Allowance.ask((long) sqlLength * TREE_BYTES_EACH);
         }
-        return new SentStatement(SqlParser.parse(head, parameters), head, isWhole ? null : text);
+        return new SentStatement(MixedSettings.separate(SqlParser.parse(head, parameters)), head,
+                isWhole ? null : text);
     }
 
     private static byte[] readMore(byte[] head, InputStream text, int bytes) {
