@@ -59,6 +59,10 @@ public final class ConversionFunctions implements FunctionFamily {
             String name = "toDecimal" + (precision == 9 ? 32 : precision == 18 ? 64 : precision == 38 ? 128 : 256);
             family(r, name, (a, from) -> decimal(name, a, precision), 2);
         }
+        r.overload("toUnixTimestamp", ConversionFunctions::isNullableText, (a, c) -> cast(
+                ofNullableText("toUnixTimestamp", a,
+                        (given, from) -> new DateTimeType(zone("toUnixTimestamp", given, 1)), 2, c),
+                new NullableType(NumberType.UINT32), c));
         r.add("toString", (a, c) -> string(a, c), Trait.MAY_THROW);
         r.add("toFixedString", (a, c) -> {
             Signatures.count("toFixedString", a, 2);
@@ -109,9 +113,35 @@ public final class ConversionFunctions implements FunctionFamily {
             }
             return cast(a.getFirst().type(), to, c);
         }, anyCase);
+        if (!name.equals("toBool") && !name.equals("toDateTime64")) {
+            r.overload(name, a -> isNullableText(a) && !(name.equals("toDateTime") && hasPrecision(a)),
+                    (a, c) -> ofNullableText(name, a, target, most, c), Trait.MAY_THROW);
+        }
         r.add(name + "OrZero", (a, c) -> orZero(name + "OrZero", a, target, most, c));
         r.add(name + "OrNull", (a, c) -> orNull(name + "OrNull", a, target, most, c));
         r.add(name + "OrDefault", (a, c) -> orDefault(name + "OrDefault", a, target, most, c), Trait.HANDLES_NULLS);
+    }
+
+    /** As in ClickHouse, bad text in a Nullable string converts to NULL; but not to a Bool or a DateTime64. */
+    private static boolean isNullableText(List<Argument> a) {
+        return !a.isEmpty() && a.getFirst().type().isNullable()
+                && StringType.isStringLike(TypeTraits.plain(a.getFirst().type()));
+    }
+
+    /** Unlike the OrNull functions, it reads all that the plain conversion reads. */
+    private static Resolved ofNullableText(String name, List<Argument> a, Target target, int most, FunctionContext c) {
+        Signatures.count(name, a, 1, most);
+        DataType to = target.of(a, a.getFirst().type());
+        if (to instanceof IpType && CastSettings.forgivesAddresses(c)) {
+            return cast(a.getFirst().type(), to, c);
+        }
+        NullableType nullable = new NullableType(to);
+        Conversion conversion = TextCasts.fromTextOrNull(nullable, c.serverZone(), true, true);
+        return new Resolved(nullable, (columns, n) -> conversion.apply(Columns.full(columns[0])));
+    }
+
+    private static boolean hasPrecision(List<Argument> a) {
+        return a.size() > 1 && NumberRules.isInteger(a.get(1).type());
     }
 
     private static Resolved inZone(String name, List<Argument> a, DataType to, FunctionContext c) {
@@ -142,7 +172,7 @@ public final class ConversionFunctions implements FunctionFamily {
     }
 
     private static DataType dateTime(String name, List<Argument> a, DataType from) {
-        if (a.size() > 1 && NumberRules.isInteger(a.get(1).type())) {
+        if (hasPrecision(a)) {
             // A number says how many digits of the second's fraction are kept.
             DateTime64Type scaled = (DateTime64Type) dateTime64(name, a, from, 1);
             return scaled.precision() == 0 ? new DateTimeType(scaled.zone()) : scaled;
