@@ -143,7 +143,7 @@ public final class SearchFunctions implements FunctionFamily {
     static Pattern compile(String regexp, int flags) {
         try {
             // RE2's (?s) is on by default in ClickHouse's match; named groups are written (?P<name>…).
-            return Pattern.compile(latin1(regexp.replace("(?P<", "(?<")), flags | Pattern.DOTALL);
+            return Pattern.compile(latin1(Re2Syntax.toJava(regexp).replace("(?P<", "(?<")), flags | Pattern.DOTALL);
         } catch (PatternSyntaxException e) {
             throw new UserException(ErrorCode.CANNOT_COMPILE_REGEXP,
                     "OptimizedRegularExpression: cannot compile re2: " + regexp

@@ -1,0 +1,54 @@
+package io.millrace.sql.function.string;
+
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Writes RE2's character classes and braces as Java reads them. */
+final class Re2Syntax {
+    private static final Pattern POSIX = Pattern.compile("\\[:(\\^?)([a-z]+):]");
+    private static final Pattern REPETITION = Pattern.compile("\\{\\d+(,\\d*)?}");
+    private static final Map<String, String> IRREGULAR = Map.of("ascii", "ASCII", "xdigit", "XDigit");
+
+    private Re2Syntax() {}
+
+    static String toJava(String regexp) {
+        StringBuilder out = new StringBuilder();
+        Matcher posix = POSIX.matcher(regexp);
+        int classStart = -1;
+        for (int at = 0, end; at < regexp.length(); at = end) {
+            char c = regexp.charAt(at);
+            end = c == '\\' ? escapeEnd(regexp, at) : at + 1;
+            if (classStart >= 0 && posix.region(at, regexp.length()).lookingAt()) {
+                out.append(posixClass(posix.group(2), !posix.group(1).isEmpty()));
+                end = posix.end();
+                continue;
+            }
+            if (classStart >= 0 ? c == '[' || c == '&'
+                    : c == '{' && !REPETITION.matcher(regexp).region(at, regexp.length()).lookingAt()) {
+                out.append('\\');
+            } else if (c == '[') {
+                classStart = regexp.startsWith("^", end) ? end + 1 : end;
+            } else if (c == ']' && at > classStart) {
+                classStart = -1;
+            }
+            out.append(regexp, at, end);
+        }
+        return out.toString();
+    }
+
+    private static int escapeEnd(String regexp, int at) {
+        String closing = regexp.startsWith("\\Q", at) ? "\\E"
+                : regexp.startsWith("{", at + 2) && "pPx".indexOf(regexp.charAt(at + 1)) >= 0 ? "}" : "";
+        int found = regexp.indexOf(closing, at + 2);
+        return found < 0 ? regexp.length() : found + closing.length();
+    }
+
+    private static String posixClass(String name, boolean isNegated) {
+        if (name.equals("word")) {
+            return isNegated ? "\\W" : "\\w";
+        }
+        return (isNegated ? "\\P{" : "\\p{")
+                + IRREGULAR.getOrDefault(name, Character.toUpperCase(name.charAt(0)) + name.substring(1)) + "}";
+    }
+}
