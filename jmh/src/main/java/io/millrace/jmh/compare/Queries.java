@@ -24,6 +24,8 @@ import java.util.Set;
 public final class Queries {
     private static final double MOST_RATIO = 5;
     private static final Duration MERGE_POLL = Duration.ofSeconds(2);
+    /** Large merges start only some seconds after the last insert. */
+    private static final int QUIET_POLLS = 6;
     private static final int MOST_MERGE_POLLS = 150;
 
     private interface Server {
@@ -67,9 +69,12 @@ public final class Queries {
         for (String statement : statements("hits.sql")) {
             server.ask(statement.replace("$rows", Integer.toString(rowCount)));
         }
+        int quietPolls = 0;
         for (int poll = 0; poll < MOST_MERGE_POLLS; poll++) {
             Thread.sleep(MERGE_POLL);
-            if (server.ask("SELECT count() FROM system.merges").rows().strip().equals("0")) {
+            quietPolls = server.ask("SELECT count() FROM system.merges").rows().strip().equals("0") ? quietPolls + 1
+                    : 0;
+            if (quietPolls == QUIET_POLLS) {
                 return;
             }
         }
