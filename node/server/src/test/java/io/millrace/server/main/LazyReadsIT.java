@@ -129,6 +129,8 @@ class LazyReadsIT {
         String query = "SELECT count() FROM ids WHERE id = 23757";
         assertThat(node.ask(query).strip()).isEqualTo("1");
         assertThat(read("bytes", query)).isLessThanOrEqualTo(8192 * 4);
+        node.run("ALTER TABLE ids UPDATE id = 23757 WHERE id = 7919 * 9000 % 45001 SETTINGS mutations_sync = 1");
+        assertThat(node.ask(query).strip()).isEqualTo("2");
         node.run("ALTER TABLE ids MODIFY COLUMN id UInt8");
         assertThat(node.ask("SELECT count() FROM ids WHERE id = 205"))
                 .isEqualTo(node.ask("SELECT count() FROM ids WHERE id + 0 = 205"));

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
+import java.util.function.IntPredicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,8 +56,8 @@ class PieceWindowTest {
         }
 
         @Override
-        public boolean mayContain(int granule, int column, long value) {
-            return true;
+        public IntPredicate search(int column, long value) {
+            return _ -> true;
         }
 
         @Override

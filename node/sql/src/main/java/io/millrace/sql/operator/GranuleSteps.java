@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * it, so a granule in which no row passes costs only the columns of the filter. For any thread.
  *
  * @param steps from the scan upwards
+ * @param searches a granule that fails one has no row that passes the first filter
  */
-record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, List<SoughtInteger> sought) {
+record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, List<IntPredicate> searches) {
     /** Empty for any other plan, and for a table without granules. The caller closes the granules. */
     static Optional<GranuleSteps> open(PlanNode plan, QueryContext context) {
         List<PlanNode> steps = new ArrayList<>();
@@ -37,16 +39,22 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
         return node instanceof ScanNode scan
                 ? scan.table()
                         .granules(scan.request(), context)
-                        .map(granules -> {
-                            context.usage()
-                                    .expectRows(
-                                            IntStream.range(0, granules.count()).mapToLong(granules::rowCount).sum());
-                            return new GranuleSteps(granules, scan.layout(), steps,
-                                    !steps.isEmpty() && steps.getFirst() instanceof FilterNode first
-                                            ? SoughtInteger.in(first.condition(), scan.layout())
-                                            : List.of());
-                        })
+                        .map(granules -> over(granules, scan.layout(), steps, context))
                 : Optional.empty();
+    }
+
+    private static GranuleSteps over(Granules granules, Layout scanned, List<PlanNode> steps, QueryContext context) {
+        try {
+            context.usage().expectRows(IntStream.range(0, granules.count()).mapToLong(granules::rowCount).sum());
+            List<SoughtInteger> sought = !steps.isEmpty() && steps.getFirst() instanceof FilterNode first
+                    ? SoughtInteger.in(first.condition(), scanned)
+                    : List.of();
+            return new GranuleSteps(granules, scanned, steps,
+                    sought.stream().map(each -> granules.search(each.column(), each.value())).toList());
+        } catch (RuntimeException | Error e) {
+            granules.close();
+            throw e;
+        }
     }
 
     private static boolean isPure(PlanNode node) {
@@ -79,8 +87,8 @@ record GranuleSteps(Granules granules, Layout scanned, List<PlanNode> steps, Lis
 
     /** @param picked the wanted rows, numbered among those that pass the filters; null for all of these */
     Piece apply(int granule, List<Bound.Slot> outputs, int @Nullable [] picked) {
-        for (SoughtInteger each : sought) {
-            if (!granules.mayContain(granule, each.column(), each.value())) {
+        for (IntPredicate search : searches) {
+            if (!search.test(granule)) {
                 return new Piece(granule, List.of(), 0, 0);
             }
         }

@@ -2,6 +2,7 @@ package io.millrace.sql.table;
 
 import io.millrace.values.column.Column;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
 /**
  * The rows of a scan as numbered granules, whose columns can be read one by one, in any order and by any thread. Columns are numbered as
@@ -17,8 +18,8 @@ public interface Granules extends AutoCloseable {
 
     Column read(int granule, int column);
 
-    /** For a column of integers; far quicker than {@link #read}. False only if no row has the value. */
-    boolean mayContain(int granule, int column, long value);
+    /** A test of granules, for a column of integers. It is far quicker than {@link #read}, and false only if no row has the value. */
+    IntPredicate search(int column, long value);
 
     /** A row for each granule, with its greatest or its least value; empty unless all are known. NULLs do not count. */
     Optional<Column> bounds(int column, boolean isGreatest);

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +41,8 @@ public final class StoredPart {
     private final AtomicInteger references = new AtomicInteger(1);
     private final AtomicBoolean isDamaged = new AtomicBoolean();
     private volatile boolean isDoomed;
+    /** Of two queries that race, one may be forgotten. */
+    private volatile RecentSearches searches = RecentSearches.NONE;
 
     StoredPart(PartStore store, PartFact fact, PartManifest manifest) {
         this.store = store;
@@ -148,6 +151,18 @@ public final class StoredPart {
     /** The same with a decoder that has its buffers already. */
     public PartReader newReader(ChunkDecoder decoder) {
         return new PartReader(manifest(), this::chunk, this::damaged, decoder);
+    }
+
+    /** {@link PartReader#mayContain} by granule, for any thread; use it only while holding a reference. */
+    public IntPredicate search(int columnId, long value) {
+        IntPredicate mayContain = granule -> newReader().mayContain(columnId, granule, value);
+        int granuleCount = manifest().granuleCount();
+        if (granuleCount == 1) {
+            return mayContain; // such parts may be very many, and are soon merged
+        }
+        RecentSearches recent = searches.with(columnId, value, granuleCount);
+        searches = recent;
+        return recent.remembering(mayContain);
     }
 
     /** Reads which skip indexes the part has; call it while holding a reference. */

@@ -4,7 +4,6 @@ import io.millrace.storage.part.ChunkDecoder;
 import io.millrace.storage.part.ManifestColumn;
 import io.millrace.storage.part.PartLayout;
 import io.millrace.storage.part.PartManifest;
-import io.millrace.storage.part.PartReader;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
@@ -14,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.IntPredicate;
 
 /** The granules of a scan, numbered through all its parts. For any thread; valid while its snapshot is open. */
 public final class GranuleList {
@@ -75,12 +75,17 @@ public final class GranuleList {
         return values;
     }
 
-    /** See {@link PartReader#mayContain}. True for a part that lacks the column, or has it in an older type. */
-    public boolean mayContain(int number, int column, long value) {
-        VisiblePart part = partOf(number);
-        TableColumn wanted = request.columns().get(column);
-        return part.manifest().column(wanted.id()) == null || !wanted.isCurrentIn(part.manifest())
-                || part.stored().newReader(new ChunkDecoder()).mayContain(wanted.id(), placeInPart(number), value);
+    /** Tells by its number whether a granule may have an integer. It may if its part lacks the column, or has it in an older type. */
+    public IntPredicate search(int column, long value) {
+        List<IntPredicate> byTask = tasks.stream()
+                .map(task -> search(task.part(), request.columns().get(column), value))
+                .toList();
+        return number -> byTask.get(taskOf(number)).test(placeInPart(number));
+    }
+
+    private static IntPredicate search(VisiblePart part, TableColumn column, long value) {
+        return part.manifest().column(column.id()) == null || !column.isCurrentIn(part.manifest()) ? _ -> true
+                : part.stored().search(column.id(), value);
     }
 
     /** The greatest or the least value of each granule; empty unless all parts know them. */

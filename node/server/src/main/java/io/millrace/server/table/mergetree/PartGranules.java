@@ -5,6 +5,7 @@ import io.millrace.storage.table.GranuleList;
 import io.millrace.storage.table.PartSnapshot;
 import io.millrace.values.column.Column;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
 /** The granules of a scan, and the snapshot that keeps their parts readable. Any thread. */
 record PartGranules(PartSnapshot snapshot, GranuleList list) implements Granules {
@@ -29,8 +30,8 @@ record PartGranules(PartSnapshot snapshot, GranuleList list) implements Granules
     }
 
     @Override
-    public boolean mayContain(int granule, int column, long value) {
-        return list.mayContain(granule, column, value);
+    public IntPredicate search(int column, long value) {
+        return list.search(column, value);
     }
 
     @Override
