@@ -23,8 +23,13 @@ final class HeredocLexerTest {
         }
     }
 
+    @Test
+    void aTagWithoutItsSecondDollarSignIsAName() {
+        assertThat(SqlParser.parseExpression("$a")).isEqualTo(SqlParser.parseExpression("`$a`"));
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"$", "$a", "$a$", "$$$", "$a$a$", "$a$ b $A$", "$é$$é$"})
+    @ValueSource(strings = {"$", "$a$", "$$$", "$a$a$", "$a$ b $A$", "$é$$é$"})
     void refusesWhatIsNotClosed(String text) {
         assertThatThrownBy(() -> SqlParser.parseExpression(text)).isInstanceOf(UserException.class)
                 .hasMessageContaining("Syntax error");
