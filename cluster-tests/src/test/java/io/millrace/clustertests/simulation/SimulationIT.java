@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -14,10 +13,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The short form of {@code cluster-tests/simulate}: always the same seeds, so that a change of the code, and not a draw, is what
- * turns it red; new ones are the command's. {@code -Dsimulation.seconds=N} sets the time for each size (30),
- * {@code -Dsimulation.seed=S} the first seed (1), {@code -Dsimulation.seeds=N} how many (1500, or 12000 small ones).
+ * turns it red; new ones are the command's. A slow machine takes longer, and runs no fewer of them. {@code -Dsimulation.seed=S} sets
+ * the first seed (1), {@code -Dsimulation.seeds=N} how many of each size.
  */
 final class SimulationIT {
+    // Each is about half a minute of one core.
+    private static final long ORDINARY_SEEDS = 80;
+    private static final long SMALL_SEEDS = 320;
     private static final Logger ROOT = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     private static Level level;
 
@@ -47,16 +49,14 @@ final class SimulationIT {
     @ParameterizedTest
     @EnumSource(Plan.Size.class)
     void noInvariantIsBrokenByAnyFault(Plan.Size size) throws InterruptedException {
-        long seconds = Long.getLong("simulation.seconds", 30);
         long from = Long.getLong("simulation.seed", 1);
-        long seeds = Long.getLong("simulation.seeds", size == Plan.Size.SMALL ? 12_000 : 1_500);
-        System.out.println("simulation: at most " + seeds + " seeds from " + from + ", " + size);
-        long endNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
-        Batch batch = new Batch(from, seeds, size, () -> System.nanoTime() - endNs > 0, false, System.out::println);
+        long seeds = Long.getLong("simulation.seeds", size == Plan.Size.SMALL ? SMALL_SEEDS : ORDINARY_SEEDS);
+        System.out.println("simulation: " + seeds + " seeds from " + from + ", " + size);
+        Batch batch = new Batch(from, seeds, size, () -> false, false, System.out::println);
         batch.run(2);
         System.out.println("simulation: " + batch.summary());
         assertThat(batch.failures()).as("seeds that broke an invariant").extracting(Batch::describe).isEmpty();
         batch.missed().forEach(missed -> System.out.println("simulation: " + missed));
-        assertThat(batch.runs()).isPositive();
+        assertThat(batch.runs()).isEqualTo(seeds);
     }
 }
