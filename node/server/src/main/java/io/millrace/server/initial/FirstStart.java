@@ -163,6 +163,7 @@ public final class FirstStart {
 
     private static boolean isPassing(ErrorCode code) {
         return code == ErrorCode.KEEPER_EXCEPTION || code == ErrorCode.TABLE_IS_READ_ONLY
-                || code == ErrorCode.UNKNOWN_STATUS_OF_INSERT || code == ErrorCode.ABORTED;
+                || code == ErrorCode.UNKNOWN_STATUS_OF_INSERT || code == ErrorCode.ABORTED
+                || code == ErrorCode.NOT_ENOUGH_SPACE || code == ErrorCode.ROCKSDB_ERROR;
     }
 }

@@ -23,6 +23,7 @@ import io.millrace.server.schema.NodeSchemas;
 import io.millrace.server.tcp.TcpServer;
 import io.millrace.server.tcp.TcpServices;
 import io.millrace.server.watch.ProcessGauges;
+import io.millrace.storage.rocks.RocksMedium;
 import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.PartStore;
 import java.io.IOException;
@@ -36,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,8 +88,9 @@ final class NodeServer implements AutoCloseable {
             Path path = config.path();
             String installationId = Installation.id(path);
             Optional<ArmedFailpoints> armed = armed(config.test());
-            PartStore store = PartStore.open(path.resolve("store"),
-                    new StoreOptions(config.blockCacheBytes(), 4L << 20, 512, config.test().storeQuotaBytes()),
+            RocksMedium medium = RocksMedium.open(path.resolve("store"),
+                    new StoreOptions(config.blockCacheBytes(), 4L << 20, 512, config.test().storeQuotaBytes()));
+            PartStore store = PartStore.open(medium,
                     armed.<Failpoints> map(f -> f).orElse(Failpoints.NONE), InstantSource.system());
             started.push(store);
             store.room().keepFree(config.keepFreeBytes());
@@ -109,13 +112,19 @@ final class NodeServer implements AutoCloseable {
                     () -> queries.readiness().missing().isEmpty() ? 1 : 0);
             ZooKeeperSection configured = config.zooKeeper();
             String servers;
+            BooleanSupplier hasZooKeeperFailed = () -> false;
             if (configured == null) {
                 EmbeddedZooKeeper embedded = embeddedZooKeeper(path);
                 started.push(embedded);
                 servers = embedded.connectString();
+                hasZooKeeperFailed = () -> !embedded.isRunning();
             } else {
                 servers = configured.connectString();
             }
+            StoreWatch watch = new StoreWatch(medium::checkWriteStop, hasZooKeeperFailed, medium::hasRoom,
+                    Ticker.SYSTEM, end);
+            queries.readiness().followWriteStop(() -> watch.describe(medium.writeStop()));
+            started.push(watch.start());
             config.prometheus()
                     .ifPresent(section -> started.push(MeterServer.start(config.listenHost(), section, meters)));
             TcpServer tcp = TcpServer.start(new TcpServices(inForce, authentication, http.admission(), queries),

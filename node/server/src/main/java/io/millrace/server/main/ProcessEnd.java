@@ -2,7 +2,9 @@ package io.millrace.server.main;
 
 import io.millrace.coordination.failure.FaultHandler;
 import io.millrace.coordination.fence.SupersededException;
+import io.millrace.storage.rocks.DiskException;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +21,8 @@ final class ProcessEnd implements FaultHandler {
     static final int SUPERSEDED = 3;
     /** A bug. */
     static final int FAULT = 4;
+    /** The disk has failed a write, or is too full to start on. A restart mends it once the disk works. */
+    static final int DISK_FAILED = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(ProcessEnd.class);
 
@@ -41,6 +45,20 @@ final class ProcessEnd implements FaultHandler {
         }
     }
 
+    /**
+     * Ends the process because only a new one can write again.
+     *
+     * @param what completes "This node stops, because"
+     */
+    void diskFailed(String what, @Nullable Throwable failure) {
+        if (status.complete(DISK_FAILED)) {
+            String message = "This node stops, because " + what + (failure == null ? "" : ": " + failure.getMessage())
+                    + ". Acknowledged data is safe. Start it again; systemd and Kubernetes do so by themselves";
+            LOG.error("{}", message);
+            System.err.println("millrace: " + message); // the log may be on the same disk
+        }
+    }
+
     /** What no thread has handled. A node whose heap is full is no node any more, whichever thread met it. */
     void uncaught(Thread thread, Throwable failure) {
         if (failure instanceof OutOfMemoryError) {
@@ -58,6 +76,10 @@ final class ProcessEnd implements FaultHandler {
                         + " name: display_name in the configuration, or the name of its host or container", where,
                         failure.getMessage());
             }
+            return;
+        }
+        if (DiskException.behind(failure).isPresent()) {
+            diskFailed("its disk failed while " + where, failure);
             return;
         }
         LOG.error("This node stops, because it failed unexpectedly while {}; acknowledged data is safe", where,

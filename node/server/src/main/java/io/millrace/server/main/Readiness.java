@@ -25,6 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ final class Readiness implements NodeHealth {
     private volatile @Nullable Known known;
     private volatile boolean wasReady;
     private volatile boolean isStopping;
+    private volatile Supplier<Optional<String>> writeStop = Optional::empty;
     /** Whether the table that was waited for last has an error of its own. Of the thread that learns. */
     private boolean isStuck;
     /** How long tables without a replica are waited for. Likewise. */
@@ -67,6 +69,11 @@ final class Readiness implements NodeHealth {
 
     String waitingFor() {
         return waitingFor;
+    }
+
+    /** A node that cannot write falls behind the cluster. The question must not block. */
+    void followWriteStop(Supplier<Optional<String>> why) {
+        writeStop = why;
     }
 
     /** From now on clients are to go to other nodes. */
@@ -130,6 +137,10 @@ final class Readiness implements NodeHealth {
 
     @Override
     public List<String> missing() {
+        Optional<String> cannotWrite = writeStop.get();
+        if (cannotWrite.isPresent()) {
+            return List.of("Not ready: " + cannotWrite.get());
+        }
         if (isStopping) {
             return List.of("Not ready: the node is stopping");
         }

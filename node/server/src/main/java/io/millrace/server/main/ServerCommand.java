@@ -13,6 +13,7 @@ import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.terminal.CommandLine;
 import io.millrace.server.terminal.OptionParser;
 import io.millrace.server.terminal.UsageException;
+import io.millrace.storage.rocks.DiskException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -49,7 +50,7 @@ final class ServerCommand {
 
     private ServerCommand() {}
 
-    /** @return exit status: 0 stopped as asked, 1 cannot run, 2 wrong arguments, 3 another process is this node now, 4 a bug */
+    /** @return the exit status: 2 for wrong arguments, or one of {@link ProcessEnd} */
     static int run(String[] args) {
         if (OptionParser.asksForHelp(args)) {
             System.out.print(USAGE);
@@ -92,7 +93,7 @@ final class ServerCommand {
         } catch (ConfigException | RetriableException | CorruptionException e) {
             System.err.println("millrace: " + e.getMessage());
             LoggerFactory.getLogger(ServerCommand.class).debug("Start failed", e);
-            return 1;
+            return e instanceof DiskException disk && disk.mayPass() ? ProcessEnd.DISK_FAILED : ProcessEnd.CANNOT_RUN;
         }
     }
 

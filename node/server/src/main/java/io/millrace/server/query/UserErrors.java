@@ -3,6 +3,7 @@ package io.millrace.server.query;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.storage.rocks.DiskException;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
@@ -17,7 +18,7 @@ public final class UserErrors {
             case UserException user -> user;
             case StackOverflowError deep -> new UserException(ErrorCode.TOO_DEEP_RECURSION,
                     "Stack overflow: the statement is nested too deeply", deep);
-            case RetriableException retry -> new UserException(ErrorCode.KEEPER_EXCEPTION,
+            case RetriableException retry -> new UserException(codeOf(retry),
                     String.valueOf(retry.getMessage()), retry);
             case UnknownOutcomeException unknown -> new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
                     String.valueOf(unknown.getMessage()), unknown);
@@ -30,5 +31,11 @@ public final class UserErrors {
             default -> new UserException(ErrorCode.LOGICAL_ERROR,
                     "Logical error: " + failure + ". The server's log has more", failure);
         };
+    }
+
+    private static ErrorCode codeOf(RetriableException failure) {
+        return DiskException.behind(failure)
+                .map(disk -> disk.isFull() ? ErrorCode.NOT_ENOUGH_SPACE : ErrorCode.ROCKSDB_ERROR)
+                .orElse(ErrorCode.KEEPER_EXCEPTION);
     }
 }

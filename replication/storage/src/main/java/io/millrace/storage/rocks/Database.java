@@ -40,6 +40,7 @@ final class Database implements AutoCloseable {
     private final ColumnFamilyHandle meta;
     private final Options fileOptions;
     private final WriteOptions synced;
+    private final WriteOptions probing;
     private final IngestExternalFileOptions moving;
 
     /** @param isStrict whether a damaged or lost part file is a reason not to open, and not just not to be read */
@@ -74,6 +75,8 @@ final class Database implements AutoCloseable {
                     // The manifest lists every file that ever came or went, and is read at startup.
                     .setMaxManifestFileSize(64 << 20)
                     .setMaxTotalWalSize(16 << 20)
+                    // The empty writes of WriteStop bypass the log, which would otherwise make closing flush.
+                    .setAvoidFlushDuringShutdown(true)
                     .setStatsDumpPeriodSec(0)
                     .setWriteBufferManager(buffers);
             List<ColumnFamilyHandle> families = new ArrayList<>();
@@ -93,6 +96,7 @@ final class Database implements AutoCloseable {
                     .setCompressionType(
                             CompressionType.LZ4_COMPRESSION);
             this.synced = own(new WriteOptions()).setSync(true);
+            this.probing = own(new WriteOptions()).setDisableWAL(true).setNoSlowdown(true);
             this.moving = own(new IngestExternalFileOptions()).setMoveFiles(true);
         } catch (RocksDBException | RuntimeException e) {
             close();
@@ -153,6 +157,11 @@ final class Database implements AutoCloseable {
 
     WriteOptions synced() {
         return synced;
+    }
+
+    /** For a write that only asks whether writes are taken: it neither waits nor goes to the log. */
+    WriteOptions probing() {
+        return probing;
     }
 
     IngestExternalFileOptions moving() {

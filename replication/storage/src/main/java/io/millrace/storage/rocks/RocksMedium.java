@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -31,9 +32,15 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A directory with one RocksDB and hard links of its files. Safe for use by many threads until closed. */
 public final class RocksMedium implements Medium {
+    private static final Logger LOG = LoggerFactory.getLogger(RocksMedium.class);
+    /** More than RocksDB wants before it goes on after a full disk. */
+    private static final long ROOM_BYTES = 64 << 20;
+
     private final Path directory;
     private final StoreFailures failures;
     private final DirectoryLock lock;
@@ -41,6 +48,7 @@ public final class RocksMedium implements Medium {
     private final StoreQuota quota;
     private final Database database;
     private final IngestedFiles ingested;
+    private final WriteStop writeStop;
     private final Queue<SstOutput.WriteBuffers> spareBuffers = new ConcurrentLinkedQueue<>();
 
     private RocksMedium(Path directory, StoreFailures failures, DirectoryLock lock, PartFiles files,
@@ -52,6 +60,7 @@ public final class RocksMedium implements Medium {
         this.quota = quota;
         this.database = database;
         this.ingested = new IngestedFiles(database, files, failures);
+        this.writeStop = new WriteStop(database, failures);
     }
 
     /**
@@ -125,6 +134,29 @@ public final class RocksMedium implements Medium {
         RocksGauges.register(database, meters, gate);
     }
 
+    /** Why the database takes no writes, as last seen by a write or by {@link #checkWriteStop}. Does not block. */
+    public Optional<RuntimeException> writeStop() {
+        return writeStop.seen();
+    }
+
+    /** The same as it is now, also after a failure in the background. Only a stop because the disk is full ends by itself. */
+    public Optional<RuntimeException> checkWriteStop() {
+        return writeStop.check();
+    }
+
+    /** Whether the disk is far from full. It writes a file, since quotas and used-up inodes do not show in the free bytes. */
+    public boolean hasRoom() {
+        Path trial = directory.resolve(PartDirectory.TMP.directoryName()).resolve("room");
+        try {
+            Files.write(trial, new byte[4096], StandardOpenOption.CREATE, StandardOpenOption.WRITE,
+                    StandardOpenOption.SYNC, StandardOpenOption.DELETE_ON_CLOSE);
+            return quota.freeBytes() >= Math.min(ROOM_BYTES, quota.totalBytes() / 10);
+        } catch (IOException e) {
+            LOG.debug("{} has no room: {}", directory, e.toString());
+            return false;
+        }
+    }
+
     // ---- records
 
     @Override
@@ -170,7 +202,7 @@ public final class RocksMedium implements Medium {
                 }
             }
             quota.take(sizeBytes);
-            database.db().write(database.synced(), write);
+            writeStop.write(write);
         } catch (RocksDBException e) {
             throw failures.of(e, "recording changes");
         } catch (IOException e) {

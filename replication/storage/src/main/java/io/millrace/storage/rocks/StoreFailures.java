@@ -52,14 +52,19 @@ public final class StoreFailures {
         };
     }
 
+    /** Whether the database only had no time for a write. */
+    static boolean isPassing(RocksDBException e) {
+        return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
+    }
+
     private RuntimeException io(RocksDBException e, String action) {
         boolean noSpace = e.getStatus().getSubCode() == Status.SubCode.NoSpace;
-        return new RetriableException(
+        return new DiskException(
                 action + (noSpace ? ": no space left in " : ": reading or writing failed in ") + place
                         + ", free bytes=" + freeBytes() + ": " + e.getMessage() + (noSpace
                                 ? "; free some space, it will be tried again"
-                                : "; check the disk, it will be tried again"),
-                e);
+                                : "; check the disk"),
+                noSpace, e);
     }
 
     /** A file that cannot be read or written, for now. */
@@ -68,12 +73,12 @@ public final class StoreFailures {
             return new RetriableException(action + " in " + place + ": interrupted, it will be tried again", e);
         }
         boolean noSpace = isFull();
-        return new RetriableException(
+        return new DiskException(
                 action + (noSpace ? ": no space left in " : ": reading or writing failed in ") + place
                         + ", free bytes=" + freeBytes() + ": " + e + (noSpace
                                 ? "; free some space, it will be tried again"
                                 : "; check the disk and its free space, it will be tried again"),
-                e);
+                noSpace, e);
     }
 
     /** The JDK does not tell a full disk from a broken one. */
