@@ -4,6 +4,7 @@ import io.millrace.server.query.Session;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.ProfileLimits;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.HashMap;
@@ -15,7 +16,7 @@ final class SessionChanges {
     private SessionChanges() {}
 
     /** Sets all of the settings and query parameters, or none. */
-    static void set(Statement.SetSettings statement, Session session) {
+    static void set(Statement.SetSettings statement, Session session, ProfileLimits limits) {
         Map<String, String> settings = new HashMap<>();
         Map<String, String> parameters = new HashMap<>();
         for (Setting setting : statement.settings()) {
@@ -27,6 +28,10 @@ final class SessionChanges {
             } else {
                 StatementRunner.merge(settings, List.of(setting));
             }
+        }
+        if (limits.isBinding() && "0".equals(settings.get("readonly"))) {
+            throw new UserException(ErrorCode.READONLY,
+                    "Cannot modify 'readonly' setting in readonly mode: readonly is set in the user's profile");
         }
         session.settings().putAll(settings);
         session.parameters().putAll(parameters);

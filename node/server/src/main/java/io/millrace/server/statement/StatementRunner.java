@@ -4,6 +4,7 @@ import io.millrace.coordination.meter.Meters;
 import io.millrace.server.activity.Activity;
 import io.millrace.server.activity.TrackedQuery;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.User;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.ddl.DdlService;
 import io.millrace.server.query.EffectiveSettings;
@@ -23,6 +24,7 @@ import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.ProfileLimits;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ReadAhead;
 import io.millrace.values.allowance.Allowance;
@@ -104,10 +106,37 @@ public final class StatementRunner implements QueryService {
         Map<String, String> settings = new HashMap<>(profile);
         settings.putAll(request.session().settings());
         request.settings().forEach((name, value) -> settings.put(name, KnownSettings.get().check(name, value)));
+        User user = config.get().users().get(request.user());
+        ProfileLimits limits = ProfileLimits.of(profile, user == null ? Map.of() : user.settings());
+        limits.hold(settings);
         boolean isReadOnly = isReadOnly(settings);
         SentStatement text = read(request, settings, life.tracked());
         ParsedStatement parsed = text.parsed();
         life.tracked().parsed(parsed);
+        try {
+            mergeClauses(parsed, settings);
+        } finally {
+            limits.hold(settings); // also for the log of a statement with a wrong setting
+        }
+        if (isReadOnly(profile) || isReadOnly(request.session().settings())) {
+            requireReadOnly(parsed.statement(), "readonly is set in the user's profile or in the session");
+        } else if (isReadOnly || isReadOnly(settings)) {
+            requireReadOnly(parsed.statement(), "readonly is set for this query");
+        } else if (request.readOnly()) {
+            requireReadOnly(parsed.statement(), "to make changes, use HTTP POST and a user that may write");
+        }
+        Allowance allowance = allowance(settings, memory);
+        isReadOnly |= request.readOnly() || isReadOnly(profile) || isReadOnly(request.session().settings());
+        QueryContext context = context(request, settings, limits, allowance, isReadOnly);
+        if (isReadOnly) {
+            settings.put("readonly", "1"); // for the output format, whatever the query's SETTINGS say
+        }
+        life.begin(parsed.statement(), context);
+        request.link().started(context);
+        return allowance.during(() -> run(text, request, settings, context));
+    }
+
+    private static void mergeClauses(ParsedStatement parsed, Map<String, String> settings) {
         merge(settings, parsed.settings());
         if (parsed.statement() instanceof Statement.Insert insert) {
             // SETTINGS at the end of the SELECT count for all of the statement.
@@ -119,22 +148,6 @@ public final class StatementRunner implements QueryService {
         if (parsed.statement() instanceof Statement.SelectStatement select) {
             mergeOf(select.query(), settings);
         }
-        if (isReadOnly(profile) || isReadOnly(request.session().settings())) {
-            requireReadOnly(parsed.statement(), "readonly is set in the user's profile or in the session");
-        } else if (isReadOnly || isReadOnly(settings)) {
-            requireReadOnly(parsed.statement(), "readonly is set for this query");
-        } else if (request.readOnly()) {
-            requireReadOnly(parsed.statement(), "to make changes, use HTTP POST and a user that may write");
-        }
-        Allowance allowance = allowance(settings, memory);
-        isReadOnly |= request.readOnly() || isReadOnly(profile) || isReadOnly(request.session().settings());
-        QueryContext context = context(request, settings, allowance, isReadOnly);
-        if (isReadOnly) {
-            settings.put("readonly", "1"); // for the output format, whatever the query's SETTINGS say
-        }
-        life.begin(parsed.statement(), context);
-        request.link().started(context);
-        return allowance.during(() -> run(text, request, settings, context));
     }
 
     static Allowance allowance(Map<String, String> settings, MemoryBudget memory) {
@@ -204,8 +217,8 @@ public final class StatementRunner implements QueryService {
         }
     }
 
-    private QueryContext context(QueryRequest request, Map<String, String> settings, Allowance allowance,
-            boolean isReadOnly) {
+    private QueryContext context(QueryRequest request, Map<String, String> settings, ProfileLimits limits,
+            Allowance allowance, boolean isReadOnly) {
         String zone = settings.getOrDefault("session_timezone", "");
         return QueryContext.builder()
                 .now(Instant.now())
@@ -223,6 +236,7 @@ public final class StatementRunner implements QueryService {
                 .allowance(allowance)
                 .readAhead(readAhead)
                 .readOnly(isReadOnly)
+                .profileLimits(limits)
                 .build();
     }
 
@@ -264,7 +278,7 @@ public final class StatementRunner implements QueryService {
                 yield done(context);
             }
             case Statement.SetSettings s -> {
-                SessionChanges.set(s, request.session());
+                SessionChanges.set(s, request.session(), context.profileLimits());
                 yield done(context);
             }
             case Statement.Kill s when s.target() == Statement.KillTarget.MUTATION ->

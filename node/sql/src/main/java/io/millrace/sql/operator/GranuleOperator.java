@@ -56,7 +56,7 @@ final class GranuleOperator implements Operator {
                 return null;
             }
             context.addRead(granules.rowCount(piece.granule()), piece.readBytes());
-            isEnough = !limit.allows(context.readRows(), context.readBytes());
+            isEnough = !limit.allowsReadOf(context);
             if (piece.rowCount() > 0) {
                 return piece;
             }

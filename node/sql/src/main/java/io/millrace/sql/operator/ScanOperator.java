@@ -33,7 +33,7 @@ final class ScanOperator implements Operator {
         if (block == null) {
             return null;
         }
-        isEnough = !limit.allows(context.readRows(), context.readBytes());
+        isEnough = !limit.allowsReadOf(context);
         return new Batch(node.layout(), block.columns(), block.rowCount());
     }
 

@@ -40,7 +40,17 @@ public final class QueryContext implements FunctionContext {
     public QueryContext withSettings(Map<String, String> changed) {
         Map<String, String> merged = new HashMap<>(settings);
         merged.putAll(changed);
+        made.profileLimits.hold(merged);
         return new QueryContext(made, Map.copyOf(merged), this, now);
+    }
+
+    /** The surroundings of the whole statement. */
+    QueryContext outermost() {
+        return whole == null ? this : whole.outermost();
+    }
+
+    public ProfileLimits profileLimits() {
+        return made.profileLimits;
     }
 
     /** The same at another time. */
@@ -215,6 +225,7 @@ public final class QueryContext implements FunctionContext {
         private String queryId = "";
         private long uptimeSeconds;
         private boolean isReadOnly;
+        private ProfileLimits profileLimits = ProfileLimits.NONE;
         private Map<String, String> settings = Map.of();
         private Map<String, String> parameters = Map.of();
         private Map<String, String> macros = Map.of();
@@ -292,6 +303,12 @@ public final class QueryContext implements FunctionContext {
 
         public Builder readOnly(boolean value) {
             this.isReadOnly = value;
+            return this;
+        }
+
+        /** They hold in subqueries and views. The caller applies them to {@link #settings}. */
+        public Builder profileLimits(ProfileLimits value) {
+            this.profileLimits = value;
             return this;
         }
 

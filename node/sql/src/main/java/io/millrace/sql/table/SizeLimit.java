@@ -1,17 +1,22 @@
 package io.millrace.sql.table;
 
+import io.millrace.sql.settings.SettingType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A limit of rows and bytes that settings put to one part of a query, and what happens at more.
  *
  * @param maxRows 0 for no limit
  * @param maxBytes 0 for no limit
+ * @param ofProfile the limit of a read-only user's profile, which holds besides
  */
-public record SizeLimit(Kind kind, long maxRows, long maxBytes, Overflow overflow) {
+public record SizeLimit(Kind kind, long maxRows, long maxBytes, Overflow overflow, @Nullable SizeLimit ofProfile) {
 
     /** What is limited. */
     public enum Kind {
@@ -50,6 +55,15 @@ public record SizeLimit(Kind kind, long maxRows, long maxBytes, Overflow overflo
             this.ofRows = ofRows;
             this.ofBytes = ofBytes;
         }
+
+        /** The names of the settings for rows and for bytes. */
+        List<String> maxima() {
+            return List.of(rows, bytes);
+        }
+
+        String mode() {
+            return mode;
+        }
     }
 
     /** What happens at more. */
@@ -70,10 +84,30 @@ public record SizeLimit(Kind kind, long maxRows, long maxBytes, Overflow overflo
 
     /** As the settings of a query have it. */
     public static SizeLimit of(Kind kind, QueryContext context) {
-        Overflow overflow = context.setting(kind.mode)
-                .map(text -> Overflow.valueOf(text.toUpperCase(Locale.ROOT)))
-                .orElse(Overflow.THROW);
-        return new SizeLimit(kind, context.settingLong(kind.rows, 0), context.settingLong(kind.bytes, 0), overflow);
+        return new SizeLimit(kind, context.settingLong(kind.rows, 0), context.settingLong(kind.bytes, 0),
+                overflow(context.setting(kind.mode).orElse("throw")), ofProfile(kind, context.profileLimits()));
+    }
+
+    private static @Nullable SizeLimit ofProfile(Kind kind, ProfileLimits limits) {
+        Map<String, String> profile = limits.settings();
+        return !limits.isBinding() ? null
+                : new SizeLimit(kind, SettingType.Whole.toLong(profile.getOrDefault(kind.rows, "0")),
+                        SettingType.Whole.toLong(profile.getOrDefault(kind.bytes, "0")),
+                        overflow(profile.getOrDefault(kind.mode, "throw")), null);
+    }
+
+    private static Overflow overflow(String mode) {
+        return Overflow.valueOf(mode.toUpperCase(Locale.ROOT));
+    }
+
+    /** As {@link #allows}, for what scans have read. A subquery with SETTINGS counts for itself, but the profile limits the sum. */
+    public boolean allowsReadOf(QueryContext context) {
+        boolean isAllowed = allowsOwn(context.readRows(), context.readBytes());
+        if (ofProfile == null) {
+            return isAllowed;
+        }
+        QueryContext statement = context.outermost();
+        return ofProfile.allows(statement.readRows(), statement.readBytes()) && isAllowed;
     }
 
     /**
@@ -83,6 +117,11 @@ public record SizeLimit(Kind kind, long maxRows, long maxBytes, Overflow overflo
      * @throws UserException when it is too much
      */
     public boolean allows(long rows, long bytes) {
+        boolean isAllowed = allowsOwn(rows, bytes);
+        return (ofProfile == null || ofProfile.allows(rows, bytes)) && isAllowed;
+    }
+
+    private boolean allowsOwn(long rows, long bytes) {
         boolean tooManyRows = maxRows > 0 && rows > maxRows;
         if (!tooManyRows && (maxBytes == 0 || bytes <= maxBytes)) {
             return true;

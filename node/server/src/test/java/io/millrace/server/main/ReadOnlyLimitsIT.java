@@ -1,0 +1,114 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A read-only user may change settings, but the limits and the query log of its profile hold. */
+final class ReadOnlyLimitsIT {
+    private static final String READER = "user=reader&password=r";
+    private static final String SLOW = "user=slow&password=s";
+
+    @TempDir
+    private static Path dir;
+    private static TestNode node;
+
+    @BeforeAll
+    static void start() throws Exception {
+        node = TestNode.alone(dir.resolve("data"), """
+                users:
+                  default: {password: ""}
+                  reader: {password: r, profile: sized}
+                  slow: {password: s, profile: timed}
+                  writer: {password: w, profile: writing}
+                profiles:
+                  sized: {readonly: 1, max_rows_to_read: 1000, max_result_rows: 100}
+                  timed: {readonly: 1, max_execution_time: 0.2, max_memory_usage: 5000000}
+                  writing: {max_rows_to_read: 1000}
+                """);
+        node.run("CREATE VIEW unlimited AS SELECT number FROM numbers(5000) SETTINGS max_rows_to_read = 0");
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    /** The answers to a query with a setting in the URL, in a session, and in its SETTINGS. */
+    private static List<String> everyWay(String user, String query, String name, String value) throws Exception {
+        String session = user + "&session_id=" + UUID.randomUUID();
+        assertThat(node.ask(session, "SET " + name + " = '" + value + "'")).isEmpty();
+        return List.of(node.ask(user + "&" + name + "=" + value, query), node.ask(session, query),
+                node.ask(user, query + " SETTINGS " + name + " = '" + value + "'"));
+    }
+
+    @Test
+    void timeAndMemoryHold() throws Exception {
+        for (String value : List.of("0", "-1", "1e-12", "NaN", "1e300")) {
+            assertThat(everyWay(SLOW, "SELECT sleep(1)", "max_execution_time", value)).as(value)
+                    .allMatch(answer -> answer.startsWith("Code: 159"));
+        }
+        assertThat(everyWay(SLOW, "SELECT sleep(1)", "timeout_overflow_mode", "break"))
+                .allMatch(answer -> answer.startsWith("Code: 159"));
+        assertThat(everyWay(SLOW, "SELECT getSetting('max_memory_usage')", "max_memory_usage", "0"))
+                .containsOnly("5000000");
+        assertThat(node.ask(SLOW, "SELECT sleep(1) SETTINGS max_execution_time = DEFAULT")).startsWith("Code: 159");
+    }
+
+    @Test
+    void rowsToReadHoldInSubqueriesAndViews() throws Exception {
+        assertThat(everyWay(READER, "SELECT sum(number) FROM numbers(5000)", "max_rows_to_read",
+                "18446744073709551615")).allMatch(answer -> answer.startsWith("Code: 158"));
+        String half = "SELECT number FROM numbers(600) SETTINGS max_threads = 1";
+        for (String source : List.of("(SELECT number FROM numbers(5000) SETTINGS max_rows_to_read = 0)",
+                "(SELECT number FROM numbers(5000) SETTINGS read_overflow_mode = 'break')", "unlimited",
+                "((" + half + ") UNION ALL (" + half + "))")) {
+            assertThat(node.ask(READER, "SELECT sum(number) FROM " + source)).as(source).startsWith("Code: 158");
+        }
+    }
+
+    /** The second is how JDBC asks for the first rows. */
+    @Test
+    void aTighterLimitHoldsWithItsOwnModeButNotBeyondTheProfiles() throws Exception {
+        assertThat(node.ask(READER + "&max_result_rows=2", "SELECT * FROM numbers(3)")).startsWith("Code: 396");
+        String first = READER + "&max_result_rows=2&result_overflow_mode=break";
+        assertThat(node.ask(first + "&max_block_size=3", "SELECT * FROM numbers(500)")).isEqualTo("0\n1\n2");
+        assertThat(node.ask(first, "SELECT * FROM numbers(500)")).startsWith("Code: 396");
+    }
+
+    @Test
+    void everyStatementIsLoggedInFull() throws Exception {
+        List<String> settings = List.of("log_queries = 0", "log_queries_probability = 0",
+                "log_queries_probability = 'NaN'", "log_queries_min_query_duration_ms = 100000",
+                "log_queries_min_type = 'EXCEPTION_WHILE_PROCESSING'", "log_queries_cut_to_length = 1",
+                "log_query_settings = 0", "log_queries = 0, no_such_setting = 1");
+        for (String setting : settings) {
+            node.ask(READER, "SELECT 'logged' SETTINGS " + setting);
+        }
+        node.ask(READER + "&log_queries=0", "SELECT 'logged' with a syntax error");
+        node.await("SELECT count() FROM system.query_log WHERE user = 'reader' AND type != 'QueryStart'"
+                + " AND query LIKE 'SELECT ''logged''%' AND Settings['readonly'] = '1'",
+                Integer.toString(settings.size() + 1));
+    }
+
+    @Test
+    void readonlyCannotBeSwitchedOff() throws Exception {
+        assertThat(node.ask(READER, "SET readonly = 0")).startsWith("Code: 164");
+        assertThat(node.ask(READER, "SET readonly = DEFAULT")).startsWith("Code: 164");
+        assertThat(node.ask(READER, "SET readonly = 2")).isEmpty();
+        assertThat(node.ask(READER + "&readonly=0", "SELECT getSetting('readonly')")).isEqualTo("1");
+        assertThat(node.ask(READER, "SET profile = 'default'")).startsWith("Code: 115");
+    }
+
+    @Test
+    void forAUserWhoMayWriteAProfileHasOnlyDefaults() throws Exception {
+        assertThat(everyWay("user=writer&password=w", "SELECT max(number) FROM numbers(5000)", "max_rows_to_read", "0"))
+                .containsOnly("4999");
+    }
+}
