@@ -39,6 +39,8 @@ import org.junit.jupiter.api.Test;
 @Tag("architecture")
 final class ArchitectureTest {
     private static final int MAX_FILES_IN_PACKAGE = 40;
+    /** The one class that takes the place of a library's; it says why. */
+    private static final Path REPLACED_IN_KAFKA = Path.of("org/apache/kafka/common/network/NetworkReceive.java");
 
     /**
      * @param uses   the modules that it may import
@@ -152,6 +154,7 @@ final class ArchitectureTest {
     @Test
     void packagesAreNamedAfterTheirModule() {
         folders().forEach(folder -> assertThat(sources(folder)).isNotEmpty()
+                .filteredOn(file -> !file.equals(REPLACED_IN_KAFKA))
                 .allMatch(
                         file -> file.startsWith(Path.of("io", "millrace").resolve(Path.of(folder).getFileName())),
                         "named after " + folder));

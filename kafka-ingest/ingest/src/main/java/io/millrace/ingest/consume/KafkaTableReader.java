@@ -11,6 +11,7 @@ import io.millrace.ingest.block.VirtualColumns;
 import io.millrace.ingest.fetch.ListedRun;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.ingest.fetch.MessageRun;
+import io.millrace.ingest.link.RefusedAnswers;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
@@ -58,6 +59,7 @@ import org.jspecify.annotations.Nullable;
 public final class KafkaTableReader implements AutoCloseable {
     /** Small, so that a LIMIT ends early. */
     private static final int BLOCK_ROWS = 8192;
+    private static final int FETCH_BYTES = 1 << 20;
     private static final Duration POLL = Duration.ofMillis(100);
 
     private final KafkaTableSettings settings;
@@ -111,6 +113,9 @@ public final class KafkaTableReader implements AutoCloseable {
         Set<VirtualColumn> virtuals = virtualsAmong(wanted, columns, settings);
         Map<String, Object> properties = KafkaConnection.consumerProperties(config, "millrace-select-" + table,
                 settings.pollMaxBatch());
+        // Kafka's client asks all brokers at once, and keeps all answers.
+        properties.merge(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, FETCH_BYTES,
+                (given, _) -> Math.min(FETCH_BYTES, Integer.parseInt(given.toString().strip())));
         if (!settings.group().isEmpty()) {
             properties.put(ConsumerConfig.GROUP_ID_CONFIG, settings.group()); // to read its offsets
         }
@@ -126,7 +131,7 @@ public final class KafkaTableReader implements AutoCloseable {
                 throw e;
             }
         } catch (KafkaException e) {
-            throw unreachable(e);
+            throw unreachable(RefusedAnswers.about(properties).map(why -> new KafkaException(why, e)).orElse(e));
         }
     }
 

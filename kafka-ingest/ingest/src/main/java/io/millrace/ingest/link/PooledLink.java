@@ -24,7 +24,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.network.NetworkReceive;
+
 import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
@@ -55,7 +55,7 @@ public final class PooledLink implements BrokerLink, AutoCloseable {
      */
     public PooledLink(AdminClientConfig config) {
         LogContext log = new LogContext("[shared connections] ");
-        Selector selector = new Selector(NetworkReceive.UNLIMITED,
+        Selector selector = new Selector(AnswerLimit.of(config),
                 config.getLong(AdminClientConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG), metrics, Time.SYSTEM, "link",
                 Map.of(), false, ClientUtils.createChannelBuilder(config, Time.SYSTEM, log), log);
         this.network = new NetworkClient(selector, new ManualMetadataUpdater(), "millrace", 1,

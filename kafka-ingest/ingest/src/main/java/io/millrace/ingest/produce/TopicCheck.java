@@ -1,5 +1,6 @@
 package io.millrace.ingest.produce;
 
+import io.millrace.ingest.link.RefusedAnswers;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -65,6 +66,11 @@ final class TopicCheck {
                     "Topic " + topic + " on " + brokers + " cannot be written to: " + e.getMessage(), e);
         } catch (org.apache.kafka.common.errors.RetriableException e) {
             // No answer in time.
+            Optional<String> refused = RefusedAnswers.about(properties);
+            if (refused.isPresent()) {
+                throw new UserException(ErrorCode.NETWORK_ERROR,
+                        "Topic " + topic + " cannot be written to: " + refused.get(), e);
+            }
         }
     }
 

@@ -26,7 +26,7 @@ record ClientProperty(String javaName, Scope scope, boolean secret) {
 
     /** Knobs of librdkafka's inside that the Java client does not have or does not need: accepted, named in the log. */
     static final Set<String> WITHOUT_COUNTERPART = Set.of("debug", "log_level", "log.connection.close", "log.queue",
-            "log.thread.name", "queued.min.messages", "queued.max.messages.kbytes", "receive.message.max.bytes",
+            "log.thread.name", "queued.min.messages", "queued.max.messages.kbytes",
             "statistics.interval.ms", "api.version.request", "api.version.request.timeout.ms",
             "api.version.fallback.ms", "broker.version.fallback", "message.copy.max.bytes", "socket.nagle.disable",
             "socket.keepalive.enable", "socket.max.fails", "broker.address.ttl", "broker.address.family",
@@ -48,7 +48,8 @@ record ClientProperty(String javaName, Scope scope, boolean secret) {
                 "sasl.kerberos.min.time.before.relogin", "metadata.recovery.strategy",
                 "metadata.recovery.rebootstrap.trigger.ms",
                 "ssl.keystore.location", "ssl.truststore.location", "ssl.truststore.type", "ssl.keystore.type",
-                "sasl.oauthbearer.token.endpoint.url", "sasl.login.callback.handler.class", "enable.metrics.push")) {
+                "sasl.oauthbearer.token.endpoint.url", "sasl.login.callback.handler.class", "enable.metrics.push",
+                "receive.message.max.bytes")) {
             PLAIN.put(name, new ClientProperty(name, ANY, false));
         }
         for (String name : Set.of("sasl.jaas.config", "ssl.key.password", "ssl.keystore.password",

@@ -28,6 +28,7 @@ final class ValueTranslation {
             // 0 is the operating system's choice.
             case "socket.send.buffer.bytes", "socket.receive.buffer.bytes" -> whole(name, value) == 0 ? "-1" : value;
             case "linger.ms", "queue.buffering.max.ms" -> upwards(name, value);
+            case "receive.message.max.bytes" -> within(name, value, 1000, Integer.MAX_VALUE);
             case "ssl.cipher.suites" -> CipherSuites.of(value);
             case "acks", "request.required.acks" -> acks(name, value);
             default -> value;
@@ -48,6 +49,14 @@ final class ValueTranslation {
         } catch (NumberFormatException e) {
             throw KafkaClientConfig.invalid(name, "cannot be '" + value + "': expected a whole number");
         }
+    }
+
+    private static String within(String name, String value, long least, long most) {
+        long number = whole(name, value);
+        if (number < least || number > most) {
+            throw KafkaClientConfig.invalid(name, "cannot be " + number + ": expected " + least + " to " + most);
+        }
+        return Long.toString(number);
     }
 
     /** librdkafka has parts of a millisecond here. */
