@@ -5,6 +5,7 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.ingest.fetch.BrokerFetcher;
 import io.millrace.ingest.fetch.MessageRun;
+import io.millrace.ingest.fetch.SideChannel;
 import io.millrace.jmh.measure.FilledTopic;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
@@ -65,7 +66,7 @@ public class BrokerBenchmark {
         });
         new FilledTopic(workload, EVENTS.topic(), 1, messageCount, "lz4").fill(cluster.bootstrap(), TIMEOUT, _ -> {
         });
-        fetcher = teardown.add(new BrokerFetcher(config(cluster.bootstrap())));
+        fetcher = teardown.add(new BrokerFetcher(config(cluster.bootstrap()), SideChannel.NONE));
         fetcher.add(List.of(EVENTS));
         long bytes = messages();
         if (bytes != Math.round(stages.messageBytes() * messageCount)) {

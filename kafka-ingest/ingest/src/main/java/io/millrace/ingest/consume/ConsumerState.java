@@ -14,6 +14,8 @@ public enum ConsumerState {
     COMMIT_BOUND,
     /** A block failed; waiting to read it again. */
     BACKING_OFF,
+    /** Messages wait in a topic partition, and it has made no progress for a while. Found from outside the consumer's thread. */
+    STALLED,
     /** Paused by an operator. */
     PAUSED,
     STOPPED

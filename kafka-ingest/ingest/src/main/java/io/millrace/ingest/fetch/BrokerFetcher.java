@@ -58,15 +58,15 @@ public final class BrokerFetcher implements AutoCloseable {
     private final BrokerAnswers answers;
     /** In the order in which they are taken from: one that has brought something goes to the end. */
     private final Map<TopicPartition, FetchedPartition> partitions = new LinkedHashMap<>();
-    private final Map<Integer, FetchSessionHandler> sessions = new HashMap<>();
+    private final Map<Node, FetchSessionHandler> sessions = new HashMap<>();
     private final Set<Integer> askedNodes = new HashSet<>();
     private @Nullable KafkaException failure;
 
     private record Question(FetchedPartition partition, int seeks) {}
 
     /** Connects when the first topic partition is to be read. */
-    public BrokerFetcher(ConsumerConfig config) {
-        this(config, new TopicMetadata(config, log(config)));
+    public BrokerFetcher(ConsumerConfig config, SideChannel side) {
+        this(config, new TopicMetadata(config, log(config), side));
     }
 
     private BrokerFetcher(ConsumerConfig config, TopicMetadata metadata) {
@@ -227,7 +227,7 @@ public final class BrokerFetcher implements AutoCloseable {
     }
 
     private void ask(Node node, List<FetchedPartition> asked, long nowMs) {
-        FetchSessionHandler session = sessions.computeIfAbsent(node.id(), id -> new FetchSessionHandler(log, id));
+        FetchSessionHandler session = sessions.computeIfAbsent(node, _ -> new FetchSessionHandler(log, node.id()));
         FetchSessionHandler.Builder builder = session.newBuilder();
         Map<TopicPartition, Question> questions = new HashMap<>();
         boolean comparesEpochs = comparesEpochs(node);
@@ -378,6 +378,7 @@ public final class BrokerFetcher implements AutoCloseable {
     public void close() {
         Optional.ofNullable(network).ifPresent(FetchNetwork::close);
         network = null;
+        sessions.forEach((node, session) -> metadata.side().endSession(node, session.sessionId()));
         sessions.clear();
         askedNodes.clear();
         partitions.values().forEach(FetchedPartition::answered);

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 /** The long poll of a {@link Lookout} at one broker. Owned by the thread {@code kafka-lookout-<broker>}. */
 final class BrokerWatch {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerWatch.class);
-    private static final String CLIENT_ID = "millrace-lookout";
+    static final String CLIENT_ID = "millrace-lookout";
     private static final int MAX_WAIT_MS = 1000;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -118,5 +118,9 @@ final class BrokerWatch {
         return told.errorCode() != Errors.NONE.code() || FetchResponse.recordsSize(told) > 0
                 || FetchResponse.isPreferredReplica(told) || end != known.endOffsetExclusive()
                 || told.logStartOffset() > known.startOffset();
+    }
+
+    void endSession() {
+        FetchSessions.end(link, broker, session.sessionId());
     }
 }

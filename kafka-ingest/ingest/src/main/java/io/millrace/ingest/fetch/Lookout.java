@@ -47,11 +47,12 @@ public final class Lookout {
             synchronized (this) {
                 added = Objects.requireNonNull(wishes.remove(broker));
                 if (added.isEmpty() && watch.isEmpty()) {
-                    return;
+                    break;
                 }
                 wishes.put(broker, new ArrayList<>());
             }
             watch.poll(added);
         }
+        watch.endSession();
     }
 }

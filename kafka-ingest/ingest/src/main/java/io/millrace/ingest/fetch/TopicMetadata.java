@@ -1,5 +1,6 @@
 package io.millrace.ingest.fetch;
 
+import io.millrace.ingest.link.PartitionLeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,12 +18,14 @@ import org.apache.kafka.common.utils.LogContext;
 
 /** Who leads the topic partitions that are read, and which topics they are. Asked for by the network client as it polls. */
 final class TopicMetadata extends Metadata {
+    private final SideChannel side;
     private Set<String> topics = Set.of();
 
-    TopicMetadata(ConsumerConfig config, LogContext log) {
+    TopicMetadata(ConsumerConfig config, LogContext log, SideChannel side) {
         super(config.getLong(CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG),
                 config.getLong(CommonClientConfigs.RETRY_BACKOFF_MAX_MS_CONFIG),
                 config.getLong(CommonClientConfigs.METADATA_MAX_AGE_CONFIG), log, new ClusterResourceListeners());
+        this.side = side;
         bootstrap(ClientUtils.parseAndValidateAddresses(config));
     }
 
@@ -38,11 +41,29 @@ final class TopicMetadata extends Metadata {
     }
 
     Optional<Node> leader(TopicPartition partition) {
-        return currentLeader(partition).leader;
+        return newestLeader(partition).leader;
     }
 
     Optional<Integer> leaderEpoch(TopicPartition partition) {
-        return currentLeader(partition).epoch;
+        return newestLeader(partition).epoch;
+    }
+
+    /** The network client asks a broker that it is connected to. If that one is cut off from its cluster, it names itself for ever. */
+    private LeaderAndEpoch newestLeader(TopicPartition partition) {
+        LeaderAndEpoch own = currentLeader(partition);
+        PartitionLeader told = side.leader(partition).orElse(null);
+        if (told == null || told.epoch() < 0) {
+            return own;
+        }
+        int ownEpoch = own.epoch.orElse(-1);
+        boolean isNewer = told.epoch() > ownEpoch || told.epoch() == ownEpoch && own.leader.isEmpty();
+        return isNewer && told.topicId().equals(topicId(partition.topic()))
+                ? new LeaderAndEpoch(told.node(), Optional.of(told.epoch()))
+                : own;
+    }
+
+    SideChannel side() {
+        return side;
     }
 
     Uuid topicId(String topic) {

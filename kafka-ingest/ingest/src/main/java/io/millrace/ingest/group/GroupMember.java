@@ -81,6 +81,12 @@ public final class GroupMember {
         return loop.isOutOfSync(partition, brokerId);
     }
 
+    /** Starts a rebalance. Does not wait. */
+    public void rejoin() {
+        mailbox.askToRejoin();
+        work.ring();
+    }
+
     public boolean hasNews() {
         return mailbox.hasNews();
     }

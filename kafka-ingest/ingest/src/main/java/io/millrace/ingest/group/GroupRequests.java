@@ -9,16 +9,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CommitFailedException;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.internals.ConsumerProtocol;
+import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
@@ -40,6 +43,8 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.ConsumerGroupDescribeRequest;
+import org.apache.kafka.common.requests.ConsumerGroupDescribeResponse;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 import org.apache.kafka.common.requests.FindCoordinatorRequest;
@@ -67,7 +72,7 @@ final class GroupRequests {
 
     private final KnownBrokers brokers;
     private final String group;
-    private final String instanceId;
+    private final @Nullable String instanceId;
     private final int sessionTimeoutMs;
     private final int rebalanceTimeoutMs;
     /** Short enough to find a new coordinator within the session. */
@@ -84,6 +89,17 @@ final class GroupRequests {
         this.quick = Duration
                 .ofMillis(Math.min(sessionTimeoutMs / 2, config.getInt(ConsumerConfig.REQUEST_TIMEOUT_MS_CONFIG)));
         this.slow = Duration.ofMillis(rebalanceTimeoutMs).plusMillis(JOIN_MARGIN_MS);
+    }
+
+    /** For somebody who only asks, and never joins. */
+    GroupRequests(KnownBrokers brokers, String group, Duration timeout) {
+        this.brokers = brokers;
+        this.group = group;
+        this.instanceId = null;
+        this.sessionTimeoutMs = 0;
+        this.rebalanceTimeoutMs = 0;
+        this.quick = timeout;
+        this.slow = timeout;
     }
 
     void requireTopicIds() {
@@ -141,18 +157,31 @@ final class GroupRequests {
         check(answer.error());
     }
 
-    /** The topic partitions of all members; none during a rebalance. */
-    Set<TopicPartition> assignedInGroup() {
+    Roster roster() {
         var answer = (DescribeGroupsResponse) ask(Lane.QUESTIONS,
                 new DescribeGroupsRequest.Builder(new DescribeGroupsRequestData().setGroups(List.of(group))), quick);
         var described = answer.data().groups().getFirst();
-        check(Errors.forCode(described.errorCode()));
-        return described.members()
-                .stream()
-                .map(member -> ByteBuffer.wrap(member.memberAssignment()))
-                .filter(ByteBuffer::hasRemaining)
-                .flatMap(bytes -> ConsumerProtocol.deserializeAssignment(bytes).partitions().stream())
-                .collect(Collectors.toSet());
+        Errors error = Errors.forCode(described.errorCode());
+        if (error == Errors.GROUP_ID_NOT_FOUND || described.groupState().equals(GroupState.DEAD.toString())) {
+            return rosterOfConsumerProtocol();
+        }
+        check(error);
+        return Roster.of(described);
+    }
+
+    /** The classic request takes such a group for one that does not exist. */
+    private Roster rosterOfConsumerProtocol() {
+        var request = new ConsumerGroupDescribeRequest.Builder(
+                new ConsumerGroupDescribeRequestData().setGroupIds(List.of(group)));
+        try {
+            var described = ((ConsumerGroupDescribeResponse) ask(Lane.QUESTIONS, request, quick)).data()
+                    .groups()
+                    .getFirst();
+            check(Errors.forCode(described.errorCode()));
+            return Roster.of(described);
+        } catch (GroupIdNotFoundException | UnsupportedVersionException e) {
+            return new Roster(false, "", List.of()); // it really does not exist
+        }
     }
 
     void leave(String memberId, Duration timeout) {

@@ -22,6 +22,7 @@ import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.IllegalGenerationException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.message.JoinGroupResponseData;
@@ -46,8 +47,13 @@ final class MemberLoop {
     private final Set<TopicPartition> owned = new HashSet<>();
     private volatile Generation generation = Generation.NONE;
     private boolean mustJoin = true;
-    /** A member that returns under its name gets its old assignment, even if the topics have grown since. */
+    /**
+     * A member that returns under its name gets its old assignment, even if the topics have grown since. And before Kafka 3.2 it is not
+     * told if it is the leader, so no member can rely on a leader to notice new topic partitions.
+     */
     private boolean mayHaveOldAssignment;
+    /** The last commit failed, and is repeated with the next heartbeat. */
+    private boolean isCommitPutOff;
     private boolean knowsTopics;
     private long refreshedNs;
     private long nextHeartbeatNs;
@@ -105,11 +111,16 @@ final class MemberLoop {
 
     private long attend() {
         boolean isHandled = !mailbox.hasChanges(); // read first: the listener's last offsets belong to this generation
-        tellOffsets(Duration.ofNanos(heartbeatNs));
+        if (!isCommitPutOff || mustJoin || ticker.nanoTime() - nextHeartbeatNs >= 0) {
+            tellOffsets(Duration.ofNanos(heartbeatNs));
+        }
         if (generation.isJoined() && ticker.nanoTime() - nextHeartbeatNs >= 0) {
             heartbeat();
         }
-        if (!knowsTopics || refreshInNs() <= 0) {
+        if (mailbox.takeRejoin()) {
+            mustJoin = true;
+            refreshTopics(); // a pattern may find more by now
+        } else if (!knowsTopics || refreshInNs() <= 0) {
             refreshTopics();
         }
         if (mustJoin && isHandled) {
@@ -138,7 +149,7 @@ final class MemberLoop {
     private boolean isEverythingAssigned() {
         try {
             return owned.containsAll(topics.partitions())
-                    || requests.assignedInGroup().containsAll(topics.partitions());
+                    || requests.roster().assigned().containsAll(topics.partitions());
         } catch (ApiException e) {
             LOG.debug("the group's assignment is not known, so it is made again", e);
             return false;
@@ -160,7 +171,9 @@ final class MemberLoop {
         if (!knowsTopics) {
             requests.requireTopicIds();
         }
+        Set<TopicPartition> before = topics.partitions();
         mustJoin |= topics.refresh();
+        mayHaveOldAssignment |= !before.containsAll(topics.partitions());
         knowsTopics = true;
         refreshedNs = ticker.nanoTime();
         if (!topics.forbidden().isEmpty()) {
@@ -221,8 +234,9 @@ final class MemberLoop {
         }
     }
 
-    /** One try. A later one could overwrite the offset of the next owner, or an operator's reset. */
+    /** Only what is still owned is tried again. The rest could overwrite the offset of the next owner, or an operator's reset. */
     void tellOffsets(Duration timeout) {
+        isCommitPutOff = false;
         if (mailbox.offsets().isEmpty()) {
             return;
         }
@@ -231,6 +245,9 @@ final class MemberLoop {
             requests.commit(generation, offsets, timeout);
         } catch (ApiException | CommitFailedException e) {
             LOG.debug("the group was not told of {}", offsets, e);
+            if (e instanceof RetriableException || e instanceof RebalanceInProgressException) {
+                isCommitPutOff = offsets.keySet().removeAll(owned);
+            }
         }
         offsets.forEach(mailbox.offsets()::remove);
     }

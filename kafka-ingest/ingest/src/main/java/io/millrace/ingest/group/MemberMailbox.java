@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
@@ -20,6 +21,7 @@ final class MemberMailbox {
     private final Queue<Consumer<ConsumerRebalanceListener>> changes = new ConcurrentLinkedQueue<>();
     private final AtomicReference<@Nullable RuntimeException> refusal = new AtomicReference<>();
     private final Map<TopicPartition, OffsetAndMetadata> offsets = new ConcurrentHashMap<>();
+    private final AtomicBoolean isRejoinAsked = new AtomicBoolean();
     private volatile @Nullable RuntimeException failure;
     private volatile boolean isPolling;
     private volatile long polledNs;
@@ -45,6 +47,15 @@ final class MemberMailbox {
     void fail(RuntimeException why) {
         failure = why;
         wakeConsumer.run();
+    }
+
+    void askToRejoin() {
+        isRejoinAsked.set(true);
+    }
+
+    /** True once after each request. */
+    boolean takeRejoin() {
+        return isRejoinAsked.getAndSet(false);
     }
 
     boolean hasChanges() {

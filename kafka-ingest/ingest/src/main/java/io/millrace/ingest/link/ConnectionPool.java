@@ -80,6 +80,9 @@ final class ConnectionPool {
         if (!route.lane().isQuick()) {
             return Math.min(waiting.size(), MAX_CONNECTIONS) - opening;
         }
+        if (lines.stream().anyMatch(line -> line.isOpen && line.request == null)) {
+            return 0; // it would have got the request, unless the broker throttles it; another connection would only evade the quota
+        }
         return lines.size() < MAX_CONNECTIONS && nowMs - waiting.element().createdMs() >= PATIENCE_MS ? 1 - opening : 0;
     }
 

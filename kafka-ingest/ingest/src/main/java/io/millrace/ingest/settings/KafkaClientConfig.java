@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
@@ -31,7 +32,8 @@ public final class KafkaClientConfig {
             "ssl.certificate.location",
             "ssl.certificate.pem", "ssl.key.location", "ssl.key.pem", "ssl.endpoint.identification.algorithm",
             "enable.ssl.certificate.verification", "auto.offset.reset", "partition.assignment.strategy",
-            "compression.level", "queue.buffering.max.kbytes", "partitioner", "group.instance.id", "group.protocol");
+            "compression.level", "queue.buffering.max.kbytes", "partitioner", "group.instance.id", "group.protocol",
+            "group.member");
     /** What must be false. */
     private static final Set<String> FORCED = Set.of("enable.auto.commit", "auto.commit.enable",
             "enable.auto.offset.store", "enable.partition.eof");
@@ -55,6 +57,7 @@ public final class KafkaClientConfig {
         // Values that would only be refused when a client is made.
         autoOffsetReset();
         groupProtocol();
+        wantsKafkaConsumer();
     }
 
     private Map<String, String> merge(KafkaSection.Level general, KafkaSection.Level own) {
@@ -134,7 +137,23 @@ public final class KafkaClientConfig {
         return value;
     }
 
-    /** A static member's name, or empty when not given. */
+    /** Whether Kafka's own consumer is to be the member of the group even where a lighter one could be. */
+    public boolean wantsKafkaConsumer() {
+        String value = consumer.getOrDefault("group.member", "auto").toLowerCase(Locale.ROOT);
+        if (!value.equals("auto") && !value.equals("kafka_consumer")) {
+            throw invalid("group.member", "cannot be '" + value + "': expected auto or kafka_consumer");
+        }
+        return value.equals("kafka_consumer");
+    }
+
+    /** Committed messages only, unless the section says otherwise. */
+    public IsolationLevel isolation() {
+        return "read_uncommitted".equalsIgnoreCase(consumer.getOrDefault("isolation.level", "").strip())
+                ? IsolationLevel.READ_UNCOMMITTED
+                : IsolationLevel.READ_COMMITTED;
+    }
+
+    /** How the names of static members begin, or empty when not given. */
     public String groupInstanceId() {
         return consumer.getOrDefault("group.instance.id", "");
     }

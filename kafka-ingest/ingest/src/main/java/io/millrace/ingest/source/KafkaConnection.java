@@ -1,6 +1,8 @@
 package io.millrace.ingest.source;
 
 import io.millrace.ingest.fetch.BrokerFetcher;
+import io.millrace.ingest.fetch.SideChannel;
+import io.millrace.ingest.group.GroupQuestions;
 import io.millrace.ingest.link.KnownBrokers;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.TopicPattern;
@@ -22,6 +24,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
@@ -30,7 +33,9 @@ import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -78,8 +83,8 @@ public final class KafkaConnection implements RecordSources, TopicIds {
     private final Duration timeout;
     private @Nullable SharedBrokers shared;
     private @Nullable KnownBrokers brokers;
-    /** Whether the brokers are new enough for members on shared connections. */
-    private volatile boolean canShare = true;
+    /** Whether members on shared connections are wanted, and the brokers are new enough for them. */
+    private volatile boolean canShare;
     private volatile String protocol;
     /** The protocol of each consumer's newest client, or {@link #SHARING}. */
     private final Map<Integer, String> openedWith = new ConcurrentHashMap<>();
@@ -99,7 +104,10 @@ public final class KafkaConnection implements RecordSources, TopicIds {
         this.config = config;
         this.group = group;
         this.clientId = clientId;
-        this.instanceId = config.groupInstanceId().isEmpty() ? legalName(instanceId) : config.groupInstanceId();
+        // The section is the same for all tables, and often for all nodes, so its name alone would be shared.
+        this.instanceId = legalName(
+                config.groupInstanceId().isEmpty() ? instanceId : config.groupInstanceId() + "-" + instanceId);
+        this.canShare = !config.wantsKafkaConsumer();
         this.consumerCount = consumerCount;
         this.pollMaxBatch = pollMaxBatch;
         this.timeout = timeout;
@@ -171,11 +179,12 @@ public final class KafkaConnection implements RecordSources, TopicIds {
         }
     }
 
-    private static RecordSource openAlone(Map<String, Object> properties, boolean isNamed) {
+    private RecordSource openAlone(Map<String, Object> properties, boolean isNamed) {
+        SideChannel side = shared().sideChannel(config.isolation());
         KafkaConsumer<ByteBuffer, ByteBuffer> member = new KafkaConsumer<>(properties, new ViewDeserializer(),
                 new ViewDeserializer());
         try {
-            return new KafkaRecordSource(member, new BrokerFetcher(fetching(properties)), isNamed);
+            return new KafkaRecordSource(member, new BrokerFetcher(fetching(properties), side), isNamed);
         } catch (RuntimeException e) {
             member.close(CloseOptions.timeout(Duration.ZERO));
             throw e;
@@ -215,6 +224,21 @@ public final class KafkaConnection implements RecordSources, TopicIds {
     @Override
     public Optional<LogProbe> newProbe() {
         return Optional.of(new KafkaLogProbe(config, clientId + "-probe", timeout));
+    }
+
+    @Override
+    public Optional<OutsideView> newView(List<String> topics) {
+        IsolationLevel isolation = config.isolation();
+        return Optional.of(new KafkaOutsideView(topics,
+                () -> shared().survey(isolation, () -> new AdminClientConfig(config.admin())),
+                () -> new GroupQuestions(brokers(), group),
+                name -> IntStream.range(0, consumerCount).anyMatch(index -> name.equals(instanceId + "-" + index))));
+    }
+
+    @Override
+    public Optional<LeaderLog> lookupLog(TopicPartition partition) {
+        KnownBrokers known = brokers();
+        return Optional.of(known.retrying(timeout, once -> LeaderLog.ask(known, partition, config.isolation(), once)));
     }
 
     @Override
@@ -331,17 +355,21 @@ public final class KafkaConnection implements RecordSources, TopicIds {
         return known.retrying(timeout, once -> known.askAny(request, once));
     }
 
-    private synchronized KnownBrokers brokers() {
+    private synchronized SharedBrokers shared() {
         if (isClosed) {
             throw new IllegalStateException("the table's connection is closed");
         }
+        if (shared == null) {
+            shared = new SharedBrokers(new AdminClientConfig(config.admin()));
+        }
+        return shared;
+    }
+
+    private synchronized KnownBrokers brokers() {
+        SharedBrokers share = shared();
         if (brokers == null) {
             Map<String, Object> properties = config.admin();
-            AdminClientConfig settings = new AdminClientConfig(properties);
-            if (shared == null) {
-                shared = new SharedBrokers(settings);
-            }
-            brokers = new KnownBrokers(shared.link(), settings,
+            brokers = new KnownBrokers(share.link(), new AdminClientConfig(properties),
                     properties.getOrDefault(AdminClientConfig.CLIENT_ID_CONFIG, clientId + "-admin").toString());
         }
         return brokers;

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A {@link RecordSource} on Kafka's own client, which is the member of the group, and a {@link BrokerFetcher}, which fetches. Owned
- * by the consumer's thread, but for {@link #wakeup}. Used for the consumer protocol and for old brokers.
+ * by the consumer's thread, but for {@link #wakeup}. Used for the consumer protocol, for old brokers, and when {@code group_member} says so.
  */
 final class KafkaRecordSource implements RecordSource {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaRecordSource.class);
@@ -37,12 +37,16 @@ final class KafkaRecordSource implements RecordSource {
     private static final long GROUP_EVERY_MS = 20;
     /** What the member is assigned is taken up within this time. */
     private static final long IDLE_MS = 100;
+    private static final long COMMIT_AGAIN_NS = Duration.ofSeconds(3).toNanos();
 
     private final Consumer<ByteBuffer, ByteBuffer> client;
     private final BrokerFetcher fetcher;
     private final boolean isStatic;
     private final @Nullable Metric connections;
     private volatile boolean isWoken;
+    /** The latest offsets of assigned topic partitions that the group has not confirmed. */
+    private final Map<TopicPartition, OffsetAndMetadata> untold = new HashMap<>();
+    private OptionalLong commitAgainNs = OptionalLong.empty();
 
     /** Takes ownership of both. {@code isStatic}: the client has a group instance id. */
     KafkaRecordSource(Consumer<ByteBuffer, ByteBuffer> client, BrokerFetcher fetcher, boolean isStatic) {
@@ -67,7 +71,10 @@ final class KafkaRecordSource implements RecordSource {
     @Override
     public void subscribe(Collection<String> topics, ConsumerRebalanceListener listener) {
         // The client stays paused, or it would fetch as well.
-        FetchingListener fetching = new FetchingListener(fetcher, client::pause, listener);
+        FetchingListener fetching = new FetchingListener(fetcher, assigned -> {
+            client.pause(assigned);
+            untold.keySet().removeAll(assigned); // another member may have had them in between
+        }, listener);
         if (topics.stream().anyMatch(TopicPattern::isPattern)) {
             client.subscribe(TopicPattern.of(topics), fetching);
         } else {
@@ -111,6 +118,13 @@ final class KafkaRecordSource implements RecordSource {
         ConsumerRecords<ByteBuffer, ByteBuffer> none = client.poll(wait);
         if (!none.isEmpty()) {
             throw new IllegalStateException("the group's member fetched messages itself: " + none.partitions());
+        }
+        if (commitAgainNs.isPresent() && System.nanoTime() - commitAgainNs.getAsLong() >= 0) {
+            commitAgainNs = OptionalLong.empty();
+            untold.keySet().retainAll(client.assignment());
+            if (!untold.isEmpty()) {
+                commitAdvisory(Map.copyOf(untold));
+            }
         }
     }
 
@@ -164,10 +178,14 @@ final class KafkaRecordSource implements RecordSource {
 
     @Override
     public void commitAdvisory(Map<TopicPartition, OffsetAndMetadata> offsets) {
+        untold.putAll(offsets);
         try {
-            client.commitAsync(offsets, (committed, failure) -> {
-                if (failure != null) {
-                    LOG.debug("the group was not told of {}", committed, failure);
+            client.commitAsync(offsets, (_, failure) -> {
+                if (failure == null) {
+                    offsets.forEach(untold::remove);
+                } else {
+                    LOG.debug("the group was not told of {}", offsets, failure);
+                    commitAgainNs = OptionalLong.of(System.nanoTime() + COMMIT_AGAIN_NS);
                 }
             });
         } catch (RuntimeException e) {
@@ -177,7 +195,13 @@ final class KafkaRecordSource implements RecordSource {
 
     @Override
     public void commitSync(Map<TopicPartition, OffsetAndMetadata> offsets, Duration timeout) {
+        untold.keySet().removeAll(offsets.keySet());
         client.commitSync(offsets, timeout);
+    }
+
+    @Override
+    public void rejoin() {
+        client.enforceRebalance("a topic partition has no owner");
     }
 
     @Override

@@ -22,10 +22,13 @@ import org.apache.kafka.common.requests.MetadataResponse;
 
 /** Asks leaders for offsets. Owned by the consumer's thread. */
 final class OffsetLookup {
+    private static final long LEADERS_KEPT_NS = Duration.ofSeconds(2).toNanos();
+
     private final KnownBrokers brokers;
     private final IsolationLevel isolation;
-    /** Kept until a question fails. */
+    /** Kept for a series of questions, such as those about the topic partitions of one assignment. */
     private final Map<TopicPartition, Leader> leaders = new HashMap<>();
+    private long clearedNs = System.nanoTime();
 
     private record Leader(Node node, int epoch) {}
 
@@ -36,6 +39,10 @@ final class OffsetLookup {
 
     /** The first offsets at or after a Unix time, or one of Kafka's special times. Absent where there is none. */
     Map<TopicPartition, Long> at(Collection<TopicPartition> partitions, long timeMs, Duration timeout) {
+        if (System.nanoTime() - clearedNs > LEADERS_KEPT_NS) {
+            leaders.clear();
+            clearedNs = System.nanoTime();
+        }
         return brokers.retrying(timeout, once -> {
             try {
                 return ask(partitions, timeMs, once);

@@ -57,6 +57,9 @@ public interface RecordSource {
 
     void commitSync(Map<TopicPartition, OffsetAndMetadata> offsets, Duration timeout);
 
+    /** Asks the group to assign all topic partitions again. Does not wait. */
+    default void rejoin() {}
+
     /** Live connections to brokers; 0 when none can be reached. */
     int connectionCount();
 

@@ -1,5 +1,6 @@
 package io.millrace.ingest.source;
 
+import java.util.List;
 import java.util.Optional;
 
 /** Opens Kafka consumers. Safe for use by many threads. */
@@ -16,6 +17,11 @@ public interface RecordSources extends AutoCloseable {
 
     /** A new probe, which the caller closes. Empty if the brokers can be reached only as a consumer. */
     default Optional<LogProbe> newProbe() {
+        return Optional.empty();
+    }
+
+    /** A new view of these topics and patterns, which the caller closes. Empty if the brokers can be reached only as a consumer. */
+    default Optional<OutsideView> newView(List<String> topics) {
         return Optional.empty();
     }
 

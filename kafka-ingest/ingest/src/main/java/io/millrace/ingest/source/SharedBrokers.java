@@ -1,20 +1,33 @@
 package io.millrace.ingest.source;
 
+import io.millrace.coordination.thread.Threads;
+import io.millrace.ingest.fetch.FetchSessions;
 import io.millrace.ingest.fetch.Lookout;
+import io.millrace.ingest.fetch.SideChannel;
+import io.millrace.ingest.link.KnownBrokers;
+import io.millrace.ingest.link.PartitionLeader;
 import io.millrace.ingest.link.PooledLink;
 import java.io.File;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.SslConfigs;
 
 /** A share in the connections of all tables that have the same brokers and connection settings. For any thread. */
 final class SharedBrokers implements AutoCloseable {
     private static final int WAKES_PER_CORE_SECOND = 10;
+    /** The survey is made every {@code metadata.max.age.ms}, within these bounds. */
+    private static final long SHORTEST_SURVEY_MS = 500;
+    private static final long LONGEST_SURVEY_MS = 10_000;
     /** Those of the whole process. An entry goes with its last share. */
     private static final Map<List<Object>, Shared> ALL = new ConcurrentHashMap<>();
 
@@ -22,9 +35,10 @@ final class SharedBrokers implements AutoCloseable {
     private final Shared shared;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
-    private record Shared(PooledLink link, Map<IsolationLevel, Lookout> lookouts, WakeTurns turns, int shareCount) {
+    private record Shared(PooledLink link, Map<IsolationLevel, Lookout> lookouts, Map<IsolationLevel, Survey> surveys,
+            WakeTurns turns, int shareCount) {
         Shared plus(int shares) {
-            return new Shared(link, lookouts, turns, shareCount + shares);
+            return new Shared(link, lookouts, surveys, turns, shareCount + shares);
         }
     }
 
@@ -46,7 +60,7 @@ final class SharedBrokers implements AutoCloseable {
         PooledLink link = new PooledLink(config); // outside the map's lock, because a login may take long
         WakeTurns turns = new WakeTurns(WAKES_PER_CORE_SECOND * Runtime.getRuntime().availableProcessors(),
                 System.nanoTime());
-        Shared shared = ALL.merge(key, new Shared(link, new ConcurrentHashMap<>(), turns, 1),
+        Shared shared = ALL.merge(key, new Shared(link, new ConcurrentHashMap<>(), new ConcurrentHashMap<>(), turns, 1),
                 (known, _) -> known.plus(1));
         if (shared.shareCount() > 1) {
             link.close();
@@ -66,11 +80,64 @@ final class SharedBrokers implements AutoCloseable {
         return shared.lookouts().computeIfAbsent(isolation, _ -> new Lookout(link(), isolation));
     }
 
+    /** @throws KafkaException no name of the bootstrap list can be resolved */
+    Survey survey(IsolationLevel isolation, Supplier<AdminClientConfig> settings) {
+        Survey known = shared.surveys().get(isolation);
+        if (known != null) {
+            return known;
+        }
+        AdminClientConfig config = settings.get();
+        long intervalMs = Math.clamp(config.getLong(AdminClientConfig.METADATA_MAX_AGE_CONFIG), SHORTEST_SURVEY_MS,
+                LONGEST_SURVEY_MS);
+        // Made outside the map's lock, because it resolves names.
+        Survey made = new Survey(new KnownBrokers(link(), config, Survey.CLIENT_ID), isolation,
+                Duration.ofMillis(intervalMs));
+        return shared.surveys().computeIfAbsent(isolation, _ -> made);
+    }
+
+    /** It tells and does nothing after this share is closed. */
+    SideChannel sideChannel(IsolationLevel isolation) {
+        return new SideChannel() {
+            @Override
+            public Optional<PartitionLeader> leader(TopicPartition partition) {
+                Survey survey = shared.surveys().get(isolation);
+                return survey == null || isClosed.get() ? Optional.empty() : survey.leader(partition);
+            }
+
+            @Override
+            public void endSession(Node broker, int sessionId) {
+                withOwnShare("kafka-end-session", () -> FetchSessions.end(link(), broker, sessionId));
+            }
+        };
+    }
+
+    /** Does the work in the background, and keeps the connections open for it. */
+    private void withOwnShare(String name, Runnable work) {
+        if (!isClosed.get() && ALL.computeIfPresent(key, (_, known) -> known.plus(1)) != null) {
+            var _ = Threads.PLATFORM.startLight(name, () -> {
+                try {
+                    work.run();
+                } finally {
+                    release();
+                }
+            });
+        }
+    }
+
+    private void release() {
+        var _ = ALL.computeIfPresent(key, (_, known) -> {
+            if (known.shareCount() > 1) {
+                return known.plus(-1);
+            }
+            known.link().close(); // does not wait
+            return null;
+        });
+    }
+
     @Override
     public void close() {
-        if (!isClosed.getAndSet(true)
-                && ALL.computeIfPresent(key, (_, known) -> known.shareCount() == 1 ? null : known.plus(-1)) == null) {
-            link().close();
+        if (!isClosed.getAndSet(true)) {
+            release();
         }
     }
 }

@@ -5,6 +5,7 @@ import io.millrace.coordination.thread.Threads;
 import io.millrace.ingest.fetch.BrokerFetcher;
 import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.ingest.fetch.MessageRun;
+import io.millrace.ingest.fetch.SideChannel;
 import io.millrace.ingest.group.GroupMember;
 import io.millrace.ingest.link.KnownBrokers;
 import java.time.Duration;
@@ -54,10 +55,12 @@ final class SharingRecordSource implements RecordSource {
         this.config = config;
         this.shared = shared;
         this.brokers = new KnownBrokers(shared.link(), config, config.getString(ConsumerConfig.CLIENT_ID_CONFIG));
-        this.fetcher = new BrokerFetcher(config);
+        SideChannel side = shared.sideChannel(isolation);
+        this.fetcher = new BrokerFetcher(config, side);
         this.offsets = new OffsetLookup(brokers, isolation);
         this.rest = new Rest(fetcher, shared.lookout(isolation), shared.turns(), this::ring,
-                log -> member().isOutOfSync(log.partition(), log.broker().id()));
+                log -> member().isOutOfSync(log.partition(), log.broker().id())
+                        || side.leader(log.partition()).filter(log::isOlderThan).isPresent());
     }
 
     @Override
@@ -201,6 +204,11 @@ final class SharingRecordSource implements RecordSource {
     @Override
     public void commitSync(Map<TopicPartition, OffsetAndMetadata> positions, Duration timeout) {
         member().commit(positions, timeout);
+    }
+
+    @Override
+    public void rejoin() {
+        member().rejoin();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.millrace.ingest.source;
 
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
 /** Tells Kafka's id of a topic, by which a recreated topic differs from the old one. Safe for use by many threads. */
@@ -47,6 +48,16 @@ public interface TopicIds {
      */
     default OptionalLong retentionMs(String topic) {
         return OptionalLong.empty();
+    }
+
+    /**
+     * Looks the leader up afresh, at several brokers, and asks it for its log.
+     *
+     * @return empty if the brokers can be reached only as a consumer
+     * @throws RuntimeException no answer in time
+     */
+    default Optional<LeaderLog> lookupLog(TopicPartition partition) {
+        return Optional.empty();
     }
 
     /** Whether both ids are known, and of two topics. */

@@ -138,6 +138,10 @@ final class FakeBrokers implements KafkaClient {
         lead(tp, leader, 0);
     }
 
+    Uuid topicId(TopicPartition tp) {
+        return topicIds.get(tp.topic());
+    }
+
     void haveNoTopicIds() {
         version = 12;
         topicIds.replaceAll((_, _) -> Uuid.ZERO_UUID);

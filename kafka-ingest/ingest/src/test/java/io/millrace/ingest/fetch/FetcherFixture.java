@@ -2,6 +2,7 @@ package io.millrace.ingest.fetch;
 
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.millrace.ingest.link.PartitionLeader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -11,18 +12,23 @@ import java.util.Optional;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.LogContext;
 
 /** A fetcher and brokers made by hand, stepped by the test; what came stands in {@link #read}. */
-abstract class FetcherFixture {
+abstract class FetcherFixture implements SideChannel {
     static final TopicPartition A = new TopicPartition("a", 0);
     static final TopicPartition B = new TopicPartition("b", 0);
 
     final FakeBrokers brokers = new FakeBrokers(3);
     final List<String> read = new ArrayList<>();
+    /** What others know. */
+    final Map<TopicPartition, PartitionLeader> surveyed = new HashMap<>();
+    /** {@code broker: session}. */
+    final List<String> endedSessions = new ArrayList<>();
     BrokerFetcher fetcher = open(Map.of());
 
     BrokerFetcher open(Map<String, Object> more) {
@@ -31,7 +37,7 @@ abstract class FetcherFixture {
         properties.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
         properties.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
         ConsumerConfig config = new ConsumerConfig(properties);
-        TopicMetadata metadata = new TopicMetadata(config, new LogContext());
+        TopicMetadata metadata = new TopicMetadata(config, new LogContext(), this);
         brokers.informs(metadata);
         return new BrokerFetcher(config, metadata, () -> new FetchNetwork(brokers, new ApiVersions(), new Metrics()),
                 brokers.time);
@@ -75,5 +81,15 @@ abstract class FetcherFixture {
 
     static OffsetAndMetadata position(long offset, int epoch) {
         return new OffsetAndMetadata(offset, Optional.of(epoch), "");
+    }
+
+    @Override
+    public Optional<PartitionLeader> leader(TopicPartition partition) {
+        return Optional.ofNullable(surveyed.get(partition));
+    }
+
+    @Override
+    public void endSession(Node broker, int sessionId) {
+        endedSessions.add(broker.id() + ": " + sessionId);
     }
 }

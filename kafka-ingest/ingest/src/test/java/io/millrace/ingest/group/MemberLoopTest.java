@@ -150,6 +150,57 @@ final class MemberLoopTest implements Ticker, ConsumerRebalanceListener {
         assertThat(events).containsOnlyOnce("DescribeGroups").filteredOn("JoinGroup"::equals).hasSize(joins);
     }
 
+    /** Before Kafka 3.2, a leader that returns under its name is told that it follows. Then no leader watches the topics. */
+    @Test
+    void aFollowerJoinsAgainWhenItsTopicGrowsAndNobodyGetsTheNewPartition() {
+        run();
+        partitionCount = 2; // another member has the second
+        refreshMetadata();
+        sleep(Duration.ofSeconds(3));
+        run();
+        assertThat(events).doesNotContain("JoinGroup");
+        partitionCount = 3;
+        refreshMetadata();
+        sleep(Duration.ofSeconds(3));
+        run();
+        assertThat(events).containsOnlyOnce("JoinGroup");
+    }
+
+    @Test
+    void joinsAgainWhenItIsAskedTo() {
+        mailbox.askToRejoin();
+        run();
+        assertThat(events).containsOnlyOnce("JoinGroup");
+    }
+
+    @Test
+    void aCommitThatFailedIsRepeatedAtTheNextHeartbeatUntilItSucceeds() {
+        run();
+        nextErrors.put(ApiKeys.OFFSET_COMMIT, Errors.COORDINATOR_LOAD_IN_PROGRESS);
+        mailbox.offsets().put(new TopicPartition("t", 0), new OffsetAndMetadata(7));
+        run();
+        assertThat(events).containsOnlyOnce("OffsetCommit");
+        for (int i = 0; i < 3; i++) {
+            sleep(Duration.ofSeconds(3));
+            run();
+        }
+        assertThat(events).filteredOn("OffsetCommit"::equals).hasSize(2);
+    }
+
+    @Test
+    void aCommitThatFailedIsNotRepeatedOnceThePartitionWasGivenUp() {
+        run();
+        isCommitUnanswered = true;
+        mailbox.offsets().put(new TopicPartition("t", 0), new OffsetAndMetadata(7));
+        run();
+        nextErrors.put(ApiKeys.HEARTBEAT, Errors.REBALANCE_IN_PROGRESS);
+        for (int i = 0; i < 3; i++) {
+            sleep(Duration.ofSeconds(3));
+            run();
+        }
+        assertThat(events.subList(events.indexOf("JoinGroup"), events.size())).doesNotContain("OffsetCommit");
+    }
+
     /** A coordinator that is cut off from the other brokers answers heartbeats and names itself. Only commits fail there. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -226,7 +277,7 @@ final class MemberLoopTest implements Ticker, ConsumerRebalanceListener {
                                     .toList())),
                     0);
             case DESCRIBE_GROUPS -> new DescribeGroupsResponse(new DescribeGroupsResponseData().setGroups(List.of(
-                    new DescribedGroup()
+                    new DescribedGroup().setProtocolType(ConsumerProtocol.PROTOCOL_TYPE)
                             .setMembers(List.of(new DescribedGroupMember().setMemberAssignment(assignment(0)),
                                     new DescribedGroupMember().setMemberAssignment(assignment(1)),
                                     new DescribedGroupMember())))));

@@ -1,7 +1,9 @@
 package io.millrace.ingest.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.ingest.group.Roster;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaSection.Level;
@@ -11,18 +13,23 @@ import io.millrace.ingest.settings.SettingValue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class KafkaConnectionTest {
     /** Clients that nobody answers. */
     private static KafkaConnection connection(String protocol) {
+        return connection(Map.of("group_protocol", protocol), "node");
+    }
+
+    private static KafkaConnection connection(Map<String, String> values, String instanceId) {
         KafkaTableSettings table = KafkaTableSettings.parse(
                 List.of(SettingValue.string("127.0.0.1:1"), SettingValue.string("t"), SettingValue.string("g"),
                         SettingValue.string("CSV")),
                 Map.of(), SessionDefaults.CLICKHOUSE);
-        KafkaSection section = new KafkaSection(new Level(Map.of("group_protocol", protocol), List.of()), Level.EMPTY,
+        KafkaSection section = new KafkaSection(new Level(values, List.of()), Level.EMPTY,
                 Level.EMPTY);
-        return new KafkaConnection(new KafkaClientConfig(section, table), "g", "client", "node", 2, 500,
+        return new KafkaConnection(new KafkaClientConfig(section, table), "g", "client", instanceId, 2, 500,
                 Duration.ofSeconds(1));
     }
 
@@ -50,6 +57,27 @@ final class KafkaConnectionTest {
             assertThat(hasName(connection, 0)).as("Kafka's own consumer is tried first").isTrue();
             connection.fallBack(0);
             assertThat(hasName(connection, 0)).isFalse();
+        }
+    }
+
+    @Test
+    void aSettingSelectsKafkasConsumerWithTheClassicProtocol() {
+        try (KafkaConnection connection = connection(Map.of("group_member", "kafka_consumer"), "node")) {
+            RecordSource opened = connection.open(0);
+            opened.close(Duration.ZERO, Departure.RETURN);
+            assertThat(opened).isInstanceOf(KafkaRecordSource.class);
+        }
+        assertThatThrownBy(() -> connection(Map.of("group_member", "java"), "node"))
+                .hasMessageContaining("group_member")
+                .hasMessageContaining("kafka_consumer");
+    }
+
+    @Test
+    void aConfiguredInstanceIdOnlyBeginsTheNameOfEachTablesMember() {
+        try (KafkaConnection connection = connection(Map.of("group_instance_id", "east"), "node-db-one");
+                OutsideView view = connection.newView(List.of("t")).orElseThrow()) {
+            assertThat(view.isOurs(new Roster.Member("east-node-db-one-1", "", Set.of()))).isTrue();
+            assertThat(view.isOurs(new Roster.Member("east-1", "", Set.of()))).isFalse();
         }
     }
 }
