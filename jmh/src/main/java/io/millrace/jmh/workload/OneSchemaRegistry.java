@@ -5,6 +5,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.RegisteredSchema;
+import io.millrace.values.text.SchemaId;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,8 +25,8 @@ final class OneSchemaRegistry implements ExternalSchemas, ExternalSchemas.Regist
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/schemas/ids/" + ID, exchange -> {
             try (exchange) {
-                String text = new String(JsonStringEncoder.getInstance().quoteAsString(fetch(ID).text()));
-                byte[] body = ("{\"schemaType\":\"" + fetch(ID).type() + "\",\"schema\":\"" + text + "\"}")
+                String text = new String(JsonStringEncoder.getInstance().quoteAsString(written().text()));
+                byte[] body = ("{\"schemaType\":\"" + written().type() + "\",\"schema\":\"" + text + "\"}")
                         .getBytes(StandardCharsets.UTF_8);
                 exchange.sendResponseHeaders(200, body.length);
                 exchange.getResponseBody().write(body);
@@ -49,7 +50,11 @@ final class OneSchemaRegistry implements ExternalSchemas, ExternalSchemas.Regist
     }
 
     @Override
-    public RegisteredSchema fetch(int id) {
+    public RegisteredSchema fetch(SchemaId id) {
+        return written();
+    }
+
+    private RegisteredSchema written() {
         return Objects.requireNonNull(schema, "no message was written yet");
     }
 

@@ -10,6 +10,7 @@ import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.RegisteredSchema;
+import io.millrace.values.text.SchemaId;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
@@ -21,7 +22,15 @@ import java.util.Map;
 final class AvroData {
     private AvroData() {}
 
-    /** Schemas in a list; the index is the id. */
+    /** A GUID's last bytes are the index. In the topic {@code linked}, numbers start at the second schema, as in another context. */
+    static int indexOf(SchemaId id) {
+        return switch (id) {
+            case SchemaId.Numbered numbered -> numbered.number() + (numbered.topic().equals("linked") ? 1 : 0);
+            case SchemaId.Guid guid -> (int) guid.value().getLeastSignificantBits();
+        };
+    }
+
+    /** Schemas in a list; see {@link #indexOf}. */
     record Listed(List<RegisteredSchema> all) implements ExternalSchemas, ExternalSchemas.Registry {
         @Override
         public Registry registry(FormatSettings settings) {
@@ -34,7 +43,8 @@ final class AvroData {
         }
 
         @Override
-        public RegisteredSchema fetch(int id) {
+        public RegisteredSchema fetch(SchemaId named) {
+            int id = indexOf(named);
             if (id < 0 || id >= all.size()) {
                 throw new DecoderUnavailableException("away", null);
             }

@@ -200,7 +200,7 @@ final class AvroTest {
         registry.register("s", "AVRO", recordOf("'int'"));
         registry.register("s", "AVRO", "{'type':'record','name':'r','fields':[{'name':'y','type':'string'},"
                 + "{'name':'new','type':'boolean'},{'name':'x','type':['null','long']}]}");
-        registry.all().add(new RegisteredSchema("AVRO", "[\"r\"]", Map.of("r", registry.fetch(0).text())));
+        registry.all().add(new RegisteredSchema("AVRO", "[\"r\"]", Map.of("r", registry.all().getFirst().text())));
         decoder.decode(data, 0, data.length, to);
         assertThat(Golden.tsv(to.build())).isEqualTo("1\t\n2\ta\n3\t\n4\t\n");
         assertThat(IntStream.range(0, 4).filter(row -> omitted.isOmitted(1, row))).containsExactly(0, 2, 3);
@@ -221,5 +221,27 @@ final class AvroTest {
             least = Math.min(least, threads.getCurrentThreadAllocatedBytes() - before);
         }
         assertThat(least).isZero();
+    }
+
+    @Test
+    void findsTheSchemaByTopicByGuidAndByHeader() {
+        AvroData.Listed registry = new AvroData.Listed(new ArrayList<>());
+        registry.register("s", "AVRO", recordOf("'int'"));
+        registry.register("s", "AVRO", recordOf("'string'"));
+        registry.register("s", "AVRO", recordOf("'null'"));
+        Schema schema = Golden.schema("x Nullable(String)");
+        RowDecoder decoder = InputFormats.decoder("AvroConfluent", schema, settings("").withSchemas(registry));
+        String guid = "01" + "ab".repeat(12) + "0000000";
+        for (String each : List.of("own||000000000002|1", "linked||00000000000261|a", "own||000000000004|2",
+                "own||" + guid + "10262|b", "own|" + guid + "0|06|3", "own|0000000001|0263|c", "own|" + guid + "2||\\N",
+                "own|" + guid + "0|0606|! 117", "own|01ab|06|! 117", "own||01abab|! 117", "own||02|! 117",
+                "own||000000000008|4")) {
+            String[] parts = each.split("\\|", -1);
+            decoder.nextIsFrom(parts[0], parts[1].isEmpty() ? null : hex(parts[1]));
+            assertThat(BinaryFormatsTest
+                    .outcome(() -> Golden.tsv(BinaryFormatsTest.decode(decoder, schema, hex(parts[2]))).strip()))
+                    .as(each)
+                    .isEqualTo(parts[3]);
+        }
     }
 }

@@ -11,6 +11,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.RegisteredSchema;
+import io.millrace.values.text.SchemaId;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +21,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Where schemas come from, and what Millrace reads beyond ClickHouse. */
 final class ProtobufSchemasTest {
@@ -51,7 +53,8 @@ final class ProtobufSchemasTest {
         }
 
         @Override
-        public RegisteredSchema fetch(int id) {
+        public RegisteredSchema fetch(SchemaId named) {
+            int id = AvroData.indexOf(named);
             fetchCount++;
             if (id >= registered.size()) {
                 throw new DecoderUnavailableException("away", null);
@@ -187,5 +190,47 @@ final class ProtobufSchemasTest {
         assertThat(Golden.tsv(
                 BinaryFormatsTest.decode(InputFormats.decoder("ProtobufSingle", groups, settings), groups, message)))
                 .isEqualTo("5\t4\t3\t2\t1\n");
+    }
+
+    @Test
+    void findsTheSchemaByTopicByGuidAndByHeader() {
+        schemas.register("s", "PROTOBUF", PROTO3 + "message A { int32 id = 1; } message B { int32 id = 3; }");
+        schemas.register("s", "PROTOBUF", PROTO3 + "message A { int32 id = 2; }");
+        RowDecoder decoder = InputFormats.decoder("ProtobufConfluent", COLUMNS, settings);
+        String guid = "01" + "ab".repeat(12) + "0000000";
+        String all = "080110021803";
+        for (String each : List.of("own||000000000000" + all + "|1", "linked||000000000000" + all + "|2",
+                "own||" + guid + "100" + all + "|2", "own|" + guid + "00202|" + all + "|3",
+                "own|000000000100|" + all + "|2",
+                "own|" + guid + "000||0", "own|" + guid + "100|000000000000" + all + "|1",
+                "own|01ab|" + all + "|! 117")) {
+            String[] parts = each.split("\\|", -1);
+            decoder.nextIsFrom(parts[0], parts[1].isEmpty() ? null : HexFormat.of().parseHex(parts[1]));
+            assertThat(BinaryFormatsTest.outcome(() -> read(decoder, parts[2]).strip())).as(each).isEqualTo(parts[3]);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"confluent/meta Meta", "confluent/type/decimal Decimal", "confluent/type/variant Variant",
+        "google/type/calendar_period CalendarPeriod", "google/type/color Color", "google/type/date Date",
+        "google/type/datetime DateTime", "google/type/dayofweek DayOfWeek", "google/type/decimal Decimal",
+        "google/type/expr Expr",
+        "google/type/fraction Fraction", "google/type/interval Interval", "google/type/latlng LatLng",
+        "google/type/money Money",
+        "google/type/month Month", "google/type/phone_number PhoneNumber", "google/type/postal_address PostalAddress",
+        "google/type/quaternion Quaternion", "google/type/timeofday TimeOfDay", "google/protobuf/any Any",
+        "google/protobuf/api Api",
+        "google/protobuf/descriptor FieldDescriptorProto.Type", "google/protobuf/duration Duration",
+        "google/protobuf/empty Empty",
+        "google/protobuf/field_mask FieldMask", "google/protobuf/source_context SourceContext",
+        "google/protobuf/struct Struct",
+        "google/protobuf/timestamp Timestamp", "google/protobuf/type Type", "google/protobuf/wrappers BoolValue"})
+    void aRegisteredSchemaNeedsNoReferenceToABuiltInFile(String fileAndType) {
+        String[] parts = fileAndType.split(" ", -1);
+        String type = parts[0].replaceFirst("[^/]*$", parts[1]).replace('/', '.');
+        schemas.register("s", "PROTOBUF",
+                PROTO3 + "import '" + parts[0] + ".proto'; message M { int32 id = 1; " + type + " other = 2; }");
+        assertThat(read(InputFormats.decoder("ProtobufConfluent", COLUMNS, settings), "0000000000000807"))
+                .isEqualTo("7\t\n");
     }
 }

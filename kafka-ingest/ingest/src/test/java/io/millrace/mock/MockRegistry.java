@@ -29,10 +29,13 @@ public final class MockRegistry implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final HttpServer server;
-    private final Map<String, Map<String, ?>> answers = new ConcurrentHashMap<>();
+    private final Map<String, Object> answers = new ConcurrentHashMap<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final AtomicInteger lastId = new AtomicInteger();
+    private final AtomicInteger denials = new AtomicInteger();
     private volatile int failure;
+    private volatile String token = "";
+    private volatile Map<String, List<String>> lastHeaders = Map.of();
 
     public MockRegistry() throws IOException {
         this(HttpServer.create());
@@ -66,6 +69,25 @@ public final class MockRegistry implements AutoCloseable {
         return id;
     }
 
+    /** Answers a path with this object as JSON, or with this HTTP status. A path with its query outranks the path alone. */
+    public void put(String path, Object answer) {
+        answers.put(path, answer);
+    }
+
+    /** Says so many times that it has no such schema, as an instance that lags. */
+    public void deny(int times) {
+        denials.set(times);
+    }
+
+    /** Takes this bearer token beside the password. */
+    public void acceptToken(String accepted) {
+        token = accepted;
+    }
+
+    public List<String> lastHeader(String name) {
+        return lastHeaders.get(name);
+    }
+
     /** Answers everything with this HTTP status and no schema; 0 ends that. */
     public void failWith(int status) {
         failure = status;
@@ -81,19 +103,25 @@ public final class MockRegistry implements AutoCloseable {
         requests.add(path);
         String expected = "Basic "
                 + Base64.getEncoder().encodeToString(("key:" + PASSWORD).getBytes(StandardCharsets.UTF_8));
-        int status = expected.equals(exchange.getRequestHeaders().getFirst("Authorization")) ? failure : 401;
+        lastHeaders = exchange.getRequestHeaders();
+        String given = exchange.getRequestHeaders().getFirst("Authorization");
+        int status = expected.equals(given) || ("Bearer " + token).equals(given) ? failure : 401;
         if (status == SILENCE) {
             return;
         }
-        Map<String, ?> known = answers.get(path);
+        Object known = denials.getAndUpdate(left -> Math.max(0, left - 1)) > 0 ? null
+                : answers.getOrDefault(path + "?" + exchange.getRequestURI().getQuery(), answers.get(path));
         if (status == HANG_UP) {
             exchange.close();
         } else if (status != 0) {
-            answer(exchange, status, Map.of("error_code", status, "message", "Not now"));
+            answer(exchange, status,
+                    Map.of("error_code", status, "message", status == 401 ? "Not for " + given : "Not now"));
         } else if (exchange.getRequestMethod().equals("POST")) {
             var body = JSON.readTree(exchange.getRequestBody());
             answer(exchange, 200, Map.of("id",
                     add(path.split("/", -1)[2], body.path("schemaType").asText("AVRO"), body.path("schema").asText())));
+        } else if (known instanceof Integer code) {
+            answer(exchange, code, Map.of("error_code", code, "message", "Not here"));
         } else if (known != null) {
             answer(exchange, 200, known);
         } else {
@@ -101,7 +129,7 @@ public final class MockRegistry implements AutoCloseable {
         }
     }
 
-    private static void answer(HttpExchange exchange, int status, Map<String, ?> body) throws IOException {
+    private static void answer(HttpExchange exchange, int status, Object body) throws IOException {
         try (exchange) {
             byte[] bytes = JSON.writeValueAsBytes(body);
             exchange.sendResponseHeaders(status, bytes.length);

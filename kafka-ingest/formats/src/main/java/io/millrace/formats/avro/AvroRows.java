@@ -1,7 +1,5 @@
 package io.millrace.formats.avro;
 
-import io.millrace.values.text.ExternalSchemas;
-
 /** One way to frame Avro rows. After a {@link ParseFailure} the call may be repeated with more bytes. Owned by one thread. */
 public interface AvroRows {
     int END = -1;
@@ -18,9 +16,5 @@ public interface AvroRows {
 
     static AvroRows container(AvroColumns columns) {
         return new ContainerRows(columns);
-    }
-
-    static AvroRows confluent(AvroColumns columns, ExternalSchemas.Registry registry) {
-        return new ConfluentRows(columns, registry);
     }
 }

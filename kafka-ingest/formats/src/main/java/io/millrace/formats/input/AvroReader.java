@@ -2,10 +2,12 @@ package io.millrace.formats.input;
 
 import io.millrace.formats.avro.AvroColumns;
 import io.millrace.formats.avro.AvroRows;
+import io.millrace.formats.avro.ConfluentRows;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Schema;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Avro and AvroConfluent. */
 final class AvroReader extends RowReader {
@@ -25,7 +27,7 @@ final class AvroReader extends RowReader {
 
     static AvroReader confluent(Schema schema, FormatSettings settings) {
         return new AvroReader(schema, settings,
-                columns -> AvroRows.confluent(columns, settings.schemas().registry(settings)));
+                columns -> new ConfluentRows(columns, settings.schemas().registry(settings)));
     }
 
     @Override
@@ -53,5 +55,17 @@ final class AvroReader extends RowReader {
     @Override
     boolean canResync() {
         return false;
+    }
+
+    @Override
+    boolean readsSchemaIds() {
+        return rows instanceof ConfluentRows;
+    }
+
+    @Override
+    void nextIsFrom(String topic, byte @Nullable [] schemaId) {
+        if (rows instanceof ConfluentRows confluent) {
+            confluent.nextIsFrom(topic, schemaId);
+        }
     }
 }

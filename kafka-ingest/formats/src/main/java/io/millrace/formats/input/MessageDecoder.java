@@ -66,6 +66,16 @@ final class MessageDecoder implements RowDecoder {
     }
 
     @Override
+    public boolean readsSchemaIds() {
+        return reader.readsSchemaIds();
+    }
+
+    @Override
+    public void nextIsFrom(String topic, byte @Nullable [] schemaId) {
+        reader.nextIsFrom(topic, schemaId);
+    }
+
+    @Override
     public void resetErrors() {
         budget.reset();
     }

@@ -26,13 +26,19 @@ final class ProtobufInputs {
     /** What a registry header leads to. A type that does not fit is remembered too, so that it is not parsed for each message. */
     private static final class Known {
         final byte[] header;
+        final String topic;
+        final List<Integer> indexes;
+        final @Nullable RegisteredSchema registered;
         @Nullable
         ProtobufRowInput input;
         @Nullable
         UserException failure;
 
-        Known(byte[] header) {
+        Known(byte[] header, String topic, List<Integer> indexes, @Nullable RegisteredSchema registered) {
             this.header = header;
+            this.topic = topic;
+            this.indexes = indexes;
+            this.registered = registered;
         }
 
         ProtobufRowInput require() {
@@ -85,19 +91,18 @@ final class ProtobufInputs {
     }
 
     /** Moves the cursor past the registry header, and returns the input for the message after it. */
-    ProtobufRowInput afterHeader(ProtobufWire wire, byte[] b) {
+    ProtobufRowInput afterHeader(ProtobufWire wire, byte[] b, String topic) {
         for (int i = known.size() - 1; i >= 0; i--) {
-            if (wire.skipIfNext(known.get(i).header)) {
+            if (known.get(i).topic.equals(topic) && wire.skipIfNext(known.get(i).header)) {
                 return known.get(i).require();
             }
         }
         int from = wire.position();
-        RegistryHeader header = RegistryHeader.read(wire);
-        Known added = new Known(Arrays.copyOfRange(b, from, wire.position()));
+        RegistryHeader header = RegistryHeader.read(wire, topic);
         RegisteredSchema registered = registry == null ? null : registry.fetch(header.schemaId());
+        Known added = new Known(Arrays.copyOfRange(b, from, wire.position()), topic, header.indexes(), registered);
         try {
-            added.input = registered == null ? configured
-                    : new ProtobufRowInput(schema, RowMessage.of(header, registered), settings);
+            added.input = registered == null ? configured : compile(header, registered);
         } catch (UserException e) {
             added.failure = e;
         }
@@ -106,6 +111,16 @@ final class ProtobufInputs {
         }
         known.add(added);
         return added.require();
+    }
+
+    /** A pattern may find more topics than are kept here, all with one schema. */
+    private ProtobufRowInput compile(RegistryHeader header, RegisteredSchema registered) {
+        for (Known each : known) {
+            if (each.input != null && each.indexes.equals(header.indexes()) && registered.equals(each.registered)) {
+                return each.input;
+            }
+        }
+        return new ProtobufRowInput(schema, RowMessage.of(header, registered), settings);
     }
 
     /** Without this, a type that no longer arrives would keep its last block in memory. */

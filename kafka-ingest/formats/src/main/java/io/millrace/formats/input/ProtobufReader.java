@@ -7,8 +7,10 @@ import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ParseFailure;
+import io.millrace.values.text.SchemaId;
 import io.millrace.values.type.Schema;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /** The Protobuf family. */
 final class ProtobufReader extends BinaryRowReader {
@@ -21,6 +23,8 @@ final class ProtobufReader extends BinaryRowReader {
     private long listRow;
     private long leftBefore;
     private long leftAfter;
+    private String topic = "";
+    private byte @Nullable [] idInHeader;
 
     ProtobufReader(Schema schema, FormatSettings settings, ProtobufFraming framing) {
         this.framing = framing;
@@ -46,7 +50,9 @@ final class ProtobufReader extends BinaryRowReader {
 
     @Override
     int readRow(byte[] b, int p, int end, long rowNumber) {
-        if (p == end && framing != ProtobufFraming.LIST) {
+        // A message whose fields all have their defaults has no bytes.
+        boolean isNamedByHeader = idInHeader != null && rowNumber == 0;
+        if (p == end && framing != ProtobufFraming.LIST && !isNamedByHeader) {
             return NO_ROW;
         }
         wire.open(b, p, end);
@@ -58,13 +64,41 @@ final class ProtobufReader extends BinaryRowReader {
         if (rowEnd == NO_ROW || rowEnd == end && mayContinue) {
             return rowEnd; // a stream asks again for a row that ends with its bytes
         }
-        ProtobufRowInput input = framing == ProtobufFraming.CONFLUENT ? inputs.afterHeader(wire, b)
+        ProtobufRowInput input = framing == ProtobufFraming.CONFLUENT ? registered(b, p, end)
                 : inputs.configured();
         input.read(wire, rowEnd, columns);
         for (int column : input.unmatchedColumns()) {
             fields.appendOmitted(column);
         }
         return rowEnd;
+    }
+
+    /** No field starts with a magic byte, so an id in the value is never mistaken, and outranks a header that was passed on. */
+    private ProtobufRowInput registered(byte[] b, int p, int end) {
+        byte[] id = idInHeader;
+        if (id == null || p < end && SchemaId.sizeBytes(b[p]) > 0) {
+            return inputs.afterHeader(wire, b, topic);
+        }
+        wire.open(id, 0, id.length);
+        try {
+            return inputs.afterHeader(wire, id, topic);
+        } catch (ParseFailure e) {
+            throw new ParseFailure(ErrorCode.INCORRECT_DATA, "In the header " + SchemaId.HEADER + ": " + e.getMessage(),
+                    p);
+        } finally {
+            wire.open(b, p, end);
+        }
+    }
+
+    @Override
+    boolean readsSchemaIds() {
+        return framing == ProtobufFraming.CONFLUENT;
+    }
+
+    @Override
+    void nextIsFrom(String nextTopic, byte @Nullable [] schemaId) {
+        topic = nextTopic;
+        idInHeader = readsSchemaIds() ? schemaId : null;
     }
 
     private int listRowEnd(int end, long rowNumber) {

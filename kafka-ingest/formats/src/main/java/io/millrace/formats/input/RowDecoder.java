@@ -1,6 +1,8 @@
 package io.millrace.formats.input;
 
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.SchemaId;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes whole messages of one format into block builders of one schema. Keeps no state between messages but what it learned
@@ -16,6 +18,18 @@ public interface RowDecoder {
      * @throws DecoderUnavailableException the message may be good, but cannot be decoded now; truncate in the same way
      */
     int decode(byte[] source, int from, int length, BlockBuilder target);
+
+    /** Whether messages name their schema in a registry, so that {@link #nextIsFrom} matters. */
+    default boolean readsSchemaIds() {
+        return false;
+    }
+
+    /**
+     * Says what Kafka knows of the messages that follow, beside their values.
+     *
+     * @param schemaId the value of the header {@link SchemaId#HEADER}; with one, the message itself does not start with an id
+     */
+    default void nextIsFrom(String topic, byte @Nullable [] schemaId) {}
 
     /** Starts the count of rows that {@code input_format_allow_errors_num} and {@code _ratio} forgive anew. */
     void resetErrors();

@@ -1,6 +1,7 @@
 package io.millrace.formats.input;
 
 import io.millrace.values.text.ParseFailure;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How a format arranges values into rows. Positions are indexes into the buffer; {@code end} is exclusive. Owned by the thread of
@@ -53,4 +54,12 @@ abstract class RowReader {
     boolean canResync() {
         return true;
     }
+
+    /** See {@link RowDecoder#readsSchemaIds}. */
+    boolean readsSchemaIds() {
+        return false;
+    }
+
+    /** See {@link RowDecoder#nextIsFrom}. */
+    void nextIsFrom(String topic, byte @Nullable [] schemaId) {}
 }

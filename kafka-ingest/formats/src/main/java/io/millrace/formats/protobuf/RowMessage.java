@@ -7,6 +7,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.RegisteredSchema;
+import io.millrace.values.text.SchemaId;
 import io.millrace.values.text.SchemaText;
 import io.millrace.values.type.Schema;
 import java.util.List;
@@ -38,7 +39,7 @@ public record RowMessage(ProtoSchema file, ProtoMessage type) {
 
     /** Parses what the registry has for a header. */
     public static RowMessage of(RegistryHeader header, RegisteredSchema registered) {
-        String name = "schema " + header.schemaId();
+        String name = header.schemaId().toString();
         if (!registered.type().equals(REGISTRY_TYPE)) {
             throw new UserException(ErrorCode.INCORRECT_DATA,
                     "The registry's " + name + " is " + registered.type() + ", not " + REGISTRY_TYPE);
@@ -66,7 +67,7 @@ public record RowMessage(ProtoSchema file, ProtoMessage type) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Cannot register the schema of " + type.fullName()
                     + ": it needs imported files. Put all types into one file");
         }
-        return new RegistryHeader(settings.schemas().registry(settings).register(subject, REGISTRY_TYPE, file.text()),
-                indexes);
+        int id = settings.schemas().registry(settings).register(subject, REGISTRY_TYPE, file.text());
+        return new RegistryHeader(new SchemaId.Numbered(id, ""), indexes);
     }
 }

@@ -35,7 +35,7 @@ public final class MessageRows {
     public int add(String topic, int partition, Message message) {
         virtuals.enter(topic, partition);
         try {
-            int appended = Math.max(0, decoder.decode(message, rows));
+            int appended = Math.max(0, decoder.decode(topic, message, rows));
             virtuals.append(message, appended);
             return appended;
         } catch (UserException e) {

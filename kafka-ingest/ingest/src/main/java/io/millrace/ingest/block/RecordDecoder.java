@@ -7,7 +7,10 @@ import io.millrace.ingest.fetch.Message;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.SchemaId;
 import java.util.List;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes the payload of one message: all its rows or none. Owned by the consumer's thread.
@@ -35,7 +38,7 @@ public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombsto
      * @throws UserException the message is broken; nothing of it is left in {@code target}
      * @throws DecoderUnavailableException the message must be tried again later; nothing of it is left in {@code target}
      */
-    public int decode(Message message, BlockBuilder target) {
+    public int decode(String topic, Message message, BlockBuilder target) {
         if (!message.hasValue()) {
             for (int i = 0; i < tombstoneRow.size(); i++) {
                 target.column(i).appendFrom(tombstoneRow.get(i), 0);
@@ -48,6 +51,9 @@ public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombsto
         }
         int before = target.rowCount();
         try {
+            if (rows.readsSchemaIds()) {
+                rows.nextIsFrom(topic, schemaIdOf(message));
+            }
             return rows.decode(message.valueBytes(), message.valueAt() + skipBytes, length, target);
         } catch (UserException | DecoderUnavailableException e) {
             target.truncate(before);
@@ -57,5 +63,22 @@ public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombsto
             target.truncate(before);
             throw new UserException(ErrorCode.LOGICAL_ERROR, "The format's decoder failed: " + e, e);
         }
+    }
+
+    /** The last header of that name counts. An empty one is none, since a dead letter keeps a null value as an empty one. */
+    private static byte @Nullable [] schemaIdOf(Message message) {
+        List<Header> headers = message.headers();
+        for (int i = headers.size() - 1; i >= 0; i--) {
+            if (headers.get(i).key().equals(SchemaId.HEADER)) {
+                byte[] id = headers.get(i).value();
+                return id == null || id.length == 0 ? null : id;
+            }
+        }
+        return null;
+    }
+
+    /** For a message whose topic does not matter. */
+    public int decode(Message message, BlockBuilder target) {
+        return decode("", message, target);
     }
 }

@@ -29,6 +29,7 @@ public final class ConfigInForce implements Supplier<NodeConfig> {
             "placement",
             "profiles",
             "ready_missing_parts",
+            "schema_registries",
             "shutdown_handover",
             "shutdown_wait_unfinished",
             "user_directories",

@@ -32,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls which certificates the node shows, and which it believes
  * @param macros {@code shard}, {@code replica} and any others
  * @param kafka the {@code <kafka>} section as it stands in the file
+ * @param registryLogins bearer tokens for schema registries
  * @param profile settings of {@code profiles.default}, checked
  * @param users by name; passwords are never printed
  * @param http what HTTP's clients may ask for
@@ -60,6 +61,7 @@ public record NodeConfig(
         ConfigNode kafka,
         Map<String, NamedCollection> collections,
         Optional<String> availabilityZone,
+        List<RegistryLogin> registryLogins,
         Map<String, String> profile,
         Map<String, User> users,
         ZoneId zone,
@@ -74,6 +76,7 @@ public record NodeConfig(
         Test test) {
     public NodeConfig {
         macros = Map.copyOf(macros);
+        registryLogins = List.copyOf(registryLogins);
         profile = Map.copyOf(profile);
         users = Map.copyOf(users);
     }
@@ -98,6 +101,7 @@ public record NodeConfig(
                 next.kafka,
                 next.collections,
                 next.availabilityZone,
+                next.registryLogins,
                 next.profile,
                 next.users,
                 zone,

@@ -8,6 +8,7 @@ import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.RegisteredSchema;
+import io.millrace.values.text.SchemaId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,18 +24,26 @@ public final class NodeSchemas implements ExternalSchemas {
 
     private final Supplier<NodeConfig> config;
     private final RegistryHttp http;
+    private final BearerTokens tokens;
     private final Registries registries;
     private final AtomicLong generation;
     private final boolean mayWait;
 
     public NodeSchemas(Supplier<NodeConfig> config) {
-        this(config, new RegistryHttp(config.get().tls().client()), new Registries(), new AtomicLong(), true);
+        this(config, new RegistryHttp(config.get().tls().client()));
     }
 
-    private NodeSchemas(Supplier<NodeConfig> config, RegistryHttp http, Registries registries, AtomicLong generation,
+    private NodeSchemas(Supplier<NodeConfig> config, RegistryHttp http) {
+        this(config, http, new BearerTokens(() -> config.get().registryLogins(), http), new Registries(),
+                new AtomicLong(), true);
+    }
+
+    private NodeSchemas(Supplier<NodeConfig> config, RegistryHttp http, BearerTokens tokens, Registries registries,
+            AtomicLong generation,
             boolean mayWait) {
         this.config = config;
         this.http = http;
+        this.tokens = tokens;
         this.registries = registries;
         this.generation = generation;
         this.mayWait = mayWait;
@@ -42,7 +51,7 @@ public final class NodeSchemas implements ExternalSchemas {
 
     @Override
     public ExternalSchemas withoutWaiting() {
-        return new NodeSchemas(config, http, registries, generation, false);
+        return new NodeSchemas(config, http, tokens, registries, generation, false);
     }
 
     @Override
@@ -61,7 +70,7 @@ public final class NodeSchemas implements ExternalSchemas {
         var _ = address(settings);
         return new Registry() {
             @Override
-            public RegisteredSchema fetch(int id) {
+            public RegisteredSchema fetch(SchemaId id) {
                 RegistryAddress address;
                 try {
                     address = address(settings);
@@ -69,12 +78,13 @@ public final class NodeSchemas implements ExternalSchemas {
                     // A reload has spoiled the profile's URL. That is not the fault of a message.
                     throw new DecoderUnavailableException(String.valueOf(e.getMessage()), e);
                 }
-                return registries.fetch(new RegistryApi(http, address, limits), id, mayWait);
+                return registries.fetch(new RegistryApi(http, address, limits, tokens), id, mayWait);
             }
 
             @Override
             public int register(String subject, String type, String text) {
-                return registries.register(new RegistryApi(http, address(settings), limits), subject, type, text);
+                return registries.register(new RegistryApi(http, address(settings), limits, tokens), subject, type,
+                        text);
             }
         };
     }

@@ -5,8 +5,10 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.RegisteredSchema;
+import io.millrace.values.text.SchemaId;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** What the node has learned from schema registries. An answer serves only callers with the same URL and password. Any thread. */
@@ -16,7 +18,15 @@ final class Registries {
     /** How long consumers get the same failure without a new request. */
     private static final long FAILURE_KEPT_NS = 1_000_000_000;
 
-    private record SchemaId(RegistryAddress address, int id) {}
+    /** So many answers in a row must say that a schema is unknown. Behind a load balancer they come from several instances. */
+    private static final int AGREEING_ANSWERS = 3;
+    /** Between the node's repeated requests for unknown schemas, however many consumers meet them. */
+    private static final long REPEAT_PAUSE_NS = 15_000_000;
+
+    private record Lookup(RegistryAddress address, SchemaId id) {}
+
+    /** The registry's word to a statement that it has no such schema. */
+    private record Denial(RegistryFailure failure, long askedNs, long answeredNs) {}
 
     private record Registration(RegistryAddress address, String subject, String text) {}
 
@@ -24,9 +34,11 @@ final class Registries {
         T run() throws RegistryFailure;
     }
 
-    private final RecentAnswers<SchemaId, RegisteredSchema> schemas = new RecentAnswers<>(16 << 20);
+    private final RecentAnswers<Lookup, RegisteredSchema> schemas = new RecentAnswers<>(16 << 20);
     private final RecentAnswers<Registration, Integer> ids = new RecentAnswers<>(4 << 20);
-    private final RecentAnswers<SchemaId, Attempt> attempts = new RecentAnswers<>(2 << 20);
+    private final RecentAnswers<Lookup, Attempt> attempts = new RecentAnswers<>(2 << 20);
+    private final RecentAnswers<Lookup, Denial> denials = new RecentAnswers<>(1 << 20);
+    private final AtomicLong lastRepeatNs = new AtomicLong(System.nanoTime());
 
     /** A request in the background. Its thread ends within the request's timeouts. */
     private final class Attempt {
@@ -36,7 +48,7 @@ final class Registries {
         /** When a consumer first saw the end. A consumer may pause for long, and must still see a slow failure. */
         private volatile @Nullable Long seenNs;
 
-        void run(RegistryApi api, SchemaId key) {
+        void run(RegistryApi api, Lookup key) {
             try {
                 var _ = load(api, key);
             } catch (RegistryFailure e) {
@@ -57,7 +69,7 @@ final class Registries {
             }
             RegistryFailure failed = failure;
             if (failed != null) {
-                throw failed.forDecoder();
+                throw failed.forDecoder(System.nanoTime() - startNs);
             }
         }
 
@@ -67,33 +79,45 @@ final class Registries {
         }
     }
 
-    RegisteredSchema fetch(RegistryApi api, int id, boolean mayWait) {
-        if (id < 0) {
-            throw new UserException(ErrorCode.INCORRECT_DATA, "The schema id " + id + " is negative");
+    RegisteredSchema fetch(RegistryApi api, SchemaId id, boolean mayWait) {
+        if (id instanceof SchemaId.Numbered numbered && numbered.number() < 0) {
+            throw new UserException(ErrorCode.INCORRECT_DATA, "The " + id + " is negative");
         }
-        SchemaId key = new SchemaId(api.address(), id);
+        Lookup key = new Lookup(api.address(), id);
         RegisteredSchema known = schemas.find(key);
         if (known != null) {
             return known;
         }
+        return mayWait ? loadNow(api, key) : loadInBackground(api, key);
+    }
+
+    private RegisteredSchema loadNow(RegistryApi api, Lookup key) {
+        long startNs = System.nanoTime();
+        Denial last = denials.find(key);
+        if (last != null && startNs - last.answeredNs() < FAILURE_KEPT_NS) {
+            throw last.failure().forDecoder(startNs - last.askedNs());
+        }
         try {
-            return mayWait ? withRetries(api.limits(), () -> load(api, key)) : loadInBackground(api, key);
+            return withRetries(api.limits(), () -> load(api, key));
         } catch (RegistryFailure e) {
-            throw e.forDecoder();
+            if (e.kind() == RegistryFailure.Kind.UNKNOWN_SCHEMA) {
+                denials.put(key, new Denial(e, startNs, System.nanoTime()), 0);
+            }
+            throw e.forDecoder(System.nanoTime() - startNs);
         }
     }
 
-    private RegisteredSchema loadInBackground(RegistryApi api, SchemaId key) {
+    private RegisteredSchema loadInBackground(RegistryApi api, Lookup key) {
         startOrJoin(api, key).await();
         RegisteredSchema loaded = schemas.find(key);
         if (loaded == null) {
             throw new DecoderUnavailableException(
-                    "The schema registry " + api.address() + " has not sent schema " + key.id() + " yet", null);
+                    "The schema registry " + api.address() + " has not answered for " + key.id() + " yet", null);
         }
         return loaded;
     }
 
-    private synchronized Attempt startOrJoin(RegistryApi api, SchemaId key) {
+    private synchronized Attempt startOrJoin(RegistryApi api, Lookup key) {
         Attempt last = attempts.find(key);
         if (last != null && !last.isOutdated()) {
             return last;
@@ -104,11 +128,40 @@ final class Registries {
         return next;
     }
 
-    private RegisteredSchema load(RegistryApi api, SchemaId key) throws RegistryFailure {
-        RegisteredSchema schema = api.fetch(key.id());
-        schemas.put(key, schema,
-                schema.text().length() + schema.references().values().stream().mapToLong(String::length).sum());
+    private RegisteredSchema load(RegistryApi api, Lookup key) throws RegistryFailure {
+        RegisteredSchema schema = askUntilSure(api, key.id());
+        schemas.put(key, schema, schema.text().length() + schema.references()
+                .entrySet()
+                .stream()
+                .mapToLong(each -> (long) each.getKey().length() + each.getValue().length())
+                .sum());
         return schema;
+    }
+
+    /** The last request names no subject: some registries find an id only under the subject that it was registered with. */
+    private RegisteredSchema askUntilSure(RegistryApi api, SchemaId id) throws RegistryFailure {
+        for (int answers = 1; answers < AGREEING_ANSWERS; answers++) {
+            try {
+                return api.fetch(id);
+            } catch (RegistryFailure e) {
+                if (e.kind() != RegistryFailure.Kind.UNKNOWN_SCHEMA) {
+                    throw e;
+                }
+                awaitTurn();
+            }
+        }
+        return api.fetch(id instanceof SchemaId.Numbered numbered ? new SchemaId.Numbered(numbered.number(), "") : id);
+    }
+
+    private void awaitTurn() throws RegistryFailure {
+        long nowNs = System.nanoTime();
+        long turnNs = lastRepeatNs.updateAndGet(last -> nowNs + Math.max(0, last - nowNs) + REPEAT_PAUSE_NS);
+        try {
+            TimeUnit.NANOSECONDS.sleep(turnNs - nowNs);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new RegistryFailure(RegistryFailure.Kind.REFUSED, "The request to the schema registry was stopped");
+        }
     }
 
     int register(RegistryApi api, String subject, String type, String text) {

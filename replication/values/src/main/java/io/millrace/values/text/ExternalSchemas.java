@@ -23,9 +23,10 @@ public interface ExternalSchemas {
         /**
          * Throws {@code DecoderUnavailableException} if the registry is away, slow or refuses the node. A format lets that pass.
          *
-         * @throws UserException INCORRECT_DATA (117) if the registry says that it has no such schema
+         * @throws UserException INCORRECT_DATA (117) if the registry says that it has no such schema, with an
+         *         {@link UnknownSchemaException} as its cause
          */
-        RegisteredSchema fetch(int id);
+        RegisteredSchema fetch(SchemaId id);
 
         /**
          * Adds a schema to a subject, unless it is there already, and returns its id.
