@@ -10,6 +10,15 @@ import java.util.Map;
 
 /** Values of all {@link FormatSetting}s, and the server's time zone. Immutable. */
 public final class FormatSettings {
+    private static final EnumMap<FormatSetting, String> DEFAULT_TEXTS = new EnumMap<>(FormatSetting.class);
+    private static final EnumMap<FormatSetting, Double> DEFAULT_NUMBERS = new EnumMap<>(FormatSetting.class);
+
+    static {
+        for (FormatSetting setting : FormatSetting.values()) {
+            store(setting, setting.defaultText(), DEFAULT_TEXTS, DEFAULT_NUMBERS);
+        }
+    }
+
     private final EnumMap<FormatSetting, String> texts;
     private final EnumMap<FormatSetting, Double> numbers;
     private final ZoneId serverZone;
@@ -29,12 +38,7 @@ public final class FormatSettings {
 
     /** ClickHouse's defaults. {@code clock} tells the year for texts that leave it out. */
     public static FormatSettings defaults(ZoneId serverZone, InstantSource clock) {
-        EnumMap<FormatSetting, String> texts = new EnumMap<>(FormatSetting.class);
-        EnumMap<FormatSetting, Double> numbers = new EnumMap<>(FormatSetting.class);
-        for (FormatSetting setting : FormatSetting.values()) {
-            store(setting, setting.defaultText(), texts, numbers);
-        }
-        return new FormatSettings(texts, numbers, serverZone, clock, false, ExternalSchemas.NONE);
+        return new FormatSettings(DEFAULT_TEXTS, DEFAULT_NUMBERS, serverZone, clock, false, ExternalSchemas.NONE);
     }
 
     public static FormatSettings defaults(ZoneId serverZone) {
