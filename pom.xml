@@ -92,6 +92,8 @@
     <skipTests>false</skipTests>
     <skipUTs>${skipTests}</skipUTs>
     <skipITs>${skipTests}</skipITs>
+    <!-- JUnit's tags. The profile "slow" takes these tests in. -->
+    <excludedGroups>slow</excludedGroups>
     <!-- Integration tests mostly wait, so two classes run at a time. -->
     <it.forks>2</it.forks>
     <!-- Tests are too short to gain from the optimizing compiler. Without it, a second class can use the second core. -->
@@ -766,7 +768,7 @@
       <properties>
         <enforcer.skip>true</enforcer.skip>
         <spotless.check.skip>true</spotless.check.skip>
-        <excludedGroups>architecture</excludedGroups>
+        <excludedGroups>architecture,slow</excludedGroups>
       </properties>
       <build>
         <plugins>
@@ -789,6 +791,14 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <!-- Also the tests of the image, the package, a node from the chart, and the benchmarks. After "quick", which it overrides. -->
+    <profile>
+      <id>slow</id>
+      <properties>
+        <excludedGroups/>
+      </properties>
     </profile>
 
     <!-- Reports in each module's target/site/jacoco. -->

@@ -14,9 +14,9 @@
   <name>Millrace: packages for machines and Kubernetes</name>
 
   <properties>
-    <!-- In the gate the package is made for its test alone: without the AOT cache, whose training takes a minute. -->
+    <!-- Only the profiles "slow" and "deb" make a package. That for the test has no AOT cache, whose training takes a minute. -->
     <package.phase>pre-integration-test</package.phase>
-    <package.skip>${skipITs}</package.skip>
+    <package.skip>true</package.skip>
     <package.train>no</package.train>
     <package.archive>tar</package.archive>
     <package.compression>none</package.compression>
@@ -207,6 +207,12 @@
   </build>
 
   <profiles>
+    <profile>
+      <id>slow</id>
+      <properties>
+        <package.skip>${skipITs}</package.skip>
+      </properties>
+    </profile>
     <!-- mvn -Pdeb package: the .deb and the .tar.gz for people. -->
     <profile>
       <id>deb</id>

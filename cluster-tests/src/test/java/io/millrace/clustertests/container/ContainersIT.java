@@ -16,10 +16,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The image, and the services of {@code deploy/compose.yaml}. */
+@Tag("slow")
 final class ContainersIT {
     private static final Path SOURCES = Path.of(System.getProperty("basedir", ""))
             .toAbsolutePath()

@@ -22,10 +22,12 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node starts from what the chart puts into its container: arguments, environment, configuration and secrets. */
+@Tag("slow")
 final class ChartNodeIT {
     private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
     private static final Pattern ADDRESS = Pattern.compile("listens on (https?://\\S+)");

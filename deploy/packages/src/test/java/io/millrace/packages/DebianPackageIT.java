@@ -7,9 +7,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The command {@code deploy/packages/test} with the package that the build has just made; {@code cluster-tests/packages} does it with the one for people. */
+@Tag("slow")
 final class DebianPackageIT {
     /** By which the command says that it cannot be tried here; automake's convention. */
     private static final int SKIPPED = 77;

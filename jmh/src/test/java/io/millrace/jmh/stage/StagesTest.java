@@ -8,6 +8,7 @@ import io.millrace.storage.table.PartSnapshot;
 import io.millrace.storage.table.ReadRequest;
 import io.millrace.storage.table.TableScan;
 import io.millrace.values.type.Block;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -47,6 +48,7 @@ final class StagesTest {
     }
 
     @Test
+    @Tag("slow")
     void everyBenchmarkRuns() throws RunnerException {
         RunOnce.run(new OptionsBuilder().include(Stages.class.getPackageName()).exclude(RunOnce.WITH_OTHERS));
     }
