@@ -48,8 +48,9 @@ final class ClusterView {
                 TIMEOUT)
                 .getFirst()
                 .getFirst();
+        // Not num_messages_read: a node that loses a topic partition may drop what it has read, and the next owner reads it again.
         List<List<String>> consumers = sql.rows(node.http(),
-                "SELECT num_messages_read, assignments.partition_id, exceptions.text FROM system.kafka_consumers "
+                "SELECT num_rows_committed, assignments.partition_id, exceptions.text FROM system.kafka_consumers "
                         + "WHERE database = 'KafkaEngine' AND table = 'github_queue'",
                 TIMEOUT);
         long consumed = 0;

@@ -154,7 +154,7 @@ final class Demo {
                         .append(state.name())
                         .append(": owns partitions ")
                         .append(state.partitions())
-                        .append(", read ")
+                        .append(", committed ")
                         .append(Screen.number(state.consumedCount()))
                         .append(" messages");
                 state.exceptions().forEach(exception -> text.append("\n    ").append(exception));
@@ -170,7 +170,9 @@ final class Demo {
         while (true) {
             demandAllAlive();
             List<NodeState> states = view.states();
-            List<String> faults = NodeState.faults(states, options.eventCount(), options.partitionCount());
+            List<String> faults = new ArrayList<>(
+                    NodeState.faults(states, options.eventCount(), options.partitionCount()));
+            faults.addAll(NodeState.countFaults(states, options.eventCount()));
             if (faults.isEmpty()) {
                 return states;
             }

@@ -9,7 +9,7 @@ import java.util.List;
  * @param rowCount
  *            rows of {@code github} that it has
  * @param consumedCount
- *            messages that its consumers read
+ *            messages that its consumers read and committed
  * @param partitions
  *            topic partitions that its consumers own, ascending
  * @param consumerCount
@@ -39,6 +39,14 @@ record NodeState(String name, long rowCount, long consumedCount, List<Integer> p
             }
         }
         return values;
+    }
+
+    /** Empty if the nodes together have committed each event once. A consumer counts a block a moment after its rows are visible. */
+    static List<String> countFaults(List<NodeState> nodes, long events) {
+        long committed = nodes.stream().mapToLong(NodeState::consumedCount).sum();
+        return committed == events ? List.of()
+                : List.of("the consumers have committed " + Screen.number(committed) + " events, not "
+                        + Screen.number(events));
     }
 
     /**

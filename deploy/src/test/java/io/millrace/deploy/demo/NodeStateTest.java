@@ -18,6 +18,14 @@ class NodeStateTest {
     }
 
     @Test
+    void whatTheNodesHaveReadAddsUpToTheEvents() {
+        List<NodeState> nodes = List.of(new NodeState("node1", 10, 7, List.of(0), 1, 1, "", List.of()),
+                new NodeState("node2", 10, 9, List.of(1), 1, 1, "", List.of()));
+        assertThat(NodeState.countFaults(nodes, 16)).isEmpty();
+        assertThat(NodeState.countFaults(nodes, 10)).containsExactly("the consumers have committed 16 events, not 10");
+    }
+
+    @Test
     void moreNodesThanPartitionsIsNoFault() {
         assertThat(NodeState.faults(List.of(node("node1", 10, 0), node("node2", 10)), 10, 1)).isEmpty();
     }
