@@ -40,6 +40,8 @@ metadata:
     app.kubernetes.io/version: "0.1.0"
 spec:
   maxUnavailable: 1
+  # A node that crashes or is not ready serves nobody, and must not block the drain of its machine.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app.kubernetes.io/name: millrace
@@ -128,11 +130,14 @@ metadata:
 spec:
   serviceName: millrace-nodes
   replicas: 3
-  # All start at once: after a blackout each may need rows that only another one has, and none would be ready alone. Upgrades still go pod by pod, the next
-  # one when the last is ready.
+  # All start at once: after a blackout each may need rows that only another one has, and none would be ready alone.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
+    # No pod is replaced while any other is not ready. Without the feature gate MaxUnavailableStatefulSet, Kubernetes drops this and waits only for
+    # pods of a higher number: see that all are ready before an upgrade.
+    rollingUpdate:
+      maxUnavailable: 1
   selector:
     matchLabels:
       app.kubernetes.io/name: millrace

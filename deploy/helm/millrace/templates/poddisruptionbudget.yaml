@@ -8,6 +8,8 @@ metadata:
     {{- include "millrace.labels" . | nindent 4 }}
 spec:
   maxUnavailable: 1
+  # A node that crashes or is not ready serves nobody, and must not block the drain of its machine.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       {{- include "millrace.selector" . | nindent 6 }}

@@ -8,11 +8,14 @@ metadata:
 spec:
   serviceName: {{ $name }}-nodes
   replicas: {{ .Values.replicas }}
-  # All start at once: after a blackout each may need rows that only another one has, and none would be ready alone. Upgrades still go pod by pod, the next
-  # one when the last is ready.
+  # All start at once: after a blackout each may need rows that only another one has, and none would be ready alone.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
+    # No pod is replaced while any other is not ready. Without the feature gate MaxUnavailableStatefulSet, Kubernetes drops this and waits only for
+    # pods of a higher number: see that all are ready before an upgrade.
+    rollingUpdate:
+      maxUnavailable: 1
   selector:
     matchLabels:
       {{- include "millrace.selector" . | nindent 6 }}
