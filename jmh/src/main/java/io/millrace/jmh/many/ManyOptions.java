@@ -5,6 +5,7 @@ import io.millrace.jmh.measure.FreshNode;
 import io.millrace.jmh.measure.HeapSize;
 import io.millrace.server.terminal.CommandLine;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +20,8 @@ record ManyOptions(int tables, int rows, int settleSeconds, int idleSeconds, int
                 line.integer("settle", 45, 0, 3600), line.integer("idle", 60, 1, 3600),
                 line.integer("partitions", 1000, 0, 10_000), line.integer("messages", 2000, 1, 1_000_000),
                 line.integer("message-bytes", 1_000_000, 1, 16_000_000),
-                new FreshNode.Options(Distribution.at(line.path("distribution")), HeapSize.of(line), line.all("jvm")),
+                new FreshNode.Options(Distribution.at(line.path("distribution")),
+                        Objects.requireNonNullElse(HeapSize.of(line), HeapSize.SCRIPT_DEFAULT), line.all("jvm")),
                 line.path("keep"));
     }
 }

@@ -27,8 +27,8 @@ final class HeapSizeTest {
     }
 
     @Test
-    void theDefaultIsThatOfTheStartScript() throws IOException {
+    void theDefaultIsTheLeastOfTheStartScript() throws IOException {
         assertThat(Files.readString(Path.of("..", "millrace")))
-                .contains("heap=${MILLRACE_HEAP:-" + HeapSize.SCRIPT_DEFAULT + "}");
+                .contains("|| size=" + HeapSize.SCRIPT_DEFAULT.megabytes() + "\n");
     }
 }
