@@ -181,7 +181,7 @@ final class BatchRun implements MessageRun {
             } else {
                 foreign = entered.streamingIterator(unpacked().windows());
             }
-        } catch (KafkaException | IOException e) {
+        } catch (KafkaException | IOException | LinkageError e) {
             throw damaged(entered.baseOffset(), e);
         }
     }
@@ -281,7 +281,7 @@ final class BatchRun implements MessageRun {
                 message.set(each, hasTime ? each.timestamp() : -1, current.partitionLeaderEpoch());
                 isReady = true;
             }
-        } catch (KafkaException e) {
+        } catch (KafkaException | LinkageError e) {
             throw damaged(current.baseOffset(), e);
         }
     }
@@ -294,7 +294,22 @@ final class BatchRun implements MessageRun {
         return current;
     }
 
-    private KafkaException damaged(long offset, Exception cause) {
+    private KafkaException damaged(long offset, Throwable cause) {
+        return unreadable(topicPartition, offset, cause);
+    }
+
+    /** Kafka's codecs wrap some failures to load their native library, and let others pass. */
+    static KafkaException unreadable(TopicPartition topicPartition, long offset, Throwable cause) {
+        for (Throwable each = cause; each != null; each = each.getCause()) {
+            if (each instanceof LinkageError) {
+                return new KafkaException("the batch at offset " + offset + " of " + topicPartition
+                        + " is compressed with a codec whose native library this node cannot load: " + each
+                        + ". It is unpacked into "
+                        + System.getProperty("java.io.tmpdir")
+                        + ", which must be writable and not mounted noexec; restart the node with"
+                        + " MILLRACE_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY", cause);
+            }
+        }
         return new KafkaException("the broker's data for " + topicPartition + " is damaged in the batch at offset "
                 + offset + ": " + cause.getMessage() + "; fetching it again", cause);
     }

@@ -185,6 +185,16 @@ final class BatchRunTest {
     }
 
     @Test
+    void aLibraryThatCannotBeLoadedIsNotBlamedOnTheBroker() {
+        Error missing = new UnsatisfiedLinkError("failed to map segment from shared object");
+        for (Throwable cause : List.of(missing, new KafkaException(missing), new NoClassDefFoundError("Snappy"))) {
+            assertThat(BatchRun.unreadable(PARTITION, 7, cause).getMessage())
+                    .contains("offset 7 of t-3", "native library", "-Djava.io.tmpdir")
+                    .doesNotContain("damaged");
+        }
+    }
+
+    @Test
     void aTransactionThatWasAbortedIsPassedOverUpToItsMarker() {
         ByteBuffer out = ByteBuffer.allocate(1 << 16);
         transactional(out, 0, 11, "a");

@@ -100,6 +100,7 @@ final class ServerCommand {
     private static int serve(ConfigInForce inForce, List<InitialStatement> initial) {
         NodeConfig config = inForce.get();
         Logging.configure(config.logger());
+        LibraryDirectory.choose(config.path());
         inForce.follow(next -> Logging.followed(next.logger()));
         ProcessEnd end = new ProcessEnd();
         Thread.setDefaultUncaughtExceptionHandler(end::uncaught);
