@@ -33,6 +33,11 @@ public record TablePath(String path) implements Comparable<TablePath> {
         }
     }
 
+    /** Whether no table's path can begin with this segment. */
+    public static boolean isReserved(String firstSegment) {
+        return RESERVED.contains(firstSegment);
+    }
+
     /** The default path. */
     public static TablePath of(UUID table, String shard) {
         return new TablePath("/tables/" + table + "/" + ZnodeName.escape(shard));

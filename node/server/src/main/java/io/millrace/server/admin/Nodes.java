@@ -64,10 +64,10 @@ final class Nodes implements AutoCloseable {
                     throw new IllegalStateException("asking " + member.getName(), e.getCause());
                 }
                 failures.add(new Failure(member.getName(), rpcAddress(member), String.valueOf(failed.getMessage()),
-                        failed.kind()));
+                        failed.kind(), member.getAlive()));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                failures.add(new Failure(member.getName(), rpcAddress(member), "interrupted", Kind.UNREACHABLE));
+                failures.add(new Failure(member.getName(), rpcAddress(member), "interrupted", Kind.UNREACHABLE, true));
             }
         });
         return new Round<>(answers, failures);

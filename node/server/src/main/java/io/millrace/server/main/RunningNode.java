@@ -20,6 +20,7 @@ import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.engine.KafkaEngine;
 import io.millrace.server.table.outbox.Outbox;
 import io.millrace.server.table.small.DictionaryRows;
+import io.millrace.server.table.small.ShardCheck;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
@@ -121,6 +122,15 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
     public List<NodeInfo> members() {
         try {
             return membership.live();
+        } catch (RetriableException e) {
+            return List.of();
+        }
+    }
+
+    @Override
+    public List<String> shards() {
+        try {
+            return ShardCheck.shardsOf(tables.shards().nodes());
         } catch (RetriableException e) {
             return List.of();
         }

@@ -62,7 +62,14 @@ final class RunningNodeAdmin implements AdminSource {
 
     @Override
     public List<MemberView> members() {
-        return node.membership().live().stream().map(info -> MemberView.live(info, nodeName())).toList();
+        return node.tables()
+                .shards()
+                .currentNodes()
+                .stream()
+                .map(each -> each.live()
+                        .map(info -> MemberView.live(info, nodeName()))
+                        .orElseGet(() -> MemberView.absent(each.name(), nodeName()).inShard(each.shard())))
+                .toList();
     }
 
     // ------------------------------------------------------------------------------------------------------ consumers

@@ -32,4 +32,10 @@ public record MemberView(String name, boolean isThisNode, boolean isAlive, Strin
     public static MemberView absent(String name, String thisNode) {
         return new MemberView(name, name.equals(thisNode), false, "", Optional.empty(), "", Map.of(), Map.of());
     }
+
+    /** With the one macro that can be known of a stopped node. */
+    public MemberView inShard(Optional<String> shard) {
+        return new MemberView(name, isThisNode, isAlive, release, startedAt, instanceId, addresses,
+                shard.map(known -> Map.of("shard", known)).orElse(macros));
+    }
 }

@@ -1,6 +1,5 @@
 package io.millrace.server.statement;
 
-import io.millrace.coordination.member.Members;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.ddl.CatalogHolder;
 import io.millrace.server.letter.DeadLetterTables;
@@ -9,6 +8,7 @@ import io.millrace.server.table.LiveTables;
 import io.millrace.server.table.mergetree.DeduplicateRule;
 import io.millrace.server.table.mergetree.MergeTreeSource;
 import io.millrace.server.table.mergetree.PartitionClause;
+import io.millrace.server.table.small.ShardCheck;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
@@ -39,20 +39,18 @@ public final class MergeStatements {
     private final CatalogHolder catalog;
     private final LiveTables tables;
     private final Merges merges;
-    private final Members members;
 
-    public MergeStatements(CatalogHolder catalog, LiveTables tables, Merges merges, Members members) {
+    public MergeStatements(CatalogHolder catalog, LiveTables tables, Merges merges,
+            io.millrace.coordination.member.Members members) {
         this.catalog = catalog;
         this.tables = tables;
         this.merges = merges;
-        this.members = members;
     }
 
     /** Stops or starts the merges of one table, or of all that are open now. As in ClickHouse, a name without merges is no error. */
     public void setStopped(Statement.SystemCommand command, boolean isStopped, QueryContext context) {
-        if (command.cluster() != null && members.live().size() > 1) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "SYSTEM " + command.command() + " ON CLUSTER is not supported: send the statement to each node");
+        if (command.cluster() != null) {
+            tables.requireOneNode("SYSTEM " + command.command() + " ON CLUSTER");
         }
         List<TableMerges> chosen = command.target() == null ? merges.all()
                 : catalog.catalog()
@@ -70,13 +68,8 @@ public final class MergeStatements {
 
     void optimize(DdlStatement.Optimize statement, Map<String, String> settings, QueryContext context) {
         MergeTreeSource table = find(statement.name().inDatabase(context.currentDatabase()));
-        if (statement.cluster() != null && members.live()
-                .stream()
-                .map(node -> node.macros().getOrDefault("shard", ""))
-                .distinct()
-                .count() > 1) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "OPTIMIZE ON CLUSTER is not supported with several shards: send OPTIMIZE to one node of each shard");
+        if (statement.cluster() != null) {
+            tables.shards().requireOneNow("OPTIMIZE ON CLUSTER", ShardCheck.TO_EACH_SHARD);
         }
         if (statement.partition() instanceof DdlStatement.PartitionChoice.All) {
             throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,

@@ -3,6 +3,9 @@ package io.millrace.server.statement;
 import io.millrace.coordination.ddl.NodeRemoval;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.fence.KnownWriter;
+import io.millrace.coordination.member.Members;
+import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.replica.ReplicaRegistry;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.znode.Znodes;
@@ -24,7 +27,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** SYSTEM DROP REPLICA. It changes only ZooKeeper, and may be repeated. Any thread. */
+/** SYSTEM DROP REPLICA. It changes only ZooKeeper, and may be repeated until it has succeeded. Any thread. */
 public final class ReplicaDrops {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaDrops.class);
 
@@ -70,6 +73,9 @@ public final class ReplicaDrops {
                 .distinct()
                 .toList();
         NodeRemoval removal = new NodeRemoval(znodes);
+        if (nodes.isEmpty() && !(withNode && knownNodes().contains(replica))) {
+            throw unknown(replica, withNode);
+        }
         nodes.forEach(removal::requireStopped);
         if (withNode) {
             // The node first: only its replicas tell a repeated statement which node is meant.
@@ -77,6 +83,21 @@ public final class ReplicaDrops {
         }
         tables.forEach(table -> table.removeStopped(replica));
         LOG.info("Dropped replica {}; it belonged to {}", replica, nodes);
+    }
+
+    private List<String> knownNodes() {
+        return KnownWriter.list(znodes).stream().map(KnownWriter::node).toList();
+    }
+
+    private UserException unknown(String replica, boolean withNode) {
+        if (!withNode) {
+            return new UserException(ErrorCode.NO_SUCH_REPLICA, "There is no replica '" + replica
+                    + "' to drop from there; see replica_is_active in system.replicas");
+        }
+        List<String> live = Members.live(znodes).stream().map(NodeInfo::name).toList();
+        return new UserException(ErrorCode.NO_SUCH_REPLICA, "There is no node '" + replica
+                + "', and no replica of that name in this shard. The stopped nodes are "
+                + knownNodes().stream().filter(node -> !live.contains(node)).toList());
     }
 
     private List<TablePath> paths(Statement.SystemCommand command, String currentDatabase) {

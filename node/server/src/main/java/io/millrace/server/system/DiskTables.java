@@ -78,8 +78,11 @@ final class DiskTables {
         return new RowTable("warnings", """
                 message String
                 message_format_string LowCardinality(String)
-                """, (sink, _) -> names(node).flatMap(names -> names.warning().stream())
-                .forEach(message -> sink.row(message, StorageNames.WARNING)));
+                """, (sink, _) -> {
+            names(node).flatMap(names -> names.warning().stream())
+                    .forEach(message -> sink.row(message, StorageNames.WARNING));
+            ShardWarnings.of(node.catalog(), node.shards()).forEach(message -> sink.row(message, ShardWarnings.FORMAT));
+        });
     }
 
     private static Stream<StorageNames> names(NodeFacts node) {

@@ -61,6 +61,9 @@ public interface NodeFacts {
     /** Live nodes as ZooKeeper lists them; this one alone when it cannot be asked. */
     List<NodeInfo> members();
 
+    /** Those of stopped nodes too, in the order of their names. Without ZooKeeper, as they were seen last. */
+    List<String> shards();
+
     Map<String, String> macros();
 
     /** Settings of the default profile. */

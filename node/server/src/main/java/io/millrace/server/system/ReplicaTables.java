@@ -13,9 +13,12 @@ import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.store.PartRecord;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** {@code system.replicas} and {@code clusters}. */
@@ -148,14 +151,25 @@ final class ReplicaTables {
                 errors_count UInt32
                 slowdowns_count UInt32
                 """, (sink, scan) -> {
-            int number = 1;
+            // A shard whose nodes are all stopped has no row, but keeps its number.
+            SortedMap<String, List<NodeInfo>> shards = new TreeMap<>();
+            node.shards().forEach(shard -> shards.put(shard, new ArrayList<>()));
             for (NodeInfo member : node.members()) {
-                String address = member.addresses()
-                        .getOrDefault("http", member.addresses().getOrDefault("https", ":0"));
-                int colon = address.lastIndexOf(':');
-                String host = address.substring(0, colon);
-                sink.row("default", 1, 1, number++, host, host, Integer.parseInt(address.substring(colon + 1)),
-                        member.name().equals(node.nodeName()), "default", "", 0, 0); // no query is sent to another node
+                shards.computeIfAbsent(member.macros().getOrDefault("shard", "01"), _ -> new ArrayList<>()).add(member);
+            }
+            int shardNumber = 0;
+            for (List<NodeInfo> replicas : shards.values()) {
+                shardNumber++;
+                int replicaNumber = 0;
+                for (NodeInfo member : replicas) {
+                    String address = member.addresses()
+                            .getOrDefault("http", member.addresses().getOrDefault("https", ":0"));
+                    int colon = address.lastIndexOf(':');
+                    String host = address.substring(0, colon);
+                    sink.row("default", shardNumber, 1, ++replicaNumber, host, host,
+                            Integer.parseInt(address.substring(colon + 1)),
+                            member.name().equals(node.nodeName()), "default", "", 0, 0); // no query is sent to another node
+                }
             }
         });
     }

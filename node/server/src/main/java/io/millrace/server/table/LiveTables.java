@@ -64,7 +64,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     public LiveTables(TableServices services) {
         this.services = services;
-        this.shards = new ShardCheck(services);
+        this.shards = new ShardCheck(services, () -> catalog);
         this.consumption = new Consumption(services, this::planOf);
     }
 
@@ -319,6 +319,10 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
 
     public Optional<TableEngine> engine(UUID table) {
         return Optional.ofNullable(tables.get(table));
+    }
+
+    public ShardCheck shards() {
+        return shards;
     }
 
     @Override

@@ -2,63 +2,104 @@ package io.millrace.server.table.small;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.server.table.definition.Macros;
+import io.millrace.server.catalog.Catalog;
 import io.millrace.server.table.definition.TableServices;
-import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.server.table.small.ClusterNodes.ClusterNode;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Refuses what would miss the rows of other shards. Without ZooKeeper it uses what it saw last. Any thread. */
+/** Refuses what would miss the rows of other shards or nodes, live or stopped. Without ZooKeeper it uses what it saw last. Any thread. */
 public final class ShardCheck {
+    public static final String TO_EACH_SHARD = ": send the statement to one node of each shard";
     private static final Logger LOG = LoggerFactory.getLogger(ShardCheck.class);
     private static final Duration MAX_AGE = Duration.ofSeconds(2);
 
     private final TableServices services;
-    private volatile List<String> shardOfEachNode = List.of();
-    private volatile @Nullable Deadline validUntil;
+    private final ClusterNodes cluster;
+    private volatile @Nullable Seen seen;
 
-    public ShardCheck(TableServices services) {
+    private record Seen(List<ClusterNode> nodes, Deadline validUntil) {}
+
+    public ShardCheck(TableServices services, Supplier<Catalog> catalog) {
         this.services = services;
+        this.cluster = new ClusterNodes(services.inserter().context().znodes(), services.macros(), catalog);
     }
 
-    /** @throws UserException NOT_IMPLEMENTED (48) when the live nodes have several shards */
+    /**
+     * For each block and query: it may go by what was seen a moment ago.
+     *
+     * @throws UserException NOT_IMPLEMENTED (48) when there are several shards
+     */
     public void requireOne(String what) {
-        List<String> shards = refresh().stream().distinct().toList();
+        Seen last = seen;
+        if (last == null || last.validUntil().isPassed() || shardsOf(last.nodes()).size() > 1) {
+            requireOneNow(what, "");
+        }
+    }
+
+    /**
+     * @param advice empty, or {@link #TO_EACH_SHARD}
+     * @throws UserException NOT_IMPLEMENTED (48) when there are several shards
+     */
+    public void requireOneNow(String what, String advice) {
+        List<ClusterNode> nodes = nodes();
+        List<String> shards = shardsOf(nodes);
         if (shards.size() > 1) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    what + " is not supported on a cluster with several shards: " + shards);
+                    what + " is not supported on a cluster with several shards " + shards + advice + stopped(nodes));
         }
     }
 
-    /** @throws UserException NOT_IMPLEMENTED (48) unless exactly one node is live */
+    /** @throws UserException NOT_IMPLEMENTED (48) when there are several nodes */
     public void requireOneNode(String what) {
-        int count = refresh().size();
-        if (count != 1) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED, what + " needs a cluster of one node, but " + count
-                    + " are known to be live. Send the query to each node");
+        List<ClusterNode> nodes = nodes();
+        if (nodes.size() > 1) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, what + " is not supported on a cluster of "
+                    + nodes.size() + " nodes: send the statement to each node" + stopped(nodes));
         }
     }
 
-    private List<String> refresh() {
-        ReplicaContext node = services.inserter().context();
-        Deadline valid = validUntil;
-        if ((valid == null || valid.isPassed()) && node.znodes().sessionState().isConnected()) {
-            try {
-                shardOfEachNode = node.members()
-                        .live()
-                        .stream()
-                        .map(member -> new Macros(member.macros()).shard())
-                        .toList();
-                validUntil = Deadline.after(node.ticker(), MAX_AGE);
-            } catch (RetriableException e) {
-                LOG.debug("The shards cannot be listed now: {}", e.getMessage());
-            }
+    /** @throws RetriableException ZooKeeper cannot be asked, and never was */
+    public List<ClusterNode> nodes() {
+        Seen last = seen;
+        if (last != null && !services.inserter().context().znodes().sessionState().isConnected()) {
+            return last.nodes();
         }
-        return shardOfEachNode;
+        try {
+            return currentNodes();
+        } catch (RetriableException e) {
+            if (last == null) {
+                throw e;
+            }
+            LOG.debug("The nodes cannot be listed now: {}", e.getMessage());
+            return last.nodes();
+        }
+    }
+
+    /** @throws RetriableException ZooKeeper cannot be asked */
+    public List<ClusterNode> currentNodes() {
+        List<ClusterNode> nodes = cluster.list();
+        seen = new Seen(nodes, Deadline.after(services.inserter().context().ticker(), MAX_AGE));
+        return nodes;
+    }
+
+    /** In the order of their names. */
+    public static List<String> shardsOf(List<ClusterNode> nodes) {
+        return nodes.stream().flatMap(node -> node.shard().stream()).distinct().sorted().toList();
+    }
+
+    private static String stopped(List<ClusterNode> nodes) {
+        return nodes.stream()
+                .filter(node -> node.live().isEmpty())
+                .map(node -> ". Node " + node.name() + " is stopped, and counts until SYSTEM DROP REPLICA '"
+                        + node.name() + "' removes it for good")
+                .collect(Collectors.joining());
     }
 }

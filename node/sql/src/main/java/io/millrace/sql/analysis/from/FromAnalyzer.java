@@ -58,6 +58,9 @@ public final class FromAnalyzer {
             case FromItem.Function f when f.database() != null -> view(f);
             case FromItem.Function f when f.call().name().matches("cluster(AllReplicas)?") ->
                 analyze(new Lookups(binder).behindCluster(f));
+            case FromItem.Function f when f.call().name().matches("remote(Secure)?") && !isView(f) ->
+                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Table function " + f.call().name()
+                        + " is not supported: a node sends no query to another server. Send the query there");
             case FromItem.Function f when f.call().name().equals("dictionary") ->
                 analyze(new Lookups(binder).behindDictionary(f));
             case FromItem.Function f when f.call().name().equals("merge") -> new MergedTables(binder).analyze(f, this);
@@ -66,6 +69,11 @@ public final class FromAnalyzer {
             case FromItem.ArrayJoin a -> arrayJoin(a);
             case FromItem.Join j -> new JoinAnalyzer(scope, binder, this).analyze(j);
         };
+    }
+
+    /** A view with parameters is called like a function. */
+    private boolean isView(FromItem.Function f) {
+        return analyzer.resolver().table(analyzer.context().currentDatabase(), f.call().name()).isPresent();
     }
 
     private FromClause table(FromItem.Table t) {
