@@ -76,9 +76,4 @@ public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombsto
         }
         return null;
     }
-
-    /** For a message whose topic does not matter. */
-    public int decode(Message message, BlockBuilder target) {
-        return decode("", message, target);
-    }
 }

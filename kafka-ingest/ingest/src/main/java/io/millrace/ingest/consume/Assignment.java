@@ -149,4 +149,9 @@ final class Assignment {
                 p.upToDateMs(), retentionMs,
                 p.ledger().map(held -> held.value().counters()).orElse(Counters.ZERO));
     }
+
+    /** As a broker last said; 0 if none has. */
+    long logEndExclusive(OwnedPartition partition) {
+        return source.bounds(partition.topicPartition()).map(LogBounds::endOffsetExclusive).orElse(0L);
+    }
 }

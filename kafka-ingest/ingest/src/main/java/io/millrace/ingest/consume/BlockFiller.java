@@ -7,6 +7,7 @@ import io.millrace.ingest.block.MessageRows;
 import io.millrace.ingest.block.PoisonException;
 import io.millrace.ingest.block.PolledRecords;
 import io.millrace.ingest.block.RecordDecoder;
+import io.millrace.ingest.block.SchemaDoubt;
 import io.millrace.ingest.block.SpareArrays;
 import io.millrace.ingest.block.VirtualColumn;
 import io.millrace.ingest.block.VirtualColumns;
@@ -14,6 +15,8 @@ import io.millrace.ingest.fetch.Message;
 import io.millrace.ingest.fetch.MessageRun;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.UnknownSchemaException;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /** Steps 3 and 4: moves polled records into the open block until it is full. Owned by the consumer's thread. */
 final class BlockFiller {
     private static final int LEAST_EXPECTED_ROWS = 256;
+    /** Each unknown schema id costs requests. After this long with them, the consumer's other work has its turn. */
+    private static final long ASKING_NS = 250_000_000;
 
     private final ConsumerSetup setup;
     private final Assignment assignment;
@@ -40,6 +45,9 @@ final class BlockFiller {
     private long decodeNs;
     /** Whether the builders may have grown since the last {@link #idle}. */
     private boolean isUsed;
+    /** When the present {@link #fill} began, and whether it is to end early. */
+    private long fillStartNs;
+    private boolean isOverdue;
 
     BlockFiller(ConsumerSetup setup, Assignment assignment, ConsumerLog log) {
         this.setup = setup;
@@ -154,7 +162,9 @@ final class BlockFiller {
         long rows = open.rowCount();
         long bytes = open.payloadBytes();
         long startNs = setup.ticker().nanoTime();
-        while (!open.isFull()) {
+        fillStartNs = startNs;
+        isOverdue = false;
+        while (!open.isFull() && !isOverdue) {
             MessageRun run = polled.first();
             if (run == null) {
                 break;
@@ -179,7 +189,7 @@ final class BlockFiller {
     private boolean fill(MessageRun run, OwnedPartition partition) {
         isUsed = true;
         open.enter(partition);
-        while (run.hasNext() && !open.isFull()) {
+        while (run.hasNext() && !open.isFull() && !isOverdue) {
             Message message = run.next();
             if (message.offset() < partition.readOffset()) {
                 continue; // delivered twice
@@ -190,9 +200,10 @@ final class BlockFiller {
                 }
                 open.add(message, decoder);
             } catch (UserException e) {
-                if (!broken(message, partition, e)) {
+                if (waitsForRegistry(message, partition, e) || !broken(message, partition, e)) {
                     return false;
                 }
+                partition.backoff().reset(); // the next id that a slow registry is asked for starts with a short pause
             } catch (DecoderUnavailableException e) {
                 String why = place(partition.topicPartition(), message) + " waits and will be tried again: "
                         + e.getMessage();
@@ -227,6 +238,26 @@ final class BlockFiller {
             waitAtMessage(partition, PartitionPhase.BROKEN_MESSAGE, why);
             return false;
         }
+    }
+
+    /** Whether the message is not broken yet, because its schema may be too new for the registry. */
+    private boolean waitsForRegistry(Message message, OwnedPartition partition, UserException e) {
+        UnknownSchemaException unknown = UnknownSchemaException.behind(e);
+        if (unknown == null) {
+            return false;
+        }
+        long nowNs = setup.ticker().nanoTime();
+        Duration pause = partition.schemaDoubt().pauseAfter(unknown, message.offset(), assignment.logEndExclusive(partition), nowNs);
+        if (pause.isZero()) {
+            isOverdue = nowNs - fillStartNs > ASKING_NS;
+            return false;
+        }
+        String why = place(partition.topicPartition(), message) + " waits, and is broken if the registry still lacks its schema after "
+                + SchemaDoubt.PATIENCE.toSeconds() + " s: " + unknown.getMessage();
+        log.record(why);
+        partition.become(PartitionPhase.DECODER_UNAVAILABLE, why);
+        partition.sleepUntil(setup.inNs(pause));
+        return true;
     }
 
     /** A message that cannot be parsed; the open block is as before it. False if its topic partition waits at it. */

@@ -6,6 +6,7 @@ import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.ingest.block.PolledRecords;
 import io.millrace.ingest.block.RecordDecoder;
+import io.millrace.ingest.block.SchemaDoubt;
 import io.millrace.ingest.block.VirtualColumn;
 import io.millrace.ingest.block.VirtualColumns;
 import io.millrace.ingest.fetch.ListedRun;
@@ -20,10 +21,12 @@ import io.millrace.ingest.source.KafkaConnection;
 import io.millrace.ingest.source.KafkaLogProbe;
 import io.millrace.ingest.source.SelectCommit;
 import io.millrace.ingest.source.ViewDeserializer;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.UnknownSchemaException;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
@@ -74,6 +77,7 @@ public final class KafkaTableReader implements AutoCloseable {
     /** Where to stop; a topic partition that is read to there is removed. */
     private final Map<TopicPartition, Long> ends = new HashMap<>();
     private final Schema schema;
+    private final SchemaDoubt doubt = new SchemaDoubt();
     private long broken;
     private @Nullable SelectCommit positions;
 
@@ -288,7 +292,7 @@ public final class KafkaTableReader implements AutoCloseable {
 
     private void decode(TopicPartition partition, Message message, BlockBuilder rows, VirtualColumns extra) {
         try {
-            int appended = decoder.decode(message, rows);
+            int appended = decodePatiently(partition, message, rows);
             if (appended > 0) {
                 extra.append(message, appended);
             }
@@ -303,6 +307,29 @@ public final class KafkaTableReader implements AutoCloseable {
             }
         } catch (DecoderUnavailableException e) {
             throw e.toUser(BlockFiller.place(partition, message));
+        }
+    }
+
+    /** All messages that are to be read were there at the start, so one wait for a registry that lags serves them all. */
+    private int decodePatiently(TopicPartition partition, Message message, BlockBuilder rows) {
+        while (true) {
+            try {
+                return decoder.decode(partition.topic(), message, rows);
+            } catch (UserException e) {
+                UnknownSchemaException unknown = UnknownSchemaException.behind(e);
+                boolean failsQuery = settings.errorMode() == ErrorMode.DEFAULT && broken >= settings.skipBrokenMessages();
+                Duration pause = unknown == null || failsQuery ? Duration.ZERO
+                        : doubt.pauseAfter(unknown, 0, Long.MAX_VALUE, System.nanoTime());
+                if (pause.isZero()) {
+                    throw e;
+                }
+                Allowance.checkCurrent();
+                try {
+                    Thread.sleep(pause);
+                } catch (InterruptedException interrupt) {
+                    throw new InterruptException(interrupt); // sets the thread's flag again
+                }
+            }
         }
     }
 

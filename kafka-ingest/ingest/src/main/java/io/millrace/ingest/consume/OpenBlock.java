@@ -130,7 +130,7 @@ final class OpenBlock {
      */
     void add(Message message, RecordDecoder decoder) {
         PartitionTally tally = entered();
-        int appended = decoder.decode(message, rows);
+        int appended = decoder.decode(tally.partition().topicPartition().topic(), message, rows);
         if (appended > 0) {
             virtuals.append(message, appended);
             trace.add(tally.partition().topicPartition(), message, appended);

@@ -1,6 +1,7 @@
 package io.millrace.ingest.consume;
 
 import io.millrace.ingest.fetch.ListedRun;
+import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.ingest.fetch.MessageRun;
 import io.millrace.ingest.source.Departure;
 import io.millrace.ingest.source.RecordSource;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
@@ -197,5 +199,10 @@ final class FakeRecordSource implements RecordSource {
     @Override
     public void close(Duration timeout, Departure departure) {
         isClosed = true;
+    }
+
+    @Override
+    public Optional<LogBounds> bounds(TopicPartition partition) {
+        return Optional.of(new LogBounds(0, kafka.end(partition)));
     }
 }

@@ -4,7 +4,10 @@ import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.input.InputFormats;
 import io.millrace.formats.input.RowDecoder;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.UnknownSchemaException;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.util.function.Predicate;
@@ -15,6 +18,8 @@ final class RegistryDecoder implements RowDecoder {
 
     /** Which messages cannot be decoded now. */
     Predicate<String> isAwayFor = _ -> false;
+    /** The messages whose schema the registry says it does not have. */
+    Predicate<String> isUnknown = _ -> false;
     int refusals;
     private final RowDecoder json = InputFormats.decoder("JSONEachRow", TestNode.SCHEMA,
             FormatSettings.defaults(ZoneOffset.UTC));
@@ -25,6 +30,10 @@ final class RegistryDecoder implements RowDecoder {
         if (isAwayFor.test(new String(source, from, length, StandardCharsets.UTF_8))) {
             refusals++;
             throw new DecoderUnavailableException(WHY, null);
+        }
+        if (isUnknown.test(new String(source, from, length, StandardCharsets.UTF_8))) {
+            refusals++;
+            throw new UserException(ErrorCode.INCORRECT_DATA, "not found", new UnknownSchemaException("not found", 0));
         }
         return rows;
     }

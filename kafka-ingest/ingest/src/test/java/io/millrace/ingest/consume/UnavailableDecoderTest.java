@@ -13,6 +13,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The consumer's loop while its format says "not now". */
 final class UnavailableDecoderTest {
@@ -69,5 +70,47 @@ final class UnavailableDecoderTest {
         next.source.assign(List.of(P0));
         next.flush();
         world.store().assertOnce(10);
+    }
+
+    private LoopFixture lackingAllSchemas(ErrorMode mode) {
+        LoopFixture f = new LoopFixture(world, "node1", new BlockLimits(1000, 1 << 20, Duration.ofSeconds(7)), mode, 1000,
+                ResetPolicy.EARLIEST, new Random(1));
+        f.decoder.isUnknown = _ -> true;
+        f.source.assign(List.of(P0));
+        f.produce(P0, 200);
+        return f;
+    }
+
+    private static void flush(LoopFixture f, int times) {
+        for (int i = 0; i < times; i++) {
+            f.flush();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(ErrorMode.class)
+    void aRegistryThatLagsBreaksNoMessage(ErrorMode mode) {
+        LoopFixture f = lackingAllSchemas(mode);
+        flush(f, 3);
+        assertThat(f.exceptions()).contains("offset: 0) waits", "not found");
+        assertThat(f.decoder.refusals).isLessThan(15);
+        f.decoder.isUnknown = _ -> false;
+        flush(f, 2);
+        world.store().assertOnce(200);
+        assertThat(f.log.status().counts().errorRows()).isZero();
+    }
+
+    @Test
+    void unknownIdsOfABacklogShareOneWaitAndLaterMessagesGetTheirOwn() {
+        LoopFixture f = lackingAllSchemas(ErrorMode.DEFAULT);
+        flush(f, 3);
+        f.produce(P0, 5);
+        flush(f, 3);
+        assertThat(f.ledger(P0).nextOffset()).isEqualTo(200);
+        assertThat(f.log.status().counts().errorRows()).isEqualTo(200);
+
+        f.decoder.isUnknown = _ -> false;
+        flush(f, 2);
+        world.store().assertOnce(5);
     }
 }
