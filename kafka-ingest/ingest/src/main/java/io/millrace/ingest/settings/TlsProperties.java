@@ -5,8 +5,10 @@ import io.millrace.coordination.tls.PemText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.common.config.SslConfigs;
 import org.jspecify.annotations.Nullable;
 
@@ -39,6 +41,39 @@ final class TlsProperties {
             out.put(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, UnverifiedSslEngineFactory.class);
             out.put(SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG, "");
         }
+        addRenewal(values, out);
+    }
+
+    /** Files are read again for later connections, whichever client makes them. */
+    private static void addRenewal(Map<String, String> values, Map<String, Object> out) {
+        Map<String, String> files = new TreeMap<>();
+        for (String kind : List.of("ssl.ca", "ssl.certificate", "ssl.key", "ssl.keystore", "ssl.truststore")) {
+            if (values.containsKey(kind + ".location") && !values.containsKey(kind + ".pem")) {
+                files.put(kind + ".location", values.get(kind + ".location"));
+            }
+        }
+        if (!files.isEmpty()) {
+            boolean verifies = out.put(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG,
+                    RenewingSslEngineFactory.class) == null;
+            out.put(RenewingSslEngineFactory.SOURCES, new RenewingSslEngineFactory.Sources(files, verifies));
+        }
+    }
+
+    /** What the PEM files among {@code files} have now, by the Java client's names. */
+    static Map<String, String> readPem(Map<String, String> files) {
+        Map<String, String> texts = new TreeMap<>();
+        files.forEach((name, file) -> {
+            switch (name) {
+                case "ssl.ca.location" ->
+                    texts.put(SslConfigs.SSL_TRUSTSTORE_CERTIFICATES_CONFIG, pem(name, file, PemText::authorities));
+                case "ssl.certificate.location" -> texts.put(SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG,
+                        pem(name, file, path -> String.join("\n", PemText.certificates(PemText.read(Path.of(path))))));
+                case "ssl.key.location" -> texts.put(SslConfigs.SSL_KEYSTORE_KEY_CONFIG,
+                        pem(name, file, path -> PemText.key(PemText.read(Path.of(path)))));
+                default -> { /* the client reads its key stores itself */ }
+            }
+        });
+        return texts;
     }
 
     /** The client's own certificate and key. */

@@ -1,16 +1,30 @@
 package io.millrace.ingest.consume;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.InputFormats;
+import io.millrace.ingest.produce.KafkaTableProducer;
+import io.millrace.ingest.settings.KafkaClientConfig;
+import io.millrace.ingest.settings.KafkaSection;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.ingest.settings.KafkaTableSettings.SessionDefaults;
+import io.millrace.ingest.settings.SettingValue;
+import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Block;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
+import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -115,5 +129,48 @@ final class CertificatesIT extends BrokerFixture {
         KafkaTableConsumer table = start(Map.of("ssl_ca_location", file("client.crt")));
         await(() -> table.status().getFirst().stateReason().contains("SSL handshake failed"));
         await(() -> exceptions(table).contains("SSL handshake failed"));
+    }
+
+    /** Starts a table with a copy of {@code wrong}, and puts {@code right} in its place once the connection has failed. */
+    private void renew(Map<String, String> section, Map<String, String> wrongToRight) throws Exception {
+        for (String wrong : wrongToRight.keySet()) {
+            Files.copy(directory.resolve(wrong), directory.resolve(topic + wrong));
+        }
+        KafkaTableConsumer table = node.table("queue", "localhost:" + port, topic, group, FAST, section);
+        KafkaTableSettings settings = KafkaTableSettings.parse(
+                Stream.of("localhost:" + port, topic, group, "JSONEachRow").map(SettingValue::string).toList(),
+                Map.of(),
+                SessionDefaults.CLICKHOUSE);
+        KafkaClientConfig config = new KafkaClientConfig(new KafkaSection(new KafkaSection.Level(section, List.of()),
+                KafkaSection.Level.EMPTY, KafkaSection.Level.EMPTY), settings);
+        FormatSettings format = FormatSettings.defaults(ZoneOffset.UTC);
+        BlockBuilder rows = new BlockBuilder(TestNode.SCHEMA, 1);
+        InputFormats.decoder("JSONEachRow", TestNode.SCHEMA, format).decode(new byte[] {'{', '}'}, 0, 2, rows);
+        Block row = rows.build();
+        try (KafkaTableProducer producer = new KafkaTableProducer(settings, config, TestNode.SCHEMA, format, "test")) {
+            table.start();
+            await(() -> table.status().getFirst().stateReason().contains("refused"));
+            assertThatThrownBy(() -> producer.deliver(row, () -> {})).isInstanceOf(UserException.class);
+            for (Map.Entry<String, String> each : wrongToRight.entrySet()) {
+                Files.write(directory.resolve(topic + each.getKey()),
+                        Files.readAllBytes(directory.resolve(each.getValue())));
+            }
+            producer.deliver(row, () -> {});
+            await(() -> store.rowCount() == 2);
+        }
+    }
+
+    @Test
+    void aRenewedCertificateIsReadWithoutAReload() throws Exception {
+        renew(Map.of("security_protocol", "ssl", "ssl_ca_location", file("broker.crt"), "ssl_certificate_location",
+                file(topic + "broker.crt"), "ssl_key_location", file(topic + "broker.key")),
+                Map.of("broker.crt", "client.crt", "broker.key", "client.key"));
+    }
+
+    @Test
+    void soAreAuthoritiesAndKeyStores() throws Exception {
+        renew(Map.of("security_protocol", "ssl", "ssl_ca_location", file(topic + "client.crt"), "ssl_keystore_location",
+                file(topic + "broker.p12"), "ssl_keystore_password", PASSWORD),
+                Map.of("client.crt", "broker.crt", "broker.p12", "client.p12"));
     }
 }
