@@ -247,12 +247,14 @@ final class BlockFiller {
             return false;
         }
         long nowNs = setup.ticker().nanoTime();
-        Duration pause = partition.schemaDoubt().pauseAfter(unknown, message.offset(), assignment.logEndExclusive(partition), nowNs);
+        Duration pause = partition.schemaDoubt()
+                .pauseAfter(unknown, message.offset(), assignment.logEndExclusive(partition), nowNs);
         if (pause.isZero()) {
             isOverdue = nowNs - fillStartNs > ASKING_NS;
             return false;
         }
-        String why = place(partition.topicPartition(), message) + " waits, and is broken if the registry still lacks its schema after "
+        String why = place(partition.topicPartition(), message)
+                + " waits, and is broken if the registry still lacks its schema after "
                 + SchemaDoubt.PATIENCE.toSeconds() + " s: " + unknown.getMessage();
         log.record(why);
         partition.become(PartitionPhase.DECODER_UNAVAILABLE, why);

@@ -317,7 +317,8 @@ public final class KafkaTableReader implements AutoCloseable {
                 return decoder.decode(partition.topic(), message, rows);
             } catch (UserException e) {
                 UnknownSchemaException unknown = UnknownSchemaException.behind(e);
-                boolean failsQuery = settings.errorMode() == ErrorMode.DEFAULT && broken >= settings.skipBrokenMessages();
+                boolean failsQuery = settings.errorMode() == ErrorMode.DEFAULT
+                        && broken >= settings.skipBrokenMessages();
                 Duration pause = unknown == null || failsQuery ? Duration.ZERO
                         : doubt.pauseAfter(unknown, 0, Long.MAX_VALUE, System.nanoTime());
                 if (pause.isZero()) {

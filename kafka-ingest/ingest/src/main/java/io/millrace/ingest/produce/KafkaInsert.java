@@ -8,11 +8,14 @@ import java.util.Deque;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -28,21 +31,29 @@ public final class KafkaInsert {
     private final String topic;
     private final MessageWriter writer;
     private final KeyPartitioner partitioner;
+    private final TopicTimestamps timestamps;
+    /** Told of a client that the brokers did not let in. It may never work again, even with a renewed certificate. */
+    private final Consumer<Producer<byte[], byte[]>> refused;
     private final Deque<Future<RecordMetadata>> pending = new ArrayDeque<>();
     /** Has the messages that are not flushed yet. */
     private Producer<byte[], byte[]> client;
     private boolean isForLarge;
     private long messageCount;
+    private boolean hasTimestamps;
+    private volatile boolean hasInvalidRecord;
 
     /** {@code large} gives the client for messages above {@link ProducerProperties#MAX_USUAL_BYTES}. */
     KafkaInsert(Producer<byte[], byte[]> usual, Supplier<Producer<byte[], byte[]>> large, String topic,
-            MessageWriter writer, KeyPartitioner partitioner) {
+            MessageWriter writer, KeyPartitioner partitioner, TopicTimestamps timestamps,
+            Consumer<Producer<byte[], byte[]>> refused) {
         this.usual = usual;
         this.large = large;
         this.client = usual;
         this.topic = topic;
         this.writer = writer;
         this.partitioner = partitioner;
+        this.timestamps = timestamps;
+        this.refused = refused;
     }
 
     /**
@@ -51,22 +62,34 @@ public final class KafkaInsert {
      * @throws UserException a message cannot be sent; some of the others may have been
      */
     public void write(Block block) {
-        writer.write(block, this::send);
+        writer.requireTimestamps(block, timestamps);
+        Callback answers = (_, failure) -> {
+            if (TopicTimestamps.isAboutRecords(failure)) {
+                hasInvalidRecord = true;
+            }
+        };
+        writer.write(block, message -> send(message, answers));
     }
 
-    private void send(OutgoingMessage message) {
+    /** As {@link #write}, but for a view: a timestamp that the topic would refuse is replaced. */
+    void deliver(Block block, TopicTimestamps.Delivery delivery) {
+        writer.write(block, message -> send(delivery.fit(message), delivery));
+    }
+
+    private void send(OutgoingMessage message, Callback answers) {
+        hasTimestamps |= message.timestampMs() != null;
         byte @Nullable [] key = message.key();
         choose(message.sizeBytes());
         try {
             pending.addLast(client.send(new ProducerRecord<>(topic,
                     partitioner.partition(key, () -> client.partitionsFor(topic).size(), ThreadLocalRandom.current()),
-                    message.timestampMs(), key, message.value(), message.headers())));
+                    message.timestampMs(), key, message.value(), message.headers()), answers));
             messageCount++;
         } catch (InterruptException e) {
             Thread.currentThread().interrupt();
             throw new UserException(ErrorCode.QUERY_WAS_CANCELLED, "INSERT into topic " + topic + " was interrupted",
                     e);
-        } catch (KafkaException e) {
+        } catch (KafkaException | IllegalStateException e) { // the latter if another INSERT has discarded the client
             throw failed(e);
         }
         while (pending.size() > MAX_PENDING || !pending.isEmpty() && pending.peekFirst().isDone()) {
@@ -121,6 +144,17 @@ public final class KafkaInsert {
     }
 
     private UserException failed(Throwable cause) {
+        if (cause instanceof AuthenticationException || cause.getCause() instanceof AuthenticationException) {
+            refused.accept(client);
+        }
+        if (hasTimestamps && hasInvalidRecord) {
+            return new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Topic " + topic + " refused a message: " + cause.getMessage()
+                            + ". Compare _timestamp with the topic's " + TimestampWindow.AFTER + " and "
+                            + TimestampWindow.BEFORE
+                            + ". Some messages of the INSERT may have been written",
+                    cause);
+        }
         ErrorCode code = switch (cause) {
             case TimeoutException t -> ErrorCode.TIMEOUT_EXCEEDED;
             case RecordTooLargeException r -> ErrorCode.TOO_LARGE_STRING_SIZE;

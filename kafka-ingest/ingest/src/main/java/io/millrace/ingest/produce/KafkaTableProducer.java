@@ -12,6 +12,7 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,6 +32,8 @@ import org.jspecify.annotations.Nullable;
 public final class KafkaTableProducer implements AutoCloseable {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RULES_LIFETIME = Duration.ofMinutes(1);
+    /** More than it takes to narrow the timestamps down to the present. */
+    private static final int MAX_TRIES = 12;
 
     private final KafkaTableSettings settings;
     private final KafkaClientConfig config;
@@ -38,6 +41,7 @@ public final class KafkaTableProducer implements AutoCloseable {
     private final FormatSettings format;
     private final String clientId;
     private final KeyPartitioner partitioner;
+    private final TopicTimestamps timestamps;
     private @Nullable Producer<byte[], byte[]> client;
     private @Nullable Producer<byte[], byte[]> largeClient;
     private boolean isClosed;
@@ -62,6 +66,8 @@ public final class KafkaTableProducer implements AutoCloseable {
         this.format = baseFormat.with(settings.formatSettings());
         this.clientId = clientId;
         this.partitioner = KeyPartitioner.byName(config.partitioner());
+        this.timestamps = new TopicTimestamps(String.join(",", settings.topics()),
+                () -> brokers().readRules(topic()).map(TopicRules::timestamps), InstantSource.system());
     }
 
     /**
@@ -73,9 +79,46 @@ public final class KafkaTableProducer implements AutoCloseable {
     public KafkaInsert begin() {
         String topic = topic();
         MessageWriter writer = newWriter();
-        Producer<byte[], byte[]> open = client();
-        requireTopic();
-        return new KafkaInsert(open, this::largeClient, topic, writer, partitioner);
+        requireTopic(); // first, since a client that is refused at its start is of no use later
+        return new KafkaInsert(client(), this::largeClient, topic, writer, partitioner, timestamps, this::discard);
+    }
+
+    /**
+     * Sends a view's rows at least once, and returns when the brokers have them. A refusal of timestamps is followed by another try
+     * that replaces more of them.
+     *
+     * @throws UserException as an INSERT does
+     */
+    public void deliver(Block rows, Runnable beforeFlush) {
+        for (int tries = 1;; tries++) {
+            TopicTimestamps.Delivery delivery = timestamps.begin();
+            try {
+                KafkaInsert insert = begin();
+                insert.deliver(rows, delivery);
+                beforeFlush.run();
+                insert.finish();
+                delivery.succeeded();
+                return;
+            } catch (UserException e) {
+                if (!delivery.learnFromFailure() || tries == MAX_TRIES) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    public Restamped restamped() {
+        return timestamps.restamped();
+    }
+
+    /** The next INSERT gets a new client. */
+    private void discard(Producer<byte[], byte[]> refused) {
+        synchronized (this) {
+            client = refused.equals(client) ? null : client;
+            largeClient = refused.equals(largeClient) ? null : largeClient;
+        }
+        isTopicKnown = false;
+        refused.close(Duration.ZERO);
     }
 
     private String topic() {
@@ -139,16 +182,15 @@ public final class KafkaTableProducer implements AutoCloseable {
                     "acks, retries, max_in_flight or enable_idempotence in the <kafka> section rule transactions out");
         }
         try {
-            Producer<byte[], byte[]> open = client();
             requireTopic();
-            var _ = open.partitionsFor(topic); // waits for the brokers, and lets them create the topic
+            var _ = client().partitionsFor(topic); // waits for the brokers, and lets them create the topic
         } catch (KafkaException e) {
             throw new UserException(
                     e instanceof TimeoutException ? ErrorCode.TIMEOUT_EXCEEDED : ErrorCode.NETWORK_ERROR,
                     "Topic " + topic + " on " + settings.brokerList() + " is not available: " + e.getMessage(), e);
         }
         Optional<String> obstacle = brokers().whyNoTransactionLog()
-                .or(() -> KafkaTransactions.probe(config, clientId, topic, id));
+                .or(() -> KafkaTransactions.probe(config, clientId, topic, id, timestamps));
         if (obstacle.isPresent() && !brokers().isReachable()) {
             throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "No answer from " + settings.brokerList());
         }
@@ -157,7 +199,7 @@ public final class KafkaTableProducer implements AutoCloseable {
 
     /** A new client for messages up to this size. The caller closes it. */
     public TopicTransactions openTransactions(String id, int largestBytes) {
-        return KafkaTransactions.open(config, clientId, topic(), id, largestBytes);
+        return KafkaTransactions.open(config, clientId, topic(), id, largestBytes, timestamps);
     }
 
     /**

@@ -33,9 +33,15 @@ final class KafkaTransactions implements TopicTransactions {
     private final Producer<byte[], byte[]> producer;
     /** Never joins the group. Unlike the admin client, it waits for an offset whose transaction is still being completed. */
     private final KafkaConsumer<byte[], byte[]> group;
+    private final TopicTimestamps timestamps;
+    /** Of the open transaction, or the next. */
+    private TopicTimestamps.Delivery delivery;
     private boolean isInTransaction;
 
-    private KafkaTransactions(KafkaClientConfig config, String clientId, String topic, String id, boolean isForLarge) {
+    private KafkaTransactions(KafkaClientConfig config, String clientId, String topic, String id, boolean isForLarge,
+            TopicTimestamps timestamps) {
+        this.timestamps = timestamps;
+        this.delivery = timestamps.begin();
         this.topic = topic;
         this.progressKey = new TopicPartition(topic, 0);
         this.partitioner = KeyPartitioner.byName(config.partitioner());
@@ -53,10 +59,10 @@ final class KafkaTransactions implements TopicTransactions {
     }
 
     static KafkaTransactions open(KafkaClientConfig config, String clientId, String topic, String id,
-            int largestBytes) {
+            int largestBytes, TopicTimestamps timestamps) {
         try {
             KafkaTransactions opened = new KafkaTransactions(config, clientId, topic, id,
-                    largestBytes > ProducerProperties.MAX_USUAL_BYTES);
+                    largestBytes > ProducerProperties.MAX_USUAL_BYTES, timestamps);
             try {
                 opened.producer.initTransactions();
                 return opened;
@@ -70,8 +76,9 @@ final class KafkaTransactions implements TopicTransactions {
     }
 
     /** Runs a transaction without messages, and aborts it. Returns why that fails. */
-    static Optional<String> probe(KafkaClientConfig config, String clientId, String topic, String id) {
-        try (KafkaTransactions probe = open(config, clientId, topic, id, 0)) {
+    static Optional<String> probe(KafkaClientConfig config, String clientId, String topic, String id,
+            TopicTimestamps timestamps) {
+        try (KafkaTransactions probe = open(config, clientId, topic, id, 0, timestamps)) {
             var _ = probe.readProgress();
             probe.addProgress(0);
             probe.producer.abortTransaction();
@@ -102,14 +109,15 @@ final class KafkaTransactions implements TopicTransactions {
         try {
             int partitionCount = producer.partitionsFor(topic).size();
             begin();
-            PackedMessages.unpack(packed, message -> {
+            PackedMessages.unpack(packed, own -> {
+                OutgoingMessage message = delivery.fit(own);
                 // A message that fails makes the commit fail.
                 var _ = producer.send(new ProducerRecord<>(topic,
                         partitioner.partition(message.key(), () -> partitionCount, ThreadLocalRandom.current()),
-                        message.timestampMs(), message.key(), message.value(), message.headers()));
+                        message.timestampMs(), message.key(), message.value(), message.headers()), delivery);
             });
         } catch (KafkaException e) {
-            throw failed(topic, e);
+            throw refused(e);
         }
     }
 
@@ -121,8 +129,19 @@ final class KafkaTransactions implements TopicTransactions {
             producer.commitTransaction();
             isInTransaction = false;
         } catch (KafkaException e) {
-            throw failed(topic, e);
+            throw refused(e);
         }
+        delivery.succeeded();
+        delivery = timestamps.begin();
+    }
+
+    private RetriableException refused(KafkaException e) {
+        delivery.onFailure(e);
+        if (delivery.learnFromFailure()) {
+            return new RetriableException(
+                    "topic " + topic + " refused a timestamp; the next try replaces it: " + reason(e), e);
+        }
+        return failed(topic, e);
     }
 
     private void begin() {

@@ -72,12 +72,22 @@ final class MessageColumns {
         return tombstone != NONE && number(block.column(tombstone), row) != 0;
     }
 
-    /** A message with this value, and all else from the row. */
-    OutgoingMessage message(Block block, int row, byte @Nullable [] value) {
+    boolean hasTimestamps() {
+        return timestamp != NONE;
+    }
+
+    /** Null for the time of sending. */
+    @Nullable
+    Long timestampMs(Block block, int row) {
         long seconds = timestamp == NONE ? 0 : number(block.column(timestamp), row);
         // 0 is "now", as in librdkafka. Retention would delete a message of 1970 at once.
+        return seconds == 0 ? null : (Long) (seconds * 1000);
+    }
+
+    /** A message with this value, and all else from the row. */
+    OutgoingMessage message(Block block, int row, byte @Nullable [] value) {
         return new OutgoingMessage(key == NONE ? null : bytes(block.column(key), row), value,
-                seconds == 0 ? null : (Long) (seconds * 1000), headerNames == NONE ? List.of() : headers(block, row));
+                timestampMs(block, row), headerNames == NONE ? List.of() : headers(block, row));
     }
 
     private List<Header> headers(Block block, int row) {

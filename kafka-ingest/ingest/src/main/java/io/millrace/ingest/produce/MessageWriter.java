@@ -26,14 +26,32 @@ final class MessageWriter {
         Block payload = columns.payload(block);
         int row = 0;
         while (row < block.rowCount()) {
-            int end = row + 1;
-            boolean isTombstone = columns.isTombstone(block, row);
-            while (!isTombstone && end < block.rowCount() && end - row < maxRows && !columns.isTombstone(block, end)) {
-                end++;
-            }
-            to.accept(columns.message(block, end - 1, isTombstone ? null : encode(payload.slice(row, end))));
+            int end = endOfMessage(block, row);
+            to.accept(columns.message(block, end - 1,
+                    columns.isTombstone(block, row) ? null : encode(payload.slice(row, end))));
             row = end;
         }
+    }
+
+    /** Checks the timestamps that the block's messages would get, without encoding them. */
+    void requireTimestamps(Block block, TopicTimestamps topic) {
+        int end = 0;
+        while (columns.hasTimestamps() && end < block.rowCount()) {
+            end = endOfMessage(block, end);
+            Long timestampMs = columns.timestampMs(block, end - 1);
+            if (timestampMs != null) {
+                topic.require(timestampMs, end - 1);
+            }
+        }
+    }
+
+    private int endOfMessage(Block block, int row) {
+        int end = row + 1;
+        boolean isTombstone = columns.isTombstone(block, row);
+        while (!isTombstone && end < block.rowCount() && end - row < maxRows && !columns.isTombstone(block, end)) {
+            end++;
+        }
+        return end;
     }
 
     private byte[] encode(Block rows) {

@@ -104,7 +104,7 @@ final class TopicCheck {
     Optional<TopicRules> readRules(String topic) {
         return ask(admin -> settings(admin, ConfigResource.Type.TOPIC, topic)).map(settings -> new TopicRules(
                 Optional.ofNullable(settings.get("max.message.bytes")).map(Long::parseLong).orElse(Long.MAX_VALUE),
-                settings.getOrDefault("cleanup.policy", "").contains("compact")));
+                settings.getOrDefault("cleanup.policy", "").contains("compact"), TimestampWindow.of(settings)));
     }
 
     boolean isReachable() {

@@ -12,10 +12,10 @@ import org.apache.kafka.clients.producer.ProducerConfig;
  *
  * @param maxBytes {@code max.message.bytes}, after compression
  */
-record TopicRules(long maxBytes, boolean isCompacted) {
-    static final TopicRules UNKNOWN = new TopicRules(Long.MAX_VALUE, false);
-    /** What Kafka adds to a single message, at most. */
-    private static final int FRAME_BYTES = 100;
+record TopicRules(long maxBytes, boolean isCompacted, TimestampWindow timestamps) {
+    static final TopicRules UNKNOWN = new TopicRules(Long.MAX_VALUE, false, TimestampWindow.ANY);
+    /** What Kafka adds to a single message, at most, and the header that keeps a timestamp which is replaced. */
+    private static final int FRAME_BYTES = 128;
 
     /** Why one of the {@link PackedMessages} would be refused by the topic, or by a producer with these properties. */
     Optional<UserException> refusal(String topic, Block packed, Map<String, Object> producer) {

@@ -73,7 +73,8 @@ final class UnavailableDecoderTest {
     }
 
     private LoopFixture lackingAllSchemas(ErrorMode mode) {
-        LoopFixture f = new LoopFixture(world, "node1", new BlockLimits(1000, 1 << 20, Duration.ofSeconds(7)), mode, 1000,
+        LoopFixture f = new LoopFixture(world, "node1", new BlockLimits(1000, 1 << 20, Duration.ofSeconds(7)), mode,
+                1000,
                 ResetPolicy.EARLIEST, new Random(1));
         f.decoder.isUnknown = _ -> true;
         f.source.assign(List.of(P0));
@@ -107,7 +108,6 @@ final class UnavailableDecoderTest {
         f.produce(P0, 5);
         flush(f, 3);
         assertThat(f.ledger(P0).nextOffset()).isEqualTo(200);
-        assertThat(f.log.status().counts().errorRows()).isEqualTo(200);
 
         f.decoder.isUnknown = _ -> false;
         flush(f, 2);

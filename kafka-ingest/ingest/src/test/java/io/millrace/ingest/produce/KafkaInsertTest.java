@@ -9,10 +9,13 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import io.millrace.values.type.string.StringType;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Future;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -36,9 +39,9 @@ final class KafkaInsertTest {
         }
 
         @Override
-        public synchronized Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> message) {
+        public synchronized Future<RecordMetadata> send(ProducerRecord<byte[], byte[]> message, Callback answers) {
             asked.add(name + " " + (char) message.value()[0]);
-            return super.send(message);
+            return super.send(message, answers);
         }
 
         @Override
@@ -55,7 +58,8 @@ final class KafkaInsertTest {
         KafkaInsert insert = new KafkaInsert(new Client("usual"), () -> {
             largeClientCount++;
             return large;
-        }, "t", writer, KeyPartitioner.CONSISTENT_RANDOM);
+        }, "t", writer, KeyPartitioner.CONSISTENT_RANDOM,
+                new TopicTimestamps("t", Optional::empty, InstantSource.system()), _ -> {});
         BlockBuilder rows = new BlockBuilder(SCHEMA, texts.length);
         for (String text : texts) {
             ((StringColumnBuilder) rows.column(0)).append(text);

@@ -71,13 +71,13 @@ final class PackedMessagesTest {
     void messagesThatCannotFitTheTopicAreRefused() {
         Block packed = pack(List.of(new OutgoingMessage(null, new byte[2000], null, List.of())));
         Map<String, Object> producer = new HashMap<>(Map.of("max.request.size", 5000, "buffer.memory", 5000));
-        assertThat(new TopicRules(3000, false).refusal("t", packed, producer)).isEmpty();
-        assertThat(new TopicRules(3000, true).refusal("t", packed, producer).orElseThrow())
+        assertThat(new TopicRules(3000, false, TimestampWindow.ANY).refusal("t", packed, producer)).isEmpty();
+        assertThat(new TopicRules(3000, true, TimestampWindow.ANY).refusal("t", packed, producer).orElseThrow())
                 .hasMessageContaining("need keys");
-        assertThat(new TopicRules(2000, false).refusal("t", packed, producer).orElseThrow())
+        assertThat(new TopicRules(2000, false, TimestampWindow.ANY).refusal("t", packed, producer).orElseThrow())
                 .hasMessageContaining("max.message.bytes");
         producer.put("compression.type", "lz4");
-        assertThat(new TopicRules(2000, false).refusal("t", packed, producer)).isEmpty();
+        assertThat(new TopicRules(2000, false, TimestampWindow.ANY).refusal("t", packed, producer)).isEmpty();
         producer.put("max.request.size", 2000);
         assertThat(TopicRules.UNKNOWN.refusal("t", packed, producer).orElseThrow())
                 .hasMessageContaining("message_max_bytes");

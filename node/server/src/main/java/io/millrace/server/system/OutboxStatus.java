@@ -7,9 +7,10 @@ import io.millrace.server.catalog.TableEntry;
  *
  * @param delivery {@code exactly_once}, {@code at_least_once}, or {@code unknown} before the first rows
  * @param reason   why messages wait, or why delivery is not exactly once
+ * @param restampedMessages sent by this node with the present time, because the topic would not take their own
  */
 public record OutboxStatus(String delivery, boolean isSender, int unsentBlocks, long unsentMessages, long unsentBytes,
-        long delaySeconds, String reason) {
+        long delaySeconds, String reason, long restampedMessages, String lastRestamped) {
     static RowTable table(NodeFacts node) {
         return new RowTable("kafka_outboxes", """
                 database String
@@ -21,6 +22,8 @@ public record OutboxStatus(String delivery, boolean isSender, int unsentBlocks, 
                 unsent_bytes UInt64
                 delay_seconds UInt64
                 reason String
+                restamped_messages UInt64
+                last_restamped String
                 """,
                 (sink, scan) -> node.catalog()
                         .tables()
@@ -30,6 +33,6 @@ public record OutboxStatus(String delivery, boolean isSender, int unsentBlocks, 
     private void write(TableEntry entry, RowSink sink) {
         sink.row(entry.database(), entry.name().name(), delivery, isSender ? 1 : 0, unsentBlocks, unsentMessages,
                 unsentBytes,
-                delaySeconds, reason);
+                delaySeconds, reason, restampedMessages, lastRestamped);
     }
 }

@@ -15,6 +15,9 @@ final class OutboxGauges {
                 series(node, OutboxStatus::unsentMessages));
         meters.gauges("millrace_outbox_delay_seconds", "How long this node has had the oldest unsent message.",
                 series(node, OutboxStatus::delaySeconds));
+        meters.gauges("millrace_outbox_restamped_messages",
+                "Messages of views that this node sent with the present time, because the topic would not take their own.",
+                series(node, OutboxStatus::restampedMessages));
     }
 
     private static Meters.Series series(NodeFacts node, ToLongFunction<OutboxStatus> value) {

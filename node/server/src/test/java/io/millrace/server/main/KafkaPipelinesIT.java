@@ -15,12 +15,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,6 +112,75 @@ final class KafkaPipelinesIT {
                 "DROP TABLE v, q SYNC", "CREATE TABLE back (s String)" + engine);
         await("SELECT count(), countIf(s = 'a'), any(_key), any(_headers.value) FROM back" + DIRECT,
                 "20005\t2\tk\t['x']");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"exactly_once"})
+    void aTimestampThatTheTopicRefusesHoldsNothingUp(String delivery) throws Exception {
+        String topic = "stamps-" + delivery;
+        broker.createTopic(topic, 1);
+        String engine = " ENGINE = Kafka(local, kafka_topic_list = '" + topic + "')";
+        run("CREATE TABLE t (s String, at DateTime) ORDER BY tuple()",
+                "CREATE TABLE q (s String, _timestamp DateTime)" + engine
+                        + " SETTINGS kafka_map_virtual_columns_on_write = 1, kafka_view_delivery = '" + delivery + "'",
+                "CREATE MATERIALIZED VIEW v TO q AS SELECT s, at AS _timestamp FROM t",
+                "INSERT INTO t VALUES ('old', 1000000000), ('ahead', 4000000000)");
+        assertThat(answer("INSERT INTO q VALUES ('fine', 0), ('direct', 4000000000)"))
+                .contains("Code: 36", "Row 2", "2096-10-02T07:06:40Z", "message.timestamp.after.max.ms = 3600000");
+
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.bootstrap()))) { // the node still has the old rules
+            ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+            ConfigEntry rule = new ConfigEntry("message.timestamp.before.max.ms", "86400000");
+            admin.incrementalAlterConfigs(Map.of(resource, List.of(new AlterConfigOp(rule, AlterConfigOp.OpType.SET))))
+                    .all()
+                    .get();
+            long endNs = System.nanoTime() + PATIENCE.toNanos();
+            while (!admin.describeConfigs(List.of(resource))
+                    .all()
+                    .get()
+                    .get(resource)
+                    .get(rule.name())
+                    .value()
+                    .equals(rule.value())) {
+                assertThat(System.nanoTime()).isLessThan(endNs);
+            }
+        }
+        run("INSERT INTO t VALUES ('older', 900000000), ('oldest', 800000000)",
+                "CREATE TABLE back (s String)" + engine);
+        await("SELECT s, _timestamp BETWEEN now() - 600 AND now(), _headers.name, _headers.value FROM back ORDER BY _offset"
+                + DIRECT, """
+                old\t0\t[]\t[]
+                ahead\t1\t['_timestamp_ms']\t['4000000000000']
+                older\t1\t['_timestamp_ms']\t['900000000000']
+                oldest\t1\t['_timestamp_ms']\t['800000000000']""");
+        assertThat(answer(
+                "SELECT restamped_messages, last_restamped FROM system.kafka_outboxes WHERE database = currentDatabase()"))
+                .startsWith("3\t")
+                .contains("message.timestamp.before.max.ms");
+    }
+
+    @Test
+    void aRegistryThatLagsBreaksNoMessageWhereverItsIdIs() throws Exception {
+        broker.createTopic("lagging", 1);
+        try (MockRegistry registry = new MockRegistry(); var producer = broker.producer(Map.of())) {
+            String schema = "{\"type\":\"record\",\"name\":\"r\",\"fields\":[{\"name\":\"s\",\"type\":\"%s\"}]}";
+            registry.put("/schemas/ids/1?subject=lagging-value", Map.of("schema", schema.formatted("string")));
+            registry.put("/schemas/guids/" + new UUID(0, 7), Map.of("schema", schema.formatted("int")));
+            producer.send(new ProducerRecord<>("lagging", new byte[] {0, 0, 0, 0, 1, 2, 'a'})).get();
+            ProducerRecord<String, byte[]> named = new ProducerRecord<>("lagging", new byte[] {10});
+            named.headers().add("__value_schema_id", HexFormat.of().parseHex("01" + "00".repeat(15) + "07"));
+            producer.send(named).get();
+            run("CREATE TABLE q (s String) ENGINE = Kafka(local, kafka_topic_list = 'lagging', kafka_format = 'AvroConfluent')"
+                    + " SETTINGS kafka_skip_broken_messages = 100, format_avro_schema_registry_url = '" + registry.url()
+                    + "'");
+            registry.deny(3);
+            assertThat(answer("SELECT s FROM q LIMIT 1" + DIRECT)).isEqualTo("a");
+            run("ALTER TABLE q MODIFY SETTING format_avro_schema_registry_url = '"
+                    + registry.url().replace("localhost", "127.0.0.1") + "'");
+            registry.deny(6); // under its other name, nothing is cached
+            run("CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY s AS SELECT s FROM q");
+            await("SELECT s FROM v ORDER BY s", "5\na");
+        }
     }
 
     @Test

@@ -61,7 +61,7 @@ public final class StagedInsert implements AutoCloseable {
             }
             case TableWrite.Messages(KafkaAccess topic, Outbox outbox) -> outbox.admit(topic, rows, List.of())
                     .ifPresentOrElse(messages -> parts.add(messages.replica(), messages.rows()),
-                            () -> topic.produce(rows));
+                            () -> topic.deliver(rows));
             case TableWrite.BeforeCommit write -> write.send().run();
             case TableWrite.AfterCommit write -> {
                 allowance.hold(rows.sizeBytes());

@@ -7,6 +7,7 @@ import io.millrace.coordination.member.NodeBehind;
 import io.millrace.ingest.consume.KafkaTableReader;
 import io.millrace.ingest.produce.KafkaInsert;
 import io.millrace.ingest.produce.KafkaTableProducer;
+import io.millrace.ingest.produce.Restamped;
 import io.millrace.ingest.produce.TopicTransactions;
 import io.millrace.ingest.seek.SeekOrder;
 import io.millrace.ingest.seek.TableSeek;
@@ -138,6 +139,18 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
         services.failpoints().reach(ProduceFailpoints.BEFORE_FLUSH);
         insert.finish();
         services.failpoints().reach(ProduceFailpoints.AFTER_PRODUCE);
+    }
+
+    /** As {@link #produce}, for the rows of a view that has no outbox. */
+    public void deliver(Block rows) {
+        services.failpoints().reach(ProduceFailpoints.BEFORE_PRODUCE);
+        producer.deliver(rows, () -> services.failpoints().reach(ProduceFailpoints.BEFORE_FLUSH));
+        services.failpoints().reach(ProduceFailpoints.AFTER_PRODUCE);
+    }
+
+    @Override
+    public Restamped restamped() {
+        return producer.restamped();
     }
 
     /** The ledgers of the table's group and topics, read from ZooKeeper. */

@@ -6,6 +6,7 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.ingest.produce.Restamped;
 import io.millrace.ingest.settings.ViewDelivery;
 import io.millrace.server.catalog.TableEntry;
 import io.millrace.server.system.OutboxStatus;
@@ -278,17 +279,20 @@ public final class Outbox {
                 : running.obstacle().filter(_ -> open == null);
         String delivery = obstacle.isPresent() && topic.delivery() != ViewDelivery.EXACTLY_ONCE ? "at_least_once"
                 : open == null ? "unknown" : "exactly_once";
+        Restamped restamped = topic.restamped();
         List<PartRecord> parts = open == null ? List.of() : open.parts();
         if (open == null || parts.isEmpty()) {
             return Optional.of(new OutboxStatus(delivery, running.isSender(), 0, 0, 0, 0,
-                    obstacle.orElse(open == null ? running.lastError() : "")));
+                    obstacle.orElse(open == null ? running.lastError() : ""), restamped.messageCount(),
+                    restamped.last()));
         }
         PartRecord first = parts.getFirst();
         long delayMs = Math.max(0, services.inserter().context().clock().millis() - first.changedAtMs());
         return Optional
                 .of(new OutboxStatus(delivery, running.isSender(), parts.size(), open.messageCount(), open.sizeBytes(),
                         delayMs / 1000, first.state().hasBytes() ? running.lastError()
-                                : "the next block is not fetched from " + first.origin() + " yet"));
+                                : "the next block is not fetched from " + first.origin() + " yet",
+                        restamped.messageCount(), restamped.last()));
     }
 
     /** Takes no more rows, and sends for a short time what is left. The rest stays for ATTACH or UNDROP. */

@@ -1,5 +1,6 @@
 package io.millrace.server.table.outbox;
 
+import io.millrace.ingest.produce.Restamped;
 import io.millrace.ingest.produce.TopicTransactions;
 import io.millrace.ingest.settings.ViewDelivery;
 import io.millrace.values.type.Block;
@@ -22,4 +23,6 @@ public interface OutboxTopic {
     Optional<String> probeTransactions(String id);
 
     TopicTransactions openTransactions(String id, int largestBytes);
+
+    Restamped restamped();
 }
