@@ -25,6 +25,8 @@ public final class Fetch {
     private volatile String lastError = "";
     private volatile long nextTryNs;
     private boolean isLookedAt;
+    private long resumedAtBytes;
+    private boolean hadBadCopy;
     private volatile int absences;
     private volatile boolean isUnavailable;
     private volatile boolean isBeyondRecovery;
@@ -169,14 +171,34 @@ public final class Fetch {
         if (!state.next().contains(to)) {
             throw new IllegalStateException("fetch of " + part.partId() + ": " + state + " -> " + to);
         }
-        if (to == FetchState.FETCHING) {
+        if (to == FetchState.FETCHING && !(resumedAtBytes > 0 && state == FetchState.QUEUED)) {
             tries++;
         }
         state = to;
     }
 
+    /** How many bytes this try had when it gave way; 0 if it has not. */
+    long resumedAtBytes() {
+        return resumedAtBytes;
+    }
+
+    boolean hadBadCopy() {
+        return hadBadCopy;
+    }
+
+    void markBadCopy() {
+        hadBadCopy = true;
+    }
+
+    /** Back into the queue at its old place; the same try goes on from there. */
+    void giveWay(long receivedBytes) {
+        resumedAtBytes = receivedBytes;
+        become(FetchState.QUEUED);
+    }
+
     /** Back into the queue, to be tried again later. */
     void failed(String error, long nowMs, long nextNs) {
+        resumedAtBytes = 0;
         failedAtMs = nowMs;
         lastError = error;
         nextTryNs = nextNs;

@@ -21,17 +21,16 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Parts that are known but not here, of all tables, and the threads {@code fetch-<i>} that bring them, oldest first. Any
- * thread adds and removes; the monitor guards the map and is never held across I/O.
+ * Parts that are known but not here, of all tables, and the threads {@code fetch-<i>} that bring them. Tables take turns,
+ * each with its oldest part; a long transfer gives way to another table, or to a faster peer. Any thread adds and removes; the monitor guards the map and is never held across I/O.
  */
 final class FetchQueue implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FetchQueue.class);
@@ -42,13 +41,15 @@ final class FetchQueue implements AutoCloseable {
     private static final int BATCH_PARTS = 256;
     private static final long BATCH_BYTES = 8 << 20;
     private static final Duration BATCH_TIME = Duration.ofMillis(500);
+    /** So long after it was logged, other replicas are unlikely to have a part, and even a slow origin is asked first. */
+    private static final Duration ONLY_AT_ORIGIN = Duration.ofSeconds(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
     private final ReplicaContext context;
     private final Peers peers;
+    private final PeerSpeeds speeds;
     private final Map<PartId, Fetch> queue = new LinkedHashMap<>();
-    /** Those that no thread holds, by the time of their next try. */
-    private final NavigableSet<Fetch> waiting = new TreeSet<>(Fetch.BY_NEXT_TRY);
+    private final WaitingFetches waiting = new WaitingFetches();
     /** Those that a thread holds, wanted or not. */
     private final List<Fetch> underWay = new ArrayList<>();
     private long addedCount;
@@ -59,6 +60,7 @@ final class FetchQueue implements AutoCloseable {
     FetchQueue(ReplicaContext context, int threadCount) {
         this.context = context;
         this.peers = new Peers(context);
+        this.speeds = new PeerSpeeds(context.ticker());
         this.work = context.threads().newBell();
         for (int i = 0; i < threadCount; i++) {
             threads.add(context.threads().start("fetch-" + i, this::run));
@@ -123,7 +125,7 @@ final class FetchQueue implements AutoCloseable {
 
     /** The parts of a table of which some bytes may have been received. */
     synchronized List<PartId> begun(TableReplica table) {
-        return Stream.concat(underWay.stream(), waiting.stream())
+        return Stream.concat(underWay.stream(), waiting.of(table))
                 .filter(fetch -> fetch.table() == table)
                 .map(fetch -> fetch.part().partId())
                 .toList();
@@ -131,6 +133,10 @@ final class FetchQueue implements AutoCloseable {
 
     Peers peers() {
         return peers;
+    }
+
+    PeerSpeeds speeds() {
+        return speeds;
     }
 
     /** All fetches, oldest first. */
@@ -190,13 +196,31 @@ final class FetchQueue implements AutoCloseable {
 
     /** A fetch that has failed before may stall again, so it joins no batch. */
     private synchronized @Nullable Fetch takeUntried(long maxBytes) {
-        boolean fits = !isClosed && !waiting.isEmpty() && waiting.first().tries() == 0
-                && waiting.first().part().sizeBytes() <= maxBytes;
-        return fits ? takeFirst() : null;
+        return next().filter(fetch -> !isClosed && fetch.tries() == 0 && fetch.part().sizeBytes() <= maxBytes)
+                .map(this::hold)
+                .orElse(null);
     }
 
-    private synchronized Fetch takeFirst() {
-        Fetch fetch = waiting.removeFirst();
+    private synchronized Optional<Fetch> next() {
+        return waiting.next(context.ticker().nanoTime(), threadCounts());
+    }
+
+    /** How many threads transfer a part of each table. */
+    private synchronized Map<TableReplica, Long> threadCounts() {
+        return underWay.stream()
+                .filter(fetch -> fetch.state() == FetchState.FETCHING)
+                .collect(Collectors.groupingBy(Fetch::table, Collectors.counting()));
+    }
+
+    /** Whether a table waits that has fewer threads than this one. */
+    private synchronized boolean isAnotherTableOwedAThread(TableReplica table) {
+        Map<TableReplica, Long> counts = threadCounts();
+        return next().filter(other -> counts.getOrDefault(other.table(), 0L) < counts.getOrDefault(table, 0L))
+                .isPresent();
+    }
+
+    private synchronized Fetch hold(Fetch fetch) {
+        var _ = waiting.remove(fetch);
         underWay.add(fetch);
         fetch.become(FetchState.FETCHING);
         fetch.triedAt(context.clock().millis());
@@ -211,16 +235,13 @@ final class FetchQueue implements AutoCloseable {
     private @Nullable Fetch take() {
         while (!isClosed) {
             long seen = work.rings();
-            Duration pause = IDLE;
+            Duration pause;
             synchronized (this) {
-                long nowNs = context.ticker().nanoTime();
-                if (!waiting.isEmpty()) {
-                    Fetch fetch = waiting.first();
-                    if (fetch.isDue(nowNs)) {
-                        return takeFirst();
-                    }
-                    pause = shorter(pause, fetch.dueInNs(nowNs));
+                Optional<Fetch> due = next();
+                if (due.isPresent()) {
+                    return hold(due.get());
                 }
+                pause = shorter(IDLE, waiting.nextDueInNs(context.ticker().nanoTime()));
             }
             try {
                 work.awaitBeyond(seen, pause);
@@ -245,6 +266,10 @@ final class FetchQueue implements AutoCloseable {
         }
         fetch.table().failed("part " + fetch.part().partId() + ": " + error);
         fetch.failed(error, context.clock().millis(), context.ticker().nanoTime() + backoffNs);
+        putBack(fetch);
+    }
+
+    private void putBack(Fetch fetch) {
         boolean isWanted;
         synchronized (this) {
             isWanted = queue.get(fetch.part().partId()) == fetch;
@@ -276,28 +301,46 @@ final class FetchQueue implements AutoCloseable {
         }
         // A covered part replaces its stand-ins, so it may use the reserve.
         Optional<String> noRoom = fetch.isCovered() ? Optional.empty()
-                : context.store().room().refusal(part.sizeBytes(), 0);
+                : context.store().room().refusal(part.sizeBytes() - fetch.resumedAtBytes(), 0);
         if (noRoom.isPresent()) {
             retryLater(fetch, noRoom.get());
             return Optional.empty();
         }
-        PartDownload download = new PartDownload(context, fetch.table().tableId(), part, fetch::become);
+        PartDownload download = new PartDownload(context, fetch.table().tableId(), part, fetch::become, speeds,
+                peer -> !fetch.hadBadCopy() && (speeds.isSlow(peer) || isAnotherTableOwedAThread(fetch.table())));
+        Optional<PartImports.Verified> file = askPeers(fetch, download);
+        if (download.hasBadCopy()) {
+            fetch.markBadCopy();
+        }
+        if (download.hasGivenWay()) {
+            fetch.giveWay(download.receivedBytes());
+            putBack(fetch);
+        } else if (file.isEmpty()) {
+            peers.forget(fetch.table());
+            retryLater(fetch, whyNobodyGaveIt(fetch, download));
+        }
+        return file;
+    }
+
+    private Optional<PartImports.Verified> askPeers(Fetch fetch, PartDownload download) {
         // The origin alone first: to look for all replicas is several reads in ZooKeeper for each of them.
-        Optional<Peer> origin = peers.origin(fetch.table(), fetch.origin());
+        boolean isNew = context.ticker().nanoTime() - fetch.queuedAtNs() < ONLY_AT_ORIGIN.toNanos();
+        Optional<Peer> origin = peers.origin(fetch.table(), fetch.origin())
+                .filter(peer -> isNew || !speeds.isSlow(peer));
         Optional<PartImports.Verified> file = origin.flatMap(download::from);
-        if (file.isPresent()) {
+        if (file.isPresent() || download.hasGivenWay()) {
             return file;
         }
-        peers.forgetOrigin(fetch.table(), fetch.origin());
-        for (Peer peer : peers.of(fetch.table())) {
+        if (download.isSomeoneUncertain()) {
+            peers.forgetOrigin(fetch.table(), fetch.origin());
+        }
+        for (Peer peer : speeds.fastestFirst(peers.of(fetch.table()))) {
             file = origin.equals(Optional.of(peer)) ? Optional.empty() : download.from(peer);
-            if (file.isPresent()) {
-                return file;
+            if (file.isPresent() || download.hasGivenWay()) {
+                break;
             }
         }
-        peers.forget(fetch.table());
-        retryLater(fetch, whyNobodyGaveIt(fetch, download));
-        return Optional.empty();
+        return file;
     }
 
     private String whyNobodyGaveIt(Fetch fetch, PartDownload download) {

@@ -118,9 +118,10 @@ public final class PartCopies {
     }
 
     private StoredPart download(PartFact part) {
-        PartDownload download = new PartDownload(context, replica.tableId(), part, _ -> {});
+        PartDownload download = new PartDownload(context, replica.tableId(), part, _ -> {}, fetches.speeds(),
+                _ -> false);
         try {
-            for (Peers.Peer peer : fetches.peers().of(replica)) {
+            for (Peers.Peer peer : fetches.speeds().fastestFirst(fetches.peers().of(replica))) {
                 Optional<PartImports.Verified> file = download.from(peer);
                 if (file.isPresent()) {
                     StoredPart copy = context.store().imports().takeIn(List.of(file.get())).getFirst();

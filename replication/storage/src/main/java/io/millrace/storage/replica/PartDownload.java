@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,21 +24,33 @@ final class PartDownload {
     private final UUID tableId;
     private final PartFact part;
     private final Consumer<FetchState> onState;
+    private final PeerSpeeds speeds;
+    private final Predicate<Peers.Peer> givesWay;
     private final List<String> errors = new ArrayList<>();
     private boolean isSomeoneUncertain;
     private boolean canSomeoneRepair;
+    private boolean hasBadCopy;
+    /** Of a transfer that gave way, which has brought at least one. */
+    private long receivedBytes;
 
-    PartDownload(ReplicaContext context, UUID tableId, PartFact part, Consumer<FetchState> onState) {
+    /** @param givesWay is asked after each {@link DownloadTurn} with a peer */
+    PartDownload(ReplicaContext context, UUID tableId, PartFact part, Consumer<FetchState> onState, PeerSpeeds speeds,
+            Predicate<Peers.Peer> givesWay) {
+        this.speeds = speeds;
+        this.givesWay = givesWay;
         this.context = context;
         this.tableId = tableId;
         this.part = part;
         this.onState = onState;
     }
 
-    /** Empty if the peer gave no good copy. */
+    /** Empty if the peer gave no good copy, or if the transfer {@link #hasGivenWay}. */
     Optional<PartImports.Verified> from(Peers.Peer peer) {
         try (IncomingFile file = context.store().receive(part.partId())) {
-            context.transfers().fetchPart(peer.address(), part.partId(), file, this::check);
+            transfer(peer, file);
+        } catch (DownloadTurn.OverException e) {
+            receivedBytes = e.sizeBytes;
+            return Optional.empty();
         } catch (RefusedException | IOException e) {
             note(peer.replica(), e);
             return Optional.empty();
@@ -51,9 +64,21 @@ final class PartDownload {
         } catch (CorruptionException e) {
             LOG.warn("Part {} from {} failed verification, trying other replicas: {}", part.partId(), peer.replica(),
                     e.getMessage());
+            hasBadCopy = true;
             note("bad copy from " + peer.replica(), e);
             onState.accept(FetchState.FETCHING);
             return Optional.empty();
+        }
+    }
+
+    private void transfer(Peers.Peer peer, IncomingFile file) throws IOException, RefusedException {
+        DownloadTurn turn = new DownloadTurn(file, part.sizeBytes() - file.sizeBytes(), context.ticker(),
+                (bytes, elapsedNs) -> speeds.measure(peer, bytes, elapsedNs), () -> !hasBadCopy && givesWay.test(peer));
+        try {
+            context.transfers().fetchPart(peer.address(), part.partId(), turn, this::check);
+        } catch (RefusedException | IOException e) {
+            turn.measure();
+            throw e;
         }
     }
 
@@ -76,6 +101,19 @@ final class PartDownload {
     /** Whether a replica failed to say that it has no copy. */
     boolean isSomeoneUncertain() {
         return isSomeoneUncertain;
+    }
+
+    /** After a bad copy no transfer gives way: the rest of a good copy could come from the peer with the bad one, for ever. */
+    boolean hasBadCopy() {
+        return hasBadCopy;
+    }
+
+    boolean hasGivenWay() {
+        return receivedBytes > 0;
+    }
+
+    long receivedBytes() {
+        return receivedBytes;
     }
 
     boolean canSomeoneRepair() {

@@ -20,10 +20,13 @@ final class Peers {
     /** Longer: a table that grows by a part a second would be asked for anew with each of them. */
     private static final long ORIGIN_FRESH_NS = TimeUnit.SECONDS.toNanos(30);
 
+    /** A slow answer is kept so many times as long as it took, so that a slow ZooKeeper does not set the pace of fetches. */
+    private static final int FRESH_READ_TIMES = 10;
+
     /** A live replica and where its node serves parts. */
     record Peer(String replica, PeerAddress address) {}
 
-    private record Known(List<Peer> peers, long readNs) {}
+    private record Known(List<Peer> peers, long staleAtNs) {}
 
     private record Origin(UUID table, String replica) {}
 
@@ -42,11 +45,15 @@ final class Peers {
      * @throws io.millrace.coordination.failure.RetriableException when ZooKeeper does not answer
      */
     List<Peer> of(TableReplica table) {
-        return fresh(known, FRESH_NS, table.tableId(), () -> read(table));
+        List<Peer> peers = fresh(known, FRESH_NS, table.tableId(), () -> read(table));
+        if (peers.isEmpty()) {
+            known.remove(table.tableId());
+        }
+        return peers;
     }
 
     /**
-     * The replica that wrote a part, if it is another one and lives.
+     * The replica that wrote a part, if it is another one and lives. One that has just come back is only among {@link #of}.
      *
      * @throws io.millrace.coordination.failure.RetriableException when ZooKeeper does not answer
      */
@@ -68,13 +75,11 @@ final class Peers {
     private <K> List<Peer> fresh(Map<K, Known> cache, long freshNs, K key, Supplier<List<Peer>> read) {
         long nowNs = context.ticker().nanoTime();
         Known here = cache.get(key);
-        if (here == null || nowNs - here.readNs() > freshNs) {
-            here = new Known(read.get(), nowNs);
-            if (here.peers().isEmpty()) {
-                cache.remove(key);
-            } else {
-                cache.put(key, here);
-            }
+        if (here == null || nowNs - here.staleAtNs() > 0) {
+            List<Peer> peers = read.get();
+            long tookNs = context.ticker().nanoTime() - nowNs;
+            here = new Known(peers, nowNs + Math.max(freshNs, FRESH_READ_TIMES * tookNs));
+            cache.put(key, here);
         }
         return here.peers();
     }

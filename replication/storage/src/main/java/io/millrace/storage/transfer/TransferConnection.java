@@ -28,6 +28,7 @@ import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** One connection. Owned by its event loop. */
 @SuppressWarnings("FutureReturnValueIgnored") // a write that fails closes the channel, and the peer asks again
@@ -230,8 +231,10 @@ final class TransferConnection extends SimpleChannelInboundHandler<ByteBuf> {
                     served.close();
                     if (!sent.isSuccess()) {
                         boolean isLost = sent.cause() instanceof NoSuchFileException;
-                        LOG.warn("Sending part {} to {} broke{}: {}", part, ctx.channel().remoteAddress(),
-                                isLost ? ", its file is gone" : "", String.valueOf(sent.cause()));
+                        // A receiver ends long transfers by itself, and reports those that failed.
+                        LOG.atLevel(isLost ? Level.WARN : Level.INFO)
+                                .log("Sending part {} to {} broke{}: {}", part, ctx.channel().remoteAddress(),
+                                        isLost ? ", its file is gone" : "", String.valueOf(sent.cause()));
                         ctx.close();
                     }
                 });

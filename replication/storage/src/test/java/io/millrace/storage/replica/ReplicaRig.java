@@ -44,6 +44,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +53,7 @@ import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** One node's replica with everything in memory and every thread stepped by the test. */
@@ -79,6 +81,7 @@ final class ReplicaRig {
     private final BlockInserter inserter;
     private Predicate<ZnodeCall> broken = call -> false;
     private @Nullable ReplicaRig peer;
+    private final Map<String, SlowLink> links = new HashMap<>();
     /** Appended of a part before the connection breaks; all if negative. */
     private int cutAfterBytes = -1;
     /** What peers say that the hash of their state is; the truth if empty. */
@@ -88,11 +91,14 @@ final class ReplicaRig {
     private long parts;
     private int tokens;
 
-    /** What goes over the network: to the one peer. */
+    /** What goes over the network: to the one peer, unless there is a link to the address. */
     private final class Wire implements PartTransfers {
         @Override
         public PartHeader fetchPart(PeerAddress address, PartId part, IncomingFile file, HeaderCheck check)
                 throws IOException, RefusedException {
+            if (links.containsKey(address.host())) {
+                return links.get(address.host()).fetchPart(part, file, check);
+            }
             ReplicaRig from = Objects.requireNonNull(peer);
             var served = from.replicas.source()
                     .part(part)
@@ -209,6 +215,11 @@ final class ReplicaRig {
         peer = other;
     }
 
+    /** A link of its own to one of several peers. It is fast until it is told otherwise. */
+    SlowLink linkTo(ReplicaRig other) {
+        return links.computeIfAbsent(other.name, _ -> new SlowLink(other, ticker));
+    }
+
     /** Transfers bring so many bytes and break. */
     void cutTransfersAfter(int bytes) {
         cutAfterBytes = bytes;
@@ -224,8 +235,12 @@ final class ReplicaRig {
 
     /** Lets the replica look as often as it finds something to do. */
     void follow() {
+        follow(table);
+    }
+
+    static void follow(TableReplica replica) {
         int rounds = 0;
-        while (table.doWork() > 0) {
+        while (replica.doWork() > 0) {
             if (++rounds > 100) {
                 throw new AssertionError("no end");
             }
@@ -238,9 +253,14 @@ final class ReplicaRig {
     }
 
     static InsertRows rows(long from, int count) {
+        return rows(LongStream.range(from, from + count).toArray());
+    }
+
+    static InsertRows rows(long[] numbers) {
+        int count = numbers.length;
         LongColumnBuilder values = new LongColumnBuilder(count);
-        for (int i = 0; i < count; i++) {
-            values.append(from + i);
+        for (long number : numbers) {
+            values.append(number);
         }
         Block block = new Block(SCHEMA, List.of(values.build()), count);
         return new InsertRows(block, RowPartitions.single(PartitionIds.ALL), SortKey.of(block, List.of("a")),
@@ -257,6 +277,15 @@ final class ReplicaRig {
         try (PreparedParts insert = prepare(count)) {
             return insert.commit(List.of());
         }
+    }
+
+    /** Commits rows to one of the tables, and applies them. */
+    void insert(TableReplica into, InsertRows rows) {
+        try (PreparedParts insert = inserter.prepare(name + "-" + ++tokens,
+                List.of(new InsertTarget(into, rows, "", 0, Optional.empty())))) {
+            var _ = insert.commit(List.of());
+        }
+        follow(into);
     }
 
     /** Logs that parts are dropped. */
