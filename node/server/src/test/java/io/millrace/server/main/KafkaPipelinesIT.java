@@ -115,7 +115,7 @@ final class KafkaPipelinesIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"exactly_once"})
+    @CsvSource({"exactly_once", "at_least_once"})
     void aTimestampThatTheTopicRefusesHoldsNothingUp(String delivery) throws Exception {
         String topic = "stamps-" + delivery;
         broker.createTopic(topic, 1);

@@ -93,7 +93,8 @@ final class PreparedWrites implements PreparedInsert {
                             : outbox.admit(topic, r.block(), ranges);
                     admitted.ifPresentOrElse(
                             messages -> targets.add(outboxes.add(outbox, messages, r, targets, hashes)),
-                            () -> beforeCommit.add(() -> topic.produce(r.block())));
+                            () -> beforeCommit.add(r.viewPath().isEmpty() ? () -> topic.produce(r.block())
+                                    : () -> topic.deliver(r.block())));
                 }
                 case TableWrite.BeforeCommit write -> beforeCommit.add(write.send());
                 case TableWrite.AfterCommit write -> afterCommit.add(write.keep());
