@@ -4,6 +4,7 @@ import io.millrace.ingest.fetch.MessageRun;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,10 @@ public final class PolledRecords {
 
     public boolean isEmpty() {
         return runs.isEmpty();
+    }
+
+    public List<TopicPartition> topicPartitions() {
+        return runs.stream().map(MessageRun::topicPartition).toList();
     }
 
     public void clear() {

@@ -26,6 +26,11 @@ public interface PreparedInsert extends AutoCloseable {
      */
     default void awaitCopies() {}
 
+    /** The commit is held up, and others need the memory. Returns true if no row is kept from now on; the commit goes on all the same. */
+    default boolean forgetRows() {
+        return false;
+    }
+
     /** The messages that views went without. */
     default List<Rejection> rejections() {
         return List.of();

@@ -3,6 +3,7 @@ package io.millrace.ingest.block;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.values.type.Block;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * The rows of some messages. Rows are in canonical order: topic, topic partition, offset, row in message, whatever order the
@@ -14,9 +15,16 @@ import java.util.List;
  * @param token        random and new for each block; the token of its commit
  * @param group        the consumer group
  * @param messageCount messages read, those without a row included
+ * @param made         is told how many bytes the views have made so far, and throws MEMORY_LIMIT_EXCEEDED (241) if that is too much
  */
 public record SourceBlock(Block block, List<SourceRange> ranges, String token, String group, long messageCount,
-        BlockTrace trace) {
+        BlockTrace trace, LongConsumer made) {
+    /** For a block whose views may make any amount. */
+    public SourceBlock(Block block, List<SourceRange> ranges, String token, String group, long messageCount,
+            BlockTrace trace) {
+        this(block, ranges, token, group, messageCount, trace, _ -> {});
+    }
+
     public SourceBlock {
         ranges = List.copyOf(ranges);
         if (ranges.isEmpty()) {

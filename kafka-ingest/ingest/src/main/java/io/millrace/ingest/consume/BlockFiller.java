@@ -11,6 +11,8 @@ import io.millrace.ingest.block.SchemaDoubt;
 import io.millrace.ingest.block.SpareArrays;
 import io.millrace.ingest.block.VirtualColumn;
 import io.millrace.ingest.block.VirtualColumns;
+import io.millrace.ingest.budget.ConsumerMemory;
+import io.millrace.ingest.budget.ShortOfMemoryException;
 import io.millrace.ingest.fetch.Message;
 import io.millrace.ingest.fetch.MessageRun;
 import io.millrace.ingest.settings.ErrorMode;
@@ -33,10 +35,11 @@ final class BlockFiller {
     private final ConsumerSetup setup;
     private final Assignment assignment;
     private final ConsumerLog log;
-    private final RecordDecoder decoder;
+    private final ConsumerMemory memory;
     private final PolledRecords polled = new PolledRecords();
     private final Tracing tracing = new Tracing();
     private Set<VirtualColumn> virtuals = EnumSet.noneOf(VirtualColumn.class);
+    private RecordDecoder decoder;
     private OpenBlock open;
     private BlockBuilder rows;
     private VirtualColumns virtualColumns;
@@ -48,8 +51,15 @@ final class BlockFiller {
     /** When the present {@link #fill} began, and whether it is to end early. */
     private long fillStartNs;
     private boolean isOverdue;
+    private boolean hasDecoded;
 
-    BlockFiller(ConsumerSetup setup, Assignment assignment, ConsumerLog log) {
+    /** The most that the builders have held. */
+    private long builderBytes;
+    /** The next message is expected to be like the last. */
+    private int lastMessageBytes;
+
+    BlockFiller(ConsumerSetup setup, Assignment assignment, ConsumerLog log, ConsumerMemory memory) {
+        this.memory = memory;
         this.setup = setup;
         this.assignment = assignment;
         this.log = log;
@@ -74,9 +84,11 @@ final class BlockFiller {
     /** Ends the open block and begins the next. */
     ClosedBlock cut() {
         log.filled(open.ageNs(setup.ticker().nanoTime()), decodeNs);
+        long sizeBytes = Math.max(open.sizeBytes(), rows.sizeBytes());
+        builderBytes = Math.max(builderBytes, sizeBytes);
         ClosedBlock closed = open.close(setup.ledgers().newToken(), setup.group(), spare);
         spare = new SpareArrays();
-        if (rows.sizeBytes() > 2 * setup.limits().maxBytes()) {
+        if (memory.cut(sizeBytes) || rows.sizeBytes() > 2 * setup.limits().maxBytes()) {
             renewBuilders(); // a giant message is no reason to hold so much for ever
         }
         open = newBlock();
@@ -90,9 +102,33 @@ final class BlockFiller {
 
     /** Forgets the open block and what was polled; the caller seeks. */
     void drop() {
+        builderBytes = builderBytes();
         log.rejected(open.rowCount());
         polled.clear();
         open = newBlock();
+    }
+
+    /** What was polled and not decoded is fetched again. */
+    void forgetPolled() {
+        for (TopicPartition unread : polled.topicPartitions()) {
+            OwnedPartition partition = assignment.get(unread);
+            if (partition != null && partition.phase() == PartitionPhase.RUNNING) {
+                assignment.seek(partition);
+            }
+        }
+        polled.clear();
+    }
+
+    /** Lets go of all memory. The open block is empty. */
+    void release() {
+        spare = new SpareArrays();
+        if (memory.hasRooms()) {
+            renewEmpty();
+        }
+    }
+
+    long builderBytes() {
+        return Math.max(builderBytes, open.sizeBytes());
     }
 
     /** Begins an empty block anew: its age, and the columns it is asked for. */
@@ -112,7 +148,21 @@ final class BlockFiller {
         }
     }
 
+    /** A decoder refers to the builders and to the whole answer that its last message came in. */
+    private void renewDecoder() {
+        try {
+            decoder = setup.decoders().get();
+        } catch (UserException e) {
+            log.failed("the format's schema cannot be read again, so the one that was read before stays in use", e);
+        }
+    }
+
     private void renewBuilders() {
+        if (hasDecoded) {
+            hasDecoded = false;
+            renewDecoder();
+        }
+        builderBytes = 0;
         spare = new SpareArrays();
         rows = new BlockBuilder(setup.schema(), LEAST_EXPECTED_ROWS);
         virtualColumns = new VirtualColumns(virtuals, setup.table(), LEAST_EXPECTED_ROWS);
@@ -164,7 +214,7 @@ final class BlockFiller {
         long startNs = setup.ticker().nanoTime();
         fillStartNs = startNs;
         isOverdue = false;
-        while (!open.isFull() && !isOverdue) {
+        while (!open.isFull() && !isOverdue && !memory.isShort()) {
             MessageRun run = polled.first();
             if (run == null) {
                 break;
@@ -173,10 +223,14 @@ final class BlockFiller {
             if (partition != null && !open.admits(partition)) {
                 break;
             }
-            if (partition == null || partition.phase() != PartitionPhase.RUNNING || !fill(run, partition)) {
-                polled.drop(Set.of(run.topicPartition()));
-            } else if (!run.hasNext()) {
-                polled.removeFirst();
+            try {
+                if (partition == null || partition.phase() != PartitionPhase.RUNNING || !fill(run, partition)) {
+                    polled.drop(Set.of(run.topicPartition()));
+                } else if (!run.hasNext()) {
+                    polled.removeFirst();
+                }
+            } catch (ShortOfMemoryException e) {
+                forgetPolled();
             }
         }
         if (open.messageCount() > messages) {
@@ -188,11 +242,17 @@ final class BlockFiller {
     /** False if the topic partition stands still and the rest of its records is of no use. */
     private boolean fill(MessageRun run, OwnedPartition partition) {
         isUsed = true;
+        hasDecoded = true;
         open.enter(partition);
-        while (run.hasNext() && !open.isFull() && !isOverdue) {
+        while (run.hasNext() && !open.isFull() && !isOverdue && hasRoom()) {
             Message message = run.next();
             if (message.offset() < partition.readOffset()) {
                 continue; // delivered twice
+            }
+            lastMessageBytes = message.valueLength();
+            if (lastMessageBytes >= memory.blockRoomBytes() && !memory.admitsMessage(lastMessageBytes + 1L)) {
+                forgetPolled();
+                return false;
             }
             try {
                 if (message.offset() == partition.suspectOffset() && !passesViews(message, partition)) {
@@ -219,6 +279,16 @@ final class BlockFiller {
             open.passTo(next.offset(), epoch.orElse(-1));
         }
         return true;
+    }
+
+    /** Whether another message fits into the open block. If not, the block is full. */
+    private boolean hasRoom() {
+        long sizeBytes = open.sizeBytes() + lastMessageBytes;
+        if (sizeBytes <= memory.blockRoomBytes() || open.messageCount() == 0 || memory.admitsBlock(sizeBytes)) {
+            return true;
+        }
+        open.fillUp();
+        return false;
     }
 
     /** Tries a message alone, so that it cannot fail a block again. If it fails, its topic partition waits at it. */

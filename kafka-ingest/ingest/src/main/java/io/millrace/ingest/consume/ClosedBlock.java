@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -34,8 +35,15 @@ record ClosedBlock(Block block, SpareArrays memory, List<OwnedPartition> partiti
     /** Messages of the block. {@code rejected}: those that a view went without. */
     record Counts(long messages, long payloadBytes, long skipped, long filtered, long errorRows, long rejected) {}
 
-    SourceBlock toSource() {
-        return new SourceBlock(block, ranges, token, group, counts.messages(), trace);
+    SourceBlock toSource(LongConsumer made) {
+        return new SourceBlock(block, ranges, token, group, counts.messages(), trace, made);
+    }
+
+    /** All that is needed after the parts are written. */
+    ClosedBlock withoutRows() {
+        return new ClosedBlock(block.gather(new int[0], 0), new SpareArrays(), partitions, ranges, advances,
+                firstMessagesMs,
+                token, group, counts, new BlockTrace(0));
     }
 
     boolean holds(TopicPartition partition) {

@@ -10,20 +10,23 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.Rejection;
-import io.millrace.ingest.block.SourceBlock;
+import io.millrace.ingest.budget.ConsumerMemory.ViewRoom;
 import io.millrace.ingest.source.TopicIds;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Takes one block at a time through the sink on the executor's thread (steps 6 and 7). The consumer's thread submits, asks and
  * takes the result; the block in flight is all that the two threads share. What failed for a while is tried again for as long
- * as the pipeline is open; the block stays in memory.
+ * as the pipeline is open; the block stays in memory unless that is wanted back.
  */
 final class CommitPipeline {
     /** How a block ended. */
@@ -58,13 +61,23 @@ final class CommitPipeline {
         private boolean keepsRows = true;
         private volatile @Nullable Result result;
 
-        InFlight(ClosedBlock block) {
+        private final ViewRoom views;
+        private final long submittedNs;
+        private volatile boolean isMemoryWanted;
+        private volatile boolean holdsRows = true;
+
+        InFlight(ClosedBlock block, ViewRoom views, long submittedNs) {
             this.block = block;
+            this.views = views;
+            this.submittedNs = submittedNs;
         }
     }
 
     /** A topic that is missing for so long is taken to be deleted. */
     static final Duration TOPIC_GONE = Duration.ofSeconds(5);
+
+    /** A block that takes so long is taken to be held up, even if nothing has failed. */
+    private static final Duration STUCK = Duration.ofSeconds(10);
 
     private final BlockSink sink;
     private final TopicIds topicIds;
@@ -101,6 +114,26 @@ final class CommitPipeline {
         return obstacle;
     }
 
+    boolean isStuck(long nowNs) {
+        InFlight current = inFlight;
+        return current != null && current.result == null
+                && (!obstacle.isEmpty() || nowNs - current.submittedNs > STUCK.toNanos());
+    }
+
+    /** Whether the rows of a block are in memory here. */
+    boolean holdsRows() {
+        InFlight current = inFlight;
+        return current != null && current.holdsRows;
+    }
+
+    /** Others need the memory of a block that is held up. If its parts are written it goes on without its rows, and else it fails. */
+    void letGoOfRows() {
+        InFlight current = inFlight;
+        if (current != null) {
+            current.isMemoryWanted = true;
+        }
+    }
+
     /** The block handed over last, until its result was taken. */
     Optional<ClosedBlock> unsettled() {
         InFlight current = inFlight;
@@ -108,11 +141,11 @@ final class CommitPipeline {
     }
 
     /** Hands a block over. The one before must be settled. */
-    void submit(ClosedBlock block) {
+    void submit(ClosedBlock block, ViewRoom views) {
         if (inFlight != null) {
             throw new IllegalStateException("a block is in flight");
         }
-        InFlight next = new InFlight(block);
+        InFlight next = new InFlight(block, views, ticker.nanoTime());
         inFlight = next;
         executor.execute(() -> run(next));
     }
@@ -163,6 +196,7 @@ final class CommitPipeline {
             result = new Result.Failed(e);
             throw e;
         } finally {
+            flight.views.close();
             obstacle = "";
             flight.result = result;
             done.ring();
@@ -170,42 +204,61 @@ final class CommitPipeline {
     }
 
     private Result take(InFlight flight) {
-        ClosedBlock block = flight.block;
-        SourceBlock source = block.toSource();
         backoff.reset();
         PreparedInsert prepared = null;
         while (prepared == null) {
             try {
-                prepared = sink.prepare(source); // step 6
+                prepared = sink.prepare(flight.block.toSource(flight.views::require)); // step 6
             } catch (RetriableException e) {
-                if (!pause("preparing a block", e)) {
+                if (!pause("preparing a block", e, () -> flight.isMemoryWanted)) {
                     return new Result.Abandoned();
                 }
+                if (flight.isMemoryWanted) {
+                    return new Result.Failed(e);
+                }
+            } catch (UserException e) {
+                if (e.code() == ErrorCode.MEMORY_LIMIT_EXCEEDED) {
+                    flight.views.refused();
+                }
+                throw e;
             }
         }
+        return commit(flight, prepared);
+    }
+
+    /** Keeps no reference of its own to the block, whose rows may be let go of meanwhile. */
+    private Result commit(InFlight flight, PreparedInsert prepared) {
+        int rowCount = flight.block.block().rowCount();
+        BooleanSupplier meanwhile = () -> {
+            if (flight.isMemoryWanted && flight.holdsRows && prepared.forgetRows()) {
+                flight.block = flight.block.withoutRows();
+                flight.views.close();
+                flight.holdsRows = false;
+            }
+            return false;
+        };
         try {
             List<Rejection> rejections = prepared.rejections();
             if (!rejections.isEmpty()) {
-                block = block.withRejections(rejections);
-                flight.block = block;
-                log.record("messages that a view went without: " + block.counts().rejected() + ". The first: "
+                flight.block = flight.block.withRejections(rejections);
+                log.record("messages that a view went without: " + flight.block.counts().rejected() + ". The first: "
                         + rejections.getFirst().error());
             }
-            Result refused = refusedTopic(source);
+            Result refused = refusedTopic(flight.block.ranges(), meanwhile);
             if (refused != null) {
                 return refused;
             }
             backoff.reset();
             while (true) {
                 try {
-                    CommitOutcome outcome = prepared.commit(block.advances()); // step 7
+                    CommitOutcome outcome = prepared.commit(flight.block.advances()); // step 7
                     if (outcome instanceof CommitOutcome.Committed) {
-                        log.visible(block);
+                        log.visible(flight.block);
                     }
-                    return awaitCopies(prepared) ? new Result.Decided(outcome, source.block().rowCount())
+                    return awaitCopies(prepared, meanwhile) ? new Result.Decided(outcome, rowCount)
                             : new Result.Abandoned();
                 } catch (RetriableException | UnknownOutcomeException e) {
-                    if (!pause("the commit of a block", e)) {
+                    if (!pause("the commit of a block", e, meanwhile)) {
                         return new Result.Abandoned();
                     }
                 }
@@ -217,14 +270,14 @@ final class CommitPipeline {
     }
 
     /** False if the pipeline was closed first. */
-    private boolean awaitCopies(PreparedInsert prepared) {
+    private boolean awaitCopies(PreparedInsert prepared, BooleanSupplier meanwhile) {
         while (true) {
             try {
                 prepared.awaitCopies();
                 return true;
             } catch (RetriableException e) {
                 backoff.reset(); // the call itself waits
-                if (!pause("the wait for the copies of a block", e)) {
+                if (!pause("the wait for the copies of a block", e, meanwhile)) {
                     return false;
                 }
             }
@@ -246,7 +299,7 @@ final class CommitPipeline {
      * committed, or messages of a topic that was created again would be counted for the one before; so it is asked again until
      * there is one. Only a topic that does not exist for a while is given up, since the block holds up the other topics.
      */
-    private @Nullable Result refusedTopic(SourceBlock source) {
+    private @Nullable Result refusedTopic(List<SourceRange> ranges, BooleanSupplier meanwhile) {
         backoff.reset();
         long missingSinceNs = ticker.nanoTime();
         while (true) {
@@ -254,7 +307,7 @@ final class CommitPipeline {
             try {
                 String missing = null;
                 Map<String, Optional<String>> now = new HashMap<>();
-                for (SourceRange range : source.ranges()) {
+                for (SourceRange range : ranges) {
                     // Each range: a topic's ledgers may be of different ids, where only some of them have moved on.
                     Optional<String> id = now.computeIfAbsent(range.topic(), topicIds::lookup);
                     if (id.isEmpty()) {
@@ -275,14 +328,14 @@ final class CommitPipeline {
                 missingSinceNs = ticker.nanoTime();
                 failure = e;
             }
-            if (!pause("the check of topic ids before the commit", failure)) {
+            if (!pause("the check of topic ids before the commit", failure, meanwhile)) {
                 return new Result.Abandoned();
             }
         }
     }
 
-    /** False if there is no use in trying again. */
-    private boolean pause(String what, RuntimeException e) {
+    /** False if there is no use in trying again. {@code meanwhile} is called every few moments, and ends the pause if it is true. */
+    private boolean pause(String what, RuntimeException e, BooleanSupplier meanwhile) {
         if (closed) {
             return false;
         }
@@ -290,7 +343,7 @@ final class CommitPipeline {
         Duration pause = backoff.nextPause();
         log.failed(what + " failed, retrying in " + pause.toMillis() + " ms", e);
         long endNs = ticker.nanoTime() + pause.toNanos();
-        while (!closed && endNs - ticker.nanoTime() > 0) {
+        while (!closed && !meanwhile.getAsBoolean() && endNs - ticker.nanoTime() > 0) {
             try {
                 ticker.sleep(Duration.ofMillis(Math.min(50, pause.toMillis())));
             } catch (InterruptedException interrupted) {

@@ -6,10 +6,13 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.ingest.block.PoisonException;
+import io.millrace.ingest.budget.ConsumerMemory;
 import io.millrace.ingest.consume.CommitPipeline.Finished;
 import io.millrace.ingest.consume.CommitPipeline.Result;
 import io.millrace.ingest.source.Departure;
 import io.millrace.ingest.source.RecordSource;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -42,6 +45,8 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     private final LedgerIdentity identity;
     private final Acquisition acquisition;
     private final BlockFiller filler;
+    private final ConsumerMemory memory;
+    private final MemoryTurns turns;
     private final Steering steering;
     private final StateDisplay display;
     private final Retry blockBackoff;
@@ -60,13 +65,16 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         this.assignment = new Assignment(setup, source);
         this.identity = new LedgerIdentity(setup, log);
         this.acquisition = new Acquisition(setup, source, assignment, log, identity, owner);
-        this.filler = new BlockFiller(setup, assignment, log);
+        this.memory = new ConsumerMemory(setup.memory(), source::rouse);
+        this.filler = new BlockFiller(setup, assignment, log, memory);
+        this.turns = new MemoryTurns(memory, source, assignment, filler, pipeline, setup.ticker().nanoTime());
         this.steering = new Steering(setup, assignment, acquisition, filler, log, seeks);
         this.display = new StateDisplay(setup, source, assignment, topicWatch, log);
         this.blockBackoff = setup.newBackoff();
     }
 
     void start() {
+        source.useMemory(memory);
         steering.start(source::rouse);
         source.subscribe(setup.topics(), this);
     }
@@ -80,13 +88,14 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         settle();
         long nowNs = setup.ticker().nanoTime();
         wakeUp(nowNs);
+        turns.attend(backingOff || steering.forbidsFetching(), nowNs);
         filler.fill();
         if (handOver(nowNs)) {
             filler.fill(); // the rest of what was polled begins the next block
         }
-        boolean isFull = filler.open().isFull() || !filler.polled().isEmpty();
-        assignment.applyPauses(isFull || backingOff || steering.forbidsFetching());
-        display.show(backingOff, isFull && pipeline.isBusy(), pipeline.obstacle(), nowNs);
+        boolean isFull = filler.open().isFull() || !filler.polled().isEmpty() || turns.awaitsCommit();
+        assignment.applyPauses(isFull || turns.isYielding() || backingOff || steering.forbidsFetching());
+        display.show(backingOff, isFull && pipeline.isBusy(), pipeline.obstacle(), turns::shortage, nowNs);
         try {
             filler.polled().add(source.poll(isFull ? Duration.ZERO : pollTimeout(nowNs)));
         } catch (OffsetOutOfRangeException e) {
@@ -112,6 +121,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
             return setup.tuning().restingPoll(nowNs);
         }
         long ns = Math.min(setup.pollTimeout().toNanos(), filler.open().dueInNs(nowNs));
+        ns = Math.min(ns, turns.longestPollNs());
         if (backingOff) {
             ns = Math.min(ns, backOffUntilNs - nowNs);
         }
@@ -160,7 +170,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     /** Hands the open block over if it is to be cut. True if something was handed over. */
     private boolean handOver(long nowNs) {
         OpenBlock open = filler.open();
-        boolean isCut = open.isFull() || open.isDue(nowNs) || steering.wantsCut() || hasGap();
+        boolean isCut = open.isFull() || open.isDue(nowNs) || steering.wantsCut() || hasGap() || turns.isYielding();
         if (!isCut) {
             return false;
         }
@@ -183,7 +193,9 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
             return false;
         }
         setup.failpoints().reach(ConsumerFailpoints.BEFORE_HAND_OVER);
-        pipeline.submit(filler.cut()); // step 5
+        turns.handedOver(filler.open().sizeBytes());
+        ClosedBlock closed = filler.cut();
+        pipeline.submit(closed, memory.newViewRoom()); // step 5
         steering.blockEnded();
         return true;
     }
@@ -194,6 +206,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         if (finished.isEmpty()) {
             return;
         }
+        memory.landed();
         ClosedBlock block = finished.get().block();
         if (!finished.get().keepsRows()) {
             filler.takeBack(block);
@@ -208,6 +221,13 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
             case Result.Failed(PoisonException poison) -> {
                 filler.tracing().poisoned(block, poison);
                 dropBoth();
+            }
+            case Result.Failed(UserException e) when e.code() == ErrorCode.MEMORY_LIMIT_EXCEEDED
+                    && block.counts().messages() > 1
+                    && memory.canShrinkBlocks() -> {
+                log.record("a block is read again in smaller ones: " + e.describe());
+                dropBoth();
+                turns.startOver(setup.ticker().nanoTime());
             }
             case Result.Failed f -> failed("a block of " + block.counts().messages() + " messages failed", f.cause());
             case Result.TopicRecreated r -> recreated(r.topic());
@@ -386,6 +406,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
             flush(deadlineNs);
         } finally {
             isClosing = true;
+            memory.close();
             steering.close();
             long leftNs = Math.max(Duration.ofMillis(500).toNanos(), deadlineNs - setup.ticker().nanoTime());
             source.close(Duration.ofNanos(leftNs), departure);

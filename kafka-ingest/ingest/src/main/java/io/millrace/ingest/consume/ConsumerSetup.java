@@ -8,6 +8,7 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.RecordDecoder;
+import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.source.TopicIds;
 import io.millrace.values.type.Schema;
@@ -31,7 +32,7 @@ record ConsumerSetup(String database, String table, String owner, String group, 
         PositionPolicy positions, Tuning tuning, Supplier<RecordDecoder> decoders, BlockSink sink, Ledgers ledgers,
         TopicIds topicIds, Threads threads, Ticker ticker, InstantSource clock, RandomGenerator random,
         Failpoints failpoints,
-        PauseSwitch pauses) {
+        PauseSwitch pauses, IngestBudget memory) {
 
     Retry newBackoff() {
         return Retry.withJitter(firstPause, tuning.longestPause(), random);

@@ -12,6 +12,8 @@ public enum ConsumerState {
     CONSUMING,
     /** Both blocks are full: waiting for the older one to be committed. */
     COMMIT_BOUND,
+    /** The node has too little memory for all its consumers, and this one waits its turn. */
+    MEMORY_BOUND,
     /** A block failed; waiting to read it again. */
     BACKING_OFF,
     /** Messages wait in a topic partition, and it has made no progress for a while. Found from outside the consumer's thread. */

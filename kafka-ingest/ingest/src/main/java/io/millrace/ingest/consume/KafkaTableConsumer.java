@@ -10,6 +10,7 @@ import io.millrace.formats.input.InputFormats;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.BlockSink;
 import io.millrace.ingest.block.RecordDecoder;
+import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.source.Departure;
@@ -78,11 +79,12 @@ public final class KafkaTableConsumer implements AutoCloseable {
      * @param baseFormat format settings of the server; those of the table are laid over them
      */
     public record Environment(Ledgers ledgers, FormatSettings baseFormat, Tuning tuning, Threads threads, Ticker ticker,
-            InstantSource clock, RandomGenerator random, Failpoints failpoints, Meters meters) {
-        /** Nobody watches. */
+            InstantSource clock, RandomGenerator random, Failpoints failpoints, Meters meters, IngestBudget memory) {
+        /** Nobody watches, and memory is not limited. */
         public Environment(Ledgers ledgers, FormatSettings baseFormat, Tuning tuning, Threads threads, Ticker ticker,
                 InstantSource clock, RandomGenerator random, Failpoints failpoints) {
-            this(ledgers, baseFormat, tuning, threads, ticker, clock, random, failpoints, Meters.NONE);
+            this(ledgers, baseFormat, tuning, threads, ticker, clock, random, failpoints, Meters.NONE,
+                    IngestBudget.unlimited());
         }
     }
 
@@ -125,7 +127,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
                 sink,
                 environment.ledgers(), topicIds, environment.threads(), environment.ticker(), environment.clock(),
                 environment.random(),
-                environment.failpoints(), new PauseSwitch());
+                environment.failpoints(), new PauseSwitch(), environment.memory());
         ConsumerMeters meters = ConsumerMeters.of(environment.meters());
         for (int i = 0; i < settings.consumerCount(); i++) {
             ConsumerLog log = new ConsumerLog(identity.database(), identity.table(), i, connection.clientId(i),

@@ -196,7 +196,17 @@ final class OpenBlock {
     /** Cut by rows, bytes or topic partitions: no further message may be added. */
     boolean isFull() {
         return isCrowded || rows.rowCount() >= limits.maxRows() || trace.isFull()
-                || measuredBytes + unmeasuredBytes + trace.sizeBytes() >= limits.maxBytes();
+                || sizeBytes() >= limits.maxBytes();
+    }
+
+    /** Roughly: the last messages count with their payload. */
+    long sizeBytes() {
+        return measuredBytes + unmeasuredBytes + trace.sizeBytes();
+    }
+
+    /** There is no memory for more: it is full as it is. */
+    void fillUp() {
+        isCrowded = true;
     }
 
     /** Cut by age. */

@@ -1,6 +1,8 @@
 package io.millrace.ingest.consume;
 
 import io.millrace.ingest.source.RecordSource;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Tells now and then, for system tables, what a consumer is doing and why nothing comes. Owned by the consumer's thread. */
 final class StateDisplay {
@@ -30,8 +32,8 @@ final class StateDisplay {
         this.shownNs = connectedNs - SHOW_EVERY_NS;
     }
 
-    /** {@code isBehind}: reading waits for writing. {@code obstacle}: what holds a block up, or empty. */
-    void show(boolean isBackingOff, boolean isBehind, String obstacle, long nowNs) {
+    /** {@code isBehind}: reading waits for writing. {@code obstacle}: what holds a block up, or empty. {@code shortage}: why it waits for memory, or empty. */
+    void show(boolean isBackingOff, boolean isBehind, String obstacle, Supplier<String> shortage, long nowNs) {
         if (nowNs - shownNs < SHOW_EVERY_NS) {
             return;
         }
@@ -40,12 +42,17 @@ final class StateDisplay {
         if (source.connectionCount() > 0) {
             connectedNs = nowNs;
         }
+        Optional<String> refused = source.refusal();
+        String noMemory = shortage.get();
         if (nowNs - connectedNs > UNREACHABLE_AFTER_NS) {
             if (!isUnreachable) {
                 log.record("no broker can be reached; consumption resumes when one is available");
             }
             isUnreachable = true;
-            log.become(ConsumerState.BROKER_UNREACHABLE, refusal.isEmpty() ? "no connection to a broker" : refusal);
+            log.become(ConsumerState.BROKER_UNREACHABLE,
+                    refused.orElse(refusal.isEmpty()
+                            ? "no connection to a broker; check kafka_broker_list and security_protocol"
+                            : refusal));
             return;
         }
         isUnreachable = false;
@@ -59,10 +66,12 @@ final class StateDisplay {
         } else if (!refusal.isEmpty()) {
             log.become(ConsumerState.BROKER_UNREACHABLE, refusal);
         } else if (assignment.isEmpty()) {
-            log.become(ConsumerState.UNASSIGNED, topicWatch.missing());
+            log.become(ConsumerState.UNASSIGNED, refused.orElse(topicWatch.missing()));
+        } else if (!noMemory.isEmpty()) {
+            log.become(ConsumerState.MEMORY_BOUND, noMemory);
         } else {
             log.become(isBehind ? ConsumerState.COMMIT_BOUND : ConsumerState.CONSUMING,
-                    obstacle.isEmpty() ? topicWatch.missing() : obstacle);
+                    obstacle.isEmpty() ? refused.orElse(topicWatch.missing()) : obstacle);
         }
     }
 

@@ -7,11 +7,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.AbstractLegacyRecordBatch;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -30,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * of its offset from those of the batch; the key's length (-1 for none) and bytes, the value's likewise, and the headers.
  */
 final class BatchRun implements MessageRun {
+    private static final byte[] NO_ANSWER = {};
+
     private final TopicPartition topicPartition;
     private final long from;
     private final Reading reading;
@@ -50,6 +55,7 @@ final class BatchRun implements MessageRun {
     private @Nullable CloseableIterator<Record> foreign;
     private @Nullable Unpacked unpacked;
     private boolean isReady;
+    private byte[] answer;
 
     /**
      * How batches are read.
@@ -57,8 +63,13 @@ final class BatchRun implements MessageRun {
      * @param isReadCommitted messages of aborted transactions are passed over
      * @param isChecked       checksums are verified
      * @param idle            memory that no run holds; one that is given up halfway keeps its own
+     * @param room            is told before so many bytes are unpacked, and throws if they cannot be had
      */
-    record Reading(boolean isReadCommitted, boolean isChecked, Deque<Unpacked> idle) {}
+    record Reading(boolean isReadCommitted, boolean isChecked, Deque<Unpacked> idle, LongConsumer room) {
+        Reading(boolean isReadCommitted, boolean isChecked, Deque<Unpacked> idle) {
+            this(isReadCommitted, isChecked, idle, _ -> {});
+        }
+    }
 
     /**
      * Walks over the batches' headers.
@@ -73,6 +84,7 @@ final class BatchRun implements MessageRun {
         this.from = from;
         this.reading = reading;
         this.records = records;
+        this.answer = arrayOf(records.buffer());
         this.aborted = new AbortedTransactions(reading.isReadCommitted() ? aborted : null);
         long next = from;
         int nextEpoch = epoch;
@@ -89,6 +101,11 @@ final class BatchRun implements MessageRun {
         this.batches = records.batchIterator();
     }
 
+    @SuppressWarnings("ByteBufferBackingArray") // it is the whole array that stays in memory
+    private static byte[] arrayOf(ByteBuffer buffer) {
+        return buffer.hasArray() ? buffer.array() : NO_ANSWER;
+    }
+
     /** Batches of the oldest versions do not say how many records they have. */
     private static long count(RecordBatch each) {
         Integer count = each.countOrNull();
@@ -98,6 +115,16 @@ final class BatchRun implements MessageRun {
     /** At least as many as there are messages to come; many more if that cannot be told. */
     long recordsAhead() {
         return unenteredRecords + (foreign == null ? leftRecords : Integer.MAX_VALUE) + (isReady ? 1 : 0);
+    }
+
+    /** The whole answer, which stays in memory for as long as any of its runs does. Empty when the run is over. */
+
+    byte[] answer() {
+        return answer;
+    }
+
+    boolean isUnpacked() {
+        return unpacked != null;
     }
 
     /** Whether it takes the reader anywhere. */
@@ -126,6 +153,7 @@ final class BatchRun implements MessageRun {
                 enter(batches.next());
             } else {
                 giveBack();
+                answer = NO_ANSWER;
                 return false;
             }
         }
@@ -136,7 +164,7 @@ final class BatchRun implements MessageRun {
         Unpacked held = unpacked;
         if (held == null) {
             Unpacked idle = reading.idle().poll();
-            held = idle == null ? new Unpacked() : idle;
+            held = idle == null ? new Unpacked(reading.room()) : idle;
             unpacked = held;
         }
         return held;
@@ -179,6 +207,9 @@ final class BatchRun implements MessageRun {
             if (entered instanceof DefaultRecordBatch current) {
                 enter(current, at);
             } else {
+                if (entered.isCompressed() && entered instanceof AbstractLegacyRecordBatch legacy) {
+                    unpacked().admitRecords(legacy);
+                }
                 foreign = entered.streamingIterator(unpacked().windows());
             }
         } catch (KafkaException | IOException | LinkageError e) {
@@ -220,6 +251,8 @@ final class BatchRun implements MessageRun {
         } else if (unpacked().unpack(current)) {
             record.open(unpacked().bytes(), 0, unpacked().length());
             return;
+        } else {
+            unpacked().admitRecords(current, count);
         }
         leftRecords = 0;
         foreign = current.streamingIterator(unpacked().windows());
@@ -295,6 +328,10 @@ final class BatchRun implements MessageRun {
     }
 
     private KafkaException damaged(long offset, Throwable cause) {
+        if (cause instanceof RecordTooLargeException) {
+            return new KafkaException(
+                    "the batch of " + topicPartition + " at offset " + offset + " " + cause.getMessage(), cause);
+        }
         return unreadable(topicPartition, offset, cause);
     }
 

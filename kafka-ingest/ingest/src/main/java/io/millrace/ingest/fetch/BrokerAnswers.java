@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
@@ -26,11 +27,11 @@ final class BrokerAnswers {
     private final BatchRun.Reading reading;
 
     /** {@code preferenceMs}: for how long a replica that the leader recommends is read. */
-    BrokerAnswers(FetchConfig fetch, long preferenceMs, Time time) {
+    BrokerAnswers(FetchConfig fetch, long preferenceMs, Time time, LongConsumer unpackRoom) {
         this.isReadCommitted = fetch.isolationLevel == IsolationLevel.READ_COMMITTED;
         this.preferenceMs = preferenceMs;
         this.time = time;
-        this.reading = new BatchRun.Reading(isReadCommitted, fetch.checkCrcs, new ArrayDeque<>());
+        this.reading = new BatchRun.Reading(isReadCommitted, fetch.checkCrcs, new ArrayDeque<>(), unpackRoom);
     }
 
     static KafkaException outOfRange(FetchedPartition partition) {

@@ -1,16 +1,20 @@
 package io.millrace.ingest.fetch;
 
+import io.millrace.ingest.budget.ConsumerMemory;
+import io.millrace.ingest.link.RefusedAnswers;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.ClientResponse;
 import org.apache.kafka.clients.CommonClientConfigs;
@@ -41,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 public final class BrokerFetcher implements AutoCloseable {
     /** What must not be read is asked about so seldom, so that the rest is read meanwhile. */
     private static final long FORBIDDEN_MS = 1000;
+    private static final long TOO_LONG_MS = 5000;
 
     /** From this one on the epoch of what was read is compared: Kafka 2.7. */
     private static final short FIRST_VERSION_WITH_EPOCHS = 12;
@@ -53,14 +58,21 @@ public final class BrokerFetcher implements AutoCloseable {
     private final LogContext log;
     private final Time time;
     private final TopicMetadata metadata;
-    private final Supplier<FetchNetwork> networks;
+    private final Function<AnswerMemory, FetchNetwork> networks;
     private volatile @Nullable FetchNetwork network;
     private final BrokerAnswers answers;
+    private final AnswerMemory memory;
+    private final Map<String, Object> properties;
     /** In the order in which they are taken from: one that has brought something goes to the end. */
     private final Map<TopicPartition, FetchedPartition> partitions = new LinkedHashMap<>();
     private final Map<Node, FetchSessionHandler> sessions = new HashMap<>();
     private final Set<Integer> askedNodes = new HashSet<>();
     private @Nullable KafkaException failure;
+    /** The run that was taken last, whose answer is in memory until it is read. */
+    private @Nullable BatchRun taken;
+    /** Why an answer was too long, and when. */
+    private String tooLong = "";
+    private long tooLongMs;
 
     private record Question(FetchedPartition partition, int seeks) {}
 
@@ -70,10 +82,11 @@ public final class BrokerFetcher implements AutoCloseable {
     }
 
     private BrokerFetcher(ConsumerConfig config, TopicMetadata metadata) {
-        this(config, metadata, () -> FetchNetwork.open(config, metadata, log(config)), Time.SYSTEM);
+        this(config, metadata, memory -> FetchNetwork.open(config, metadata, memory, log(config)), Time.SYSTEM);
     }
 
-    BrokerFetcher(ConsumerConfig config, TopicMetadata metadata, Supplier<FetchNetwork> networks, Time time) {
+    BrokerFetcher(ConsumerConfig config, TopicMetadata metadata, Function<AnswerMemory, FetchNetwork> networks,
+            Time time) {
         this.fetch = new FetchConfig(config);
         this.retryMs = config.getLong(CommonClientConfigs.RETRY_BACKOFF_MS_CONFIG);
         // A broker may take its time over an answer, and must not be hung up on meanwhile.
@@ -84,11 +97,41 @@ public final class BrokerFetcher implements AutoCloseable {
         this.time = time;
         this.metadata = metadata;
         this.networks = networks;
-        this.answers = new BrokerAnswers(fetch, config.getLong(CommonClientConfigs.METADATA_MAX_AGE_CONFIG), time);
+        this.properties = config.originals();
+        this.memory = new AnswerMemory(config);
+        this.answers = new BrokerAnswers(fetch, config.getLong(CommonClientConfigs.METADATA_MAX_AGE_CONFIG), time,
+                memory::requireUnpacking);
     }
 
     private static LogContext log(ConsumerConfig config) {
         return new LogContext("[fetching for " + config.getString(CommonClientConfigs.CLIENT_ID_CONFIG) + "] ");
+    }
+
+    /** Answers and unpacked batches count against this memory from now on. */
+    public void useMemory(ConsumerMemory consumers) {
+        memory.use(consumers);
+    }
+
+    /** Whether an answer waits in its socket for memory. */
+    public boolean isAnswerWaiting() {
+        return memory.isRefusing();
+    }
+
+    /** Frees all answers and buffers. What was not taken yet is fetched again. */
+    public void forgetFetched() {
+        if (network != null && network.receivingBytes() > AnswerMemory.SMALL_BYTES) {
+            close();
+        }
+        partitions.values().forEach(FetchedPartition::forgetFetched);
+        taken = null;
+        answers.freeBuffers();
+        memory.recount(0);
+    }
+
+    /** Why the answers of a broker are refused, if they are. */
+    public Optional<String> refusal() {
+        return !tooLong.isEmpty() && time.milliseconds() - tooLongMs < 3 * TOO_LONG_MS ? Optional.of(tooLong)
+                : RefusedAnswers.about(properties, metadata.fetch().nodes());
     }
 
     /** Nothing is fetched of them until they have a position. */
@@ -153,6 +196,13 @@ public final class BrokerFetcher implements AutoCloseable {
 
     /** Sends what can be asked now. Does not wait. */
     public void request() {
+        if (memory.isRefusing()) {
+            if (isWanted()) { // what waits of paused topic partitions would keep the others from being read
+                partitions.values().stream().filter(each -> !each.isWanted()).forEach(FetchedPartition::forgetFetched);
+            }
+            memory.askAgain();
+            takeAnswers(0);
+        }
         long nowMs = time.milliseconds();
         Map<Node, List<FetchedPartition>> byNode = new LinkedHashMap<>();
         Set<Integer> busy = new HashSet<>(askedNodes);
@@ -173,10 +223,12 @@ public final class BrokerFetcher implements AutoCloseable {
                 }
             }
         }
+        Set<Integer> brokers = new HashSet<>(busy);
+        byNode.keySet().forEach(node -> brokers.add(node.id()));
         byNode.forEach((node, asked) -> {
-            if (busy.add(node.id())) {
+            if (memory.mayAsk() && busy.add(node.id())) {
                 if (network().client().ready(node, nowMs)) {
-                    ask(node, asked, nowMs);
+                    ask(node, asked, Math.min(fetch.maxBytes, memory.requestBytes(brokers.size())), nowMs);
                 } else if (network().client().connectionFailed(node)) {
                     failed(node, asked);
                 }
@@ -184,6 +236,8 @@ public final class BrokerFetcher implements AutoCloseable {
         });
         if (!byNode.isEmpty() || !askedNodes.isEmpty()) {
             takeAnswers(0);
+        } else {
+            recount();
         }
     }
 
@@ -226,7 +280,7 @@ public final class BrokerFetcher implements AutoCloseable {
         }
     }
 
-    private void ask(Node node, List<FetchedPartition> asked, long nowMs) {
+    private void ask(Node node, List<FetchedPartition> asked, int maxBytes, long nowMs) {
         FetchSessionHandler session = sessions.computeIfAbsent(node, _ -> new FetchSessionHandler(log, node.id()));
         FetchSessionHandler.Builder builder = session.newBuilder();
         Map<TopicPartition, Question> questions = new HashMap<>();
@@ -245,9 +299,9 @@ public final class BrokerFetcher implements AutoCloseable {
         FetchSessionHandler.FetchRequestData data = builder.build();
         short version = data.canUseTopicIds() ? ApiKeys.FETCH.latestVersion() : LAST_VERSION_WITHOUT_IDS;
         FetchRequest.Builder request = FetchRequest.Builder
-                .forConsumer(version, fetch.maxWaitMs, fetch.minBytes, data.toSend())
+                .forConsumer(version, fetch.maxWaitMs, Math.min(fetch.minBytes, maxBytes), data.toSend())
                 .isolationLevel(fetch.isolationLevel)
-                .setMaxBytes(fetch.maxBytes)
+                .setMaxBytes(maxBytes)
                 .metadata(data.metadata())
                 .removed(data.toForget())
                 .replaced(data.toReplace())
@@ -293,6 +347,12 @@ public final class BrokerFetcher implements AutoCloseable {
             failure = response.versionMismatch();
         }
         askAgain(questions.values());
+        String why = memory.takeTooLong();
+        if (why != null) {
+            tooLong = "broker " + node + " " + why;
+            tooLongMs = time.milliseconds();
+            questions.values().forEach(question -> question.partition().rest(tooLongMs + TOO_LONG_MS));
+        }
     }
 
     private void take(FetchSessionHandler session, Map<TopicPartition, Question> questions, FetchResponse answer,
@@ -333,14 +393,23 @@ public final class BrokerFetcher implements AutoCloseable {
             failure = null;
             throw failed;
         }
+        FetchedPartition next = null;
         for (FetchedPartition partition : partitions.values()) {
-            if (partition.isWanted() && partition.hasFetched()) {
-                partitions.remove(partition.topicPartition()); // to the end
-                partitions.put(partition.topicPartition(), partition);
-                return take(partition);
+            if (partition.isWanted()) {
+                taken = null; // a consumer that is still reading it has paused everything
+                // A compressed run is read to its end first, or each would have its own unpacked batch.
+                if (partition.hasFetched() && (next == null || partition.isUnpacked())) {
+                    next = partition;
+                }
             }
         }
-        return null;
+        if (next == null) {
+            return null;
+        }
+        partitions.remove(next.topicPartition()); // to the end
+        partitions.put(next.topicPartition(), next);
+        taken = next.waiting();
+        return take(next);
     }
 
     private @Nullable MessageRun take(FetchedPartition partition) {
@@ -358,7 +427,27 @@ public final class BrokerFetcher implements AutoCloseable {
     }
 
     private void takeAnswers(long timeoutMs) {
-        List<ClientResponse> _ = network().client().poll(timeoutMs, time.milliseconds());
+        recount();
+        network().poll(timeoutMs, time.milliseconds());
+        recount();
+    }
+
+    private void recount() {
+        Set<byte[]> held = Collections.newSetFromMap(new IdentityHashMap<>());
+        if (taken != null) {
+            held.add(taken.answer());
+        }
+        for (FetchedPartition partition : partitions.values()) {
+            BatchRun run = partition.waiting();
+            if (run != null) {
+                held.add(run.answer());
+            }
+        }
+        long bytes = network == null ? 0 : network.receivingBytes();
+        for (byte[] answer : held) {
+            bytes += answer.length;
+        }
+        memory.recount(bytes);
     }
 
     /** Ends a waiting, or the next one. Any thread. */
@@ -368,7 +457,7 @@ public final class BrokerFetcher implements AutoCloseable {
 
     private FetchNetwork network() {
         if (network == null) {
-            network = networks.get();
+            network = networks.apply(memory);
         }
         return network;
     }
@@ -383,5 +472,7 @@ public final class BrokerFetcher implements AutoCloseable {
         askedNodes.clear();
         partitions.values().forEach(FetchedPartition::answered);
         answers.freeBuffers();
+        memory.askAgain();
+        recount();
     }
 }

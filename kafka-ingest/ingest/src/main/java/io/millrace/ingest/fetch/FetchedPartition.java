@@ -30,6 +30,7 @@ final class FetchedPartition {
     private @Nullable LimitedRun portion;
     private @Nullable KafkaException failure;
     private long deliveredOffset;
+    private int deliveredEpoch = -1;
     private long endOffset = -1;
     private long startOffset = -1;
     private long restsUntilMs;
@@ -83,6 +84,7 @@ final class FetchedPartition {
         fetchOffset = position.offset();
         deliveredOffset = position.offset();
         lastEpoch = position.leaderEpoch().orElse(-1);
+        deliveredEpoch = lastEpoch;
         aheadSinceMs = -1;
         if (isTopicGone) {
             topicId = Uuid.ZERO_UUID;
@@ -150,6 +152,32 @@ final class FetchedPartition {
         lastEpoch = run.nextPosition().leaderEpoch().orElse(-1);
     }
 
+    /** What has come and was not taken yet; null if nothing has. */
+    @Nullable
+    BatchRun waiting() {
+        return fetched;
+    }
+
+    /** Whether a compressed run has been taken in part. */
+    boolean isUnpacked() {
+        return fetched != null && fetched.isUnpacked();
+    }
+
+    /** What was not taken yet is fetched again. */
+    void forgetFetched() {
+        if (fetched == null) {
+            return;
+        }
+        if (portion != null) {
+            deliveredOffset = portion.nextPosition().offset();
+            deliveredEpoch = portion.nextPosition().leaderEpoch().orElse(-1);
+        }
+        fetchOffset = deliveredOffset;
+        lastEpoch = deliveredEpoch;
+        fetched = null;
+        portion = null;
+    }
+
     void failed(KafkaException why) {
         failure = why;
     }
@@ -181,6 +209,7 @@ final class FetchedPartition {
         fetched = null;
         portion = null;
         deliveredOffset = run.nextPosition().offset();
+        deliveredEpoch = lastEpoch;
         return run;
     }
 

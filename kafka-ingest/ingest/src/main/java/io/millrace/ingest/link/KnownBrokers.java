@@ -80,6 +80,10 @@ public final class KnownBrokers {
         }
     }
 
+    public synchronized List<Node> known() {
+        return List.copyOf(candidates);
+    }
+
     private synchronized Node best() {
         return candidates.getFirst();
     }

@@ -26,7 +26,7 @@ record ClientProperty(String javaName, Scope scope, boolean secret) {
 
     /** Knobs of librdkafka's inside that the Java client does not have or does not need: accepted, named in the log. */
     static final Set<String> WITHOUT_COUNTERPART = Set.of("debug", "log_level", "log.connection.close", "log.queue",
-            "log.thread.name", "queued.min.messages", "queued.max.messages.kbytes",
+            "log.thread.name", "queued.min.messages",
             "statistics.interval.ms", "api.version.request", "api.version.request.timeout.ms",
             "api.version.fallback.ms", "broker.version.fallback", "message.copy.max.bytes", "socket.nagle.disable",
             "socket.keepalive.enable", "socket.max.fails", "broker.address.ttl", "broker.address.family",
@@ -65,7 +65,7 @@ record ClientProperty(String javaName, Scope scope, boolean secret) {
         for (String name : Set.of("session.timeout.ms", "heartbeat.interval.ms", "max.poll.interval.ms",
                 "fetch.min.bytes", "fetch.max.bytes", "fetch.max.wait.ms", "max.partition.fetch.bytes", "check.crcs",
                 "allow.auto.create.topics", "isolation.level", "group.remote.assignor", "max.poll.records",
-                "default.api.timeout.ms")) {
+                "default.api.timeout.ms", "queued.max.messages.kbytes")) {
             PLAIN.put(name, new ClientProperty(name, CONSUMER, false));
         }
         rename("fetch.wait.max.ms", "fetch.max.wait.ms", CONSUMER);

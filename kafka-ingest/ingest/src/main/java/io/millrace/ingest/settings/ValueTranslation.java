@@ -29,6 +29,7 @@ final class ValueTranslation {
             case "socket.send.buffer.bytes", "socket.receive.buffer.bytes" -> whole(name, value) == 0 ? "-1" : value;
             case "linger.ms", "queue.buffering.max.ms" -> upwards(name, value);
             case "receive.message.max.bytes" -> within(name, value, 1000, Integer.MAX_VALUE);
+            case "queued.max.messages.kbytes" -> within(name, value, 1, 2_097_151);
             case "ssl.cipher.suites" -> CipherSuites.of(value);
             case "acks", "request.required.acks" -> acks(name, value);
             default -> value;

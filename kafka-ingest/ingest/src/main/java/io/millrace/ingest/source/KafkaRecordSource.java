@@ -1,5 +1,6 @@
 package io.millrace.ingest.source;
 
+import io.millrace.ingest.budget.ConsumerMemory;
 import io.millrace.ingest.fetch.BrokerFetcher;
 import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.ingest.fetch.MessageRun;
@@ -205,8 +206,34 @@ final class KafkaRecordSource implements RecordSource {
     }
 
     @Override
+    public void useMemory(ConsumerMemory memory) {
+        fetcher.useMemory(memory);
+    }
+
+    @Override
+    public void forgetFetched() {
+        fetcher.forgetFetched();
+    }
+
+    @Override
+    public boolean isAnswerWaiting() {
+        return fetcher.isAnswerWaiting();
+    }
+
+    @Override
+    public Optional<String> refusal() {
+        return fetcher.refusal();
+    }
+
+    @Override
     public int connectionCount() {
         return connections != null && connections.metricValue() instanceof Number n ? n.intValue() : 1;
+    }
+
+    @Override
+    public void rouse() {
+        isWoken = true;
+        fetcher.wakeup();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.ingest.source;
 
+import io.millrace.ingest.budget.ConsumerMemory;
 import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.ingest.fetch.MessageRun;
 import java.time.Duration;
@@ -59,6 +60,22 @@ public interface RecordSource {
 
     /** Asks the group to assign all topic partitions again. Does not wait. */
     default void rejoin() {}
+
+    /** What is fetched counts against this memory. Called before the first poll. */
+    default void useMemory(ConsumerMemory memory) {}
+
+    /** Frees what was fetched and not polled yet; it is fetched again. */
+    default void forgetFetched() {}
+
+    /** Whether an answer of a broker waits for memory. */
+    default boolean isAnswerWaiting() {
+        return false;
+    }
+
+    /** Why the answers of some broker are refused, as those of a wrong port are. */
+    default Optional<String> refusal() {
+        return Optional.empty();
+    }
 
     /** Live connections to brokers; 0 when none can be reached. */
     int connectionCount();

@@ -2,12 +2,14 @@ package io.millrace.ingest.source;
 
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.thread.Threads;
+import io.millrace.ingest.budget.ConsumerMemory;
 import io.millrace.ingest.fetch.BrokerFetcher;
 import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.ingest.fetch.MessageRun;
 import io.millrace.ingest.fetch.SideChannel;
 import io.millrace.ingest.group.GroupMember;
 import io.millrace.ingest.link.KnownBrokers;
+import io.millrace.ingest.link.RefusedAnswers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -209,6 +211,26 @@ final class SharingRecordSource implements RecordSource {
     @Override
     public void rejoin() {
         member().rejoin();
+    }
+
+    @Override
+    public void useMemory(ConsumerMemory memory) {
+        fetcher.useMemory(memory);
+    }
+
+    @Override
+    public void forgetFetched() {
+        fetcher.forgetFetched();
+    }
+
+    @Override
+    public boolean isAnswerWaiting() {
+        return fetcher.isAnswerWaiting();
+    }
+
+    @Override
+    public Optional<String> refusal() {
+        return fetcher.refusal().or(() -> RefusedAnswers.about(config.originals(), brokers.known()));
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.block.RecordDecoder;
+import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.PositionSettings;
 import io.millrace.ingest.source.TopicIds;
@@ -37,10 +38,18 @@ final class LoopFixture {
 
     /** What a world is made of that several consumers share. */
     record World(FakeKafka kafka, FakeTicker ticker, MemoryZooKeeper zooKeeper, StoreSink.Store store,
-            AtomicLong tokens) {
+            AtomicLong tokens, IngestBudget memory) {
         World() {
-            this(new FakeKafka(), new FakeTicker(), new MemoryZooKeeper(InstantSource.fixed(Instant.EPOCH)),
-                    new StoreSink.Store(), new AtomicLong());
+            this(new FakeTicker(), IngestBudget.unlimited());
+        }
+
+        World(FakeKafka kafka, FakeTicker ticker, MemoryZooKeeper zooKeeper, StoreSink.Store store, AtomicLong tokens) {
+            this(kafka, ticker, zooKeeper, store, tokens, IngestBudget.unlimited());
+        }
+
+        World(FakeTicker ticker, IngestBudget memory) {
+            this(new FakeKafka(), ticker, new MemoryZooKeeper(InstantSource.fixed(Instant.EPOCH)),
+                    new StoreSink.Store(), new AtomicLong(), memory);
         }
     }
 
@@ -80,7 +89,7 @@ final class LoopFixture {
                 PositionPolicy.of(policy, PositionSettings.NONE), TUNING,
                 () -> new RecordDecoder(decoder, 0), sink, ledgers,
                 topicIds, Threads.PLATFORM, world.ticker(), InstantSource.fixed(Instant.EPOCH), random,
-                Failpoints.NONE, pauses);
+                Failpoints.NONE, pauses, world.memory());
         this.log = new ConsumerLog("db", "queue", 0, "client", InstantSource.fixed(Instant.EPOCH));
         Executor executor = task -> {
             if (isByHand) {

@@ -1,5 +1,6 @@
 package io.millrace.server.main;
 
+import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
@@ -7,13 +8,19 @@ import io.millrace.server.collection.NamedCollection;
 import io.millrace.server.config.CollectionsSection;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.table.definition.KafkaSetup;
+import io.millrace.values.allowance.MemoryBudget;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** The setup of Kafka tables on a running node. */
-record NodeKafkaSetup(Supplier<NodeConfig> config, Supplier<Catalog> catalog) implements KafkaSetup {
+record NodeKafkaSetup(Supplier<NodeConfig> config, Supplier<Catalog> catalog,
+        IngestBudget memory) implements KafkaSetup {
+    NodeKafkaSetup(Supplier<NodeConfig> config, Supplier<Catalog> catalog) {
+        this(config, catalog, IngestBudget.ofHeap(MemoryBudget.ofHeap()));
+    }
+
     @Override
     public KafkaSection section() {
         return KafkaSections.of(config.get().kafka());
@@ -44,6 +51,6 @@ record NodeKafkaSetup(Supplier<NodeConfig> config, Supplier<Catalog> catalog) im
 
     @Override
     public KafkaSetup under(Catalog other) {
-        return new NodeKafkaSetup(config, () -> other);
+        return new NodeKafkaSetup(config, () -> other, memory);
     }
 }

@@ -29,6 +29,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * them on without looking at a row. Immutable, thread-safe.
  */
 public final class CompiledView {
+    private static final ScopedValue<LongConsumer> GROWTH = ScopedValue.newInstance();
+
     private final Query query;
     private final TableDefinition source;
     private final TableResolver resolver;
@@ -81,6 +84,11 @@ public final class CompiledView {
         return required;
     }
 
+    /** Does work in which each view tells, as it goes, how many bytes its result takes. {@code growth} may throw to stop it. */
+    public static <T> T watching(LongConsumer growth, Supplier<T> work) {
+        return ScopedValue.where(GROWTH, growth).call(work::get);
+    }
+
     /** All rows of the query over one block; perhaps none. Columns of the block may be shared by the result. */
     public Block apply(Block block) {
         if (!picked.isEmpty()) {
@@ -94,10 +102,15 @@ public final class CompiledView {
         PlannedQuery planned = plan(context, new BlockInFlight(source, block));
         ResultColumns result = ResultColumns.ofTable(planned);
         List<Block> blocks = new ArrayList<>();
+        long sizeBytes = 0;
         try (Operator operator = Operator.open(planned.node(), new Run(context))) {
             Batch batch;
             while ((batch = operator.next()) != null) {
                 blocks.add(result.block(batch));
+                if (GROWTH.isBound()) {
+                    sizeBytes += blocks.getLast().sizeBytes();
+                    GROWTH.get().accept(blocks.size() == 1 ? sizeBytes : 2 * sizeBytes); // several are joined in a copy
+                }
             }
         }
         return concatenated(blocks);

@@ -11,7 +11,7 @@ public final class MemoryBudget {
         this.limitBytes = limitBytes;
     }
 
-    /** Half of the heap; the other half is for ingestion, and for what nobody counts. */
+    /** Half of the heap. Ingestion has a floor of its own, and borrows from here what it needs beyond. */
     public static MemoryBudget ofHeap() {
         return new MemoryBudget(Runtime.getRuntime().maxMemory() / 2);
     }
@@ -31,6 +31,11 @@ public final class MemoryBudget {
         }
         takenBytes.addAndGet(-bytes);
         return false;
+    }
+
+    /** Counts what another budget uses of this one; negative when it is returned. The borrower looks first whether so much is left. */
+    public void lend(long bytes) {
+        takenBytes.addAndGet(bytes);
     }
 
     void giveBack(long bytes) {

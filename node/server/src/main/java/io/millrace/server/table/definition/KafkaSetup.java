@@ -1,5 +1,6 @@
 package io.millrace.server.table.definition;
 
+import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.TableEntry;
@@ -24,6 +25,11 @@ public interface KafkaSetup {
 
     default Optional<String> availabilityZone() {
         return Optional.empty();
+    }
+
+    /** What all consumers of the node share. Tables that are only checked need none. */
+    default IngestBudget memory() {
+        return IngestBudget.unlimited();
     }
 
     default boolean hasViews(TableEntry table) {

@@ -137,8 +137,8 @@ public final class KafkaEngine implements TableEngine {
                 new KafkaTableConsumer.Environment(services.ledgers(),
                         services.formats().withSchemas(services.formats().schemas().withoutWaiting()), Tuning.DEFAULT,
                         Threads.PLATFORM, services.ticker(),
-                        InstantSource.system(), RandomGenerator.getDefault(), services.failpoints(),
-                        services.meters()));
+                        InstantSource.system(), RandomGenerator.getDefault(), services.failpoints(), services.meters(),
+                        services.kafka().memory()));
     }
 
     @Override

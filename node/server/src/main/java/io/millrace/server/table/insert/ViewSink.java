@@ -90,11 +90,14 @@ public final class ViewSink implements BlockSink {
         List<Rejection> rejections = List.of();
         if (source.block().rowCount() > 0) {
             long startNs = ticker.nanoTime();
-            if (source.trace().isOn()) {
-                rejections = isolate(plan, source.block(), source.trace().messages(), routed);
-            } else {
-                plan.pass(source.block(), routed::add);
-            }
+            ViewResults results = new ViewResults(source);
+            rejections = results.during(() -> {
+                if (source.trace().isOn()) {
+                    return isolate(plan, source.block(), source.trace().messages(), routed);
+                }
+                plan.pass(source.block(), rows -> routed.add(results.count(rows)));
+                return List.of();
+            });
             views.record(ticker.nanoTime() - startNs);
         }
         ViewTrial.letters(plan, source.trace(), rejections, now)
