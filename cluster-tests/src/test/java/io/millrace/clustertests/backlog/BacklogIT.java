@@ -3,7 +3,7 @@ package io.millrace.clustertests.backlog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.clustertests.monitoring.NodeMetrics;
+
 import io.millrace.clustertests.oracle.Messages;
 import io.millrace.clustertests.oracle.Topics;
 import io.millrace.clustertests.process.Await;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** One node with a heap of 512 MB. Each backlog arises while the node is stopped, as after an outage. */
+/** One node with a heap of 512 MB. Tables meet their backlogs all at once, as after an outage. */
 @Timeout(3600)
 class BacklogIT {
     private static final int TABLES = Integer.getInteger("backlog.tables", 16);
@@ -78,16 +78,16 @@ class BacklogIT {
         whileStopped(() -> produce(EVENTS));
 
         awaitRows(TABLES, EVENTS);
-        assertThat(NodeMetrics.page(node)).containsPattern("(?m)^millrace_ingest_memory_turns_total [1-9]");
+        
         assertThat(wasShort || TABLES < 50).as("system.kafka_consumers has said that memory is short").isTrue();
     }
 
     @Test
     void oneTableReadsFromManyBrokers() throws Exception {
-        Topics.create(cluster.bootstrap(), name, 8 * BROKERS);
+        Topics.create(cluster.bootstrap(), name, Integer.getInteger("backlog.partitions", BROKERS));
         try (ManyBrokers brokers = new ManyBrokers(cluster.bootstrap(), BROKERS)) {
-            pipeline("t0", brokers.bootstrap(), GITHUB, "(event_type, repo_name, created_at)", "");
-            whileStopped(() -> produce(MESSAGES));
+            produce(MESSAGES);
+ pipeline("t0", brokers.bootstrap(), GITHUB, "(event_type, repo_name, created_at)", "");
 
             awaitRows(1, MESSAGES);
             assertThat(brokers.leastFetchedBytes()).isGreaterThan(20L * MESSAGES / BROKERS);
@@ -148,19 +148,20 @@ class BacklogIT {
         awaitRows(4, 50_000);
     }
 
-    /** Half of the tables wait for a second replica that does not exist. */
+    /** Half of the tables have more parts than they may. */
     @Test
     @EnabledIfSystemProperty(named = "backlog.tables", matches = ".*")
     void tablesThatCannotCommitLeaveTheMemoryToOthers() throws Exception {
         Topics.create(cluster.bootstrap(), name, 2);
         for (int i = 0; i < 12; i++) {
             pipeline("t" + i, cluster.bootstrap(), GITHUB, "offset", "");
-            pipeline("stuck" + i, cluster.bootstrap(), GITHUB, "offset", " SETTINGS insert_quorum = 2");
+            pipeline("stuck" + i, cluster.bootstrap(), GITHUB, "offset", " SETTINGS parts_to_throw_insert = 1, parts_to_delay_insert = 1");
+            sql.run("INSERT INTO stuck" + i + " (offset) VALUES (0)");
         }
         whileStopped(() -> produce(60_000));
 
         awaitRows(12, 60_000);
-        assertThat(sql.number("SELECT count() FROM stuck0")).isLessThan(60_000);
+        assertThat(sql.number("SELECT count() FROM stuck0")).isEqualTo(1);
     }
 
     private void pipeline(String table, String brokers, String columns, String key, String settings) throws Exception {

@@ -126,7 +126,7 @@ final class CommitPipeline {
         return current != null && current.holdsRows;
     }
 
-    /** Others need the memory of a block that is held up. If its parts are written it goes on without its rows, and else it fails. */
+    /** Others need the memory of a block that is held up. It goes on without its rows if it can, and else fails unless it may be committed. */
     void letGoOfRows() {
         InFlight current = inFlight;
         if (current != null) {
@@ -249,18 +249,19 @@ final class CommitPipeline {
                 return refused;
             }
             backoff.reset();
-            while (true) {
-                try {
-                    CommitOutcome outcome = prepared.commit(flight.block.advances()); // step 7
+ boolean isInDoubt = false;
+ while (true) { try { CommitOutcome outcome = prepared.commit(flight.block.advances()); // step 7
                     if (outcome instanceof CommitOutcome.Committed) {
                         log.visible(flight.block);
                     }
                     return awaitCopies(prepared, meanwhile) ? new Result.Decided(outcome, rowCount)
                             : new Result.Abandoned();
                 } catch (RetriableException | UnknownOutcomeException e) {
-                    if (!pause("the commit of a block", e, meanwhile)) {
-                        return new Result.Abandoned();
-                    }
+                    isInDoubt |= e instanceof UnknownOutcomeException;
+ boolean isAbsent = !isInDoubt;
+ BooleanSupplier givesUp = () -> meanwhile.getAsBoolean() || (isAbsent && flight.isMemoryWanted && flight.holdsRows);
+ if (!pause("the commit of a block", e, givesUp)) { return new Result.Abandoned(); }
+ if (givesUp.getAsBoolean()) { return new Result.Failed(e); }
                 }
             }
         } finally {

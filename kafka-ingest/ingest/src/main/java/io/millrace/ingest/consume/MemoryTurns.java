@@ -40,6 +40,8 @@ final class MemoryTurns {
     private long attendedNs;
     /** Of the blocks that were cut in this turn. */
     private long cutBytes;
+    /** Nothing was read in this turn yet. The answer that it waited for may have timed out, and the known lag be older still. */
+    private boolean expectsInput;
 
     MemoryTurns(ConsumerMemory memory, RecordSource source, Assignment assignment, BlockFiller filler,
             CommitPipeline pipeline, long nowNs) {
@@ -67,6 +69,7 @@ final class MemoryTurns {
         if (phase == Phase.WAITING && memory.tryTurn()) {
             filler.renewEmpty(); // the block gets a whole flush interval
             begin(nowNs);
+            expectsInput = true;
         }
         memory.allowFetching(phase == Phase.READING);
     }
@@ -81,7 +84,8 @@ final class MemoryTurns {
             return;
         }
         boolean hasInput = memory.hasFetched() || !filler.polled().isEmpty();
-        boolean isCaughtUp = !hasInput && !source.isAnswerWaiting() && !hasLag();
+        expectsInput &= cutBytes == 0 && !filler.open().hasProgress();
+        boolean isCaughtUp = !hasInput && !expectsInput && !source.isAnswerWaiting() && !hasLag();
         if (isCaughtUp) {
             memory.caughtUp(filler.builderBytes());
         }
@@ -139,6 +143,7 @@ final class MemoryTurns {
         become(Phase.READING, nowNs);
         inputNs = nowNs;
         cutBytes = 0;
+        expectsInput = false;
     }
 
     private void become(Phase to, long nowNs) {

@@ -1,0 +1,47 @@
+package io.millrace.ingest.fetch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.GZIPOutputStream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.ByteUtils;
+import org.junit.jupiter.api.Test;
+
+final class UnpackedTest {
+    private final List<Long> asked = new ArrayList<>();
+    private final Unpacked unpacked = new Unpacked(asked::add);
+    private final MemoryRecords records = MemoryRecords.withRecords(Compression.gzip().build(), new SimpleRecord(new byte[1 << 20]));
+
+    @Test
+    void asksBeforeItGrows() throws IOException {
+        assertThat(unpacked.unpack((DefaultRecordBatch) records.firstBatch())).isTrue();
+        assertThat(asked).isSorted().last().isEqualTo((long) unpacked.bytes().length);
+    }
+
+    @Test
+    void refusesARecordThatClaimsTwoGigabytes() throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        byte[] header = new byte[DefaultRecordBatch.RECORD_BATCH_OVERHEAD];
+        records.buffer().get(header);
+        bytes.write(header);
+        try (DataOutputStream out = new DataOutputStream(new GZIPOutputStream(bytes))) {
+            ByteUtils.writeVarint(2_000_000_000, out);
+        }
+        ByteBuffer batch = ByteBuffer.wrap(bytes.toByteArray()).putInt(Long.BYTES, bytes.size() - Long.BYTES - Integer.BYTES);
+
+        assertThatThrownBy(() -> unpacked.admitRecords((DefaultRecordBatch) MemoryRecords.readableRecords(batch).firstBatch(), 1))
+                .isInstanceOf(RecordTooLargeException.class).hasMessageContaining("MILLRACE_HEAP");
+        assertThat(asked).isEmpty();
+    }
+}
