@@ -22,10 +22,9 @@ class CellsIT {
     /** The short form of the build has always the same: a change of the code, not a draw, is to turn it red. */
     private static final long SEED = Long.getLong("cells.seed",
             IS_SHORT_FORM ? 3 : ThreadLocalRandom.current().nextLong(1, 1_000_000));
-    private static final double MINUTES = Double.parseDouble(System.getProperty("cells.minutes", "2"));
+    private static final double MINUTES = Double.parseDouble(System.getProperty("cells.minutes", "0"));
+    /** All of them run, however slow the machine is. */
     private static final String SHORT_FORM_CELLS = "R1,TTL.merge.3.after,O13,L3.aside.2.after,K27,Q2,M1.merge.3.after,K20.import.2.after,P1";
-    /** So many run however slow the machine is. */
-    private static final int MIN_CELLS = IS_SHORT_FORM ? 4 : 0;
     private static final boolean IS_RECORDED = Boolean.getBoolean("cells.record");
     private static final double RATE = Integer.getInteger("cells.rate", 300);
     private static final int MAX_FAILURES = 5;
@@ -70,7 +69,7 @@ class CellsIT {
         int faults = 0;
         try {
             for (Cell cell : cells) {
-                boolean isLate = done >= MIN_CELLS && MINUTES > 0 && (System.nanoTime() - startNs) / 60e9 > MINUTES;
+                boolean isLate = MINUTES > 0 && (System.nanoTime() - startNs) / 60e9 > MINUTES;
                 if (isLate || failures.size() >= MAX_FAILURES) {
                     break;
                 }
