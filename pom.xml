@@ -26,9 +26,9 @@
     <module>kafka-ingest/ingest</module>
     <module>node/sql</module>
     <module>node/server</module>
-    <module>jmh</module>
     <module>deploy</module>
     <module>cluster-tests</module>
+    <module>jmh</module>
     <module>deploy/packages</module>
   </modules>
 
@@ -94,11 +94,13 @@
     <skipITs>${skipTests}</skipITs>
     <!-- JUnit's tags. The profile "slow" takes these tests in. -->
     <excludedGroups>slow</excludedGroups>
-    <!-- Integration tests mostly wait, so two classes run at a time. -->
-    <it.forks>2</it.forks>
+    <!-- Integration tests often wait, so three classes run at a time. -->
+    <it.forks>3</it.forks>
     <!-- Tests are too short to gain from the optimizing compiler. Without it, a second class can use the second core. -->
     <test.shortRunArgs>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.shortRunArgs>
     <test.forks>2</test.forks>
+    <!-- Whether the processes of cluster tests share an archive of their classes. A single test does not gain from it. -->
+    <millrace.tests.archive>true</millrace.tests.archive>
     <test.logLevel>WARN</test.logLevel>
     <!-- Stacks as deep as a node has them. Native access for RocksDB and netty; Unsafe for netty and the Kafka broker. -->
     <test.jvmArgs>-Xmx1g -Xss8m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dtest.logLevel=${test.logLevel} -Dlogback.configurationFile=${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</test.jvmArgs>
@@ -564,7 +566,8 @@
     </pluginManagement>
 
     <plugins>
-      <!-- Maven itself may run on 17; everything it starts runs on 25. -->
+      <!-- Maven itself may run on 17; everything it starts runs on 25. Maven warns that this plugin is not marked thread-safe.
+           It searches for JDKs first in this parent, before two modules are built at a time. -->
       <plugin>
         <artifactId>maven-toolchains-plugin</artifactId>
         <executions>
@@ -632,7 +635,8 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- Error Prone needs the -J flags below, so javac runs in its own process. It ends too soon to gain from the optimizing JIT. -->
+          <!-- Error Prone needs the -J flags below, so javac runs in its own process. It ends too soon to gain from the optimizing JIT,
+               and would spend a tenth of its time on growing a heap that starts at 8 MB. -->
           <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
@@ -671,7 +675,8 @@
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
                 <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseParallelGC</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J-Xms768m</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -697,7 +702,8 @@
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
                 <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseParallelGC</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+                <arg>-J-Xms768m</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -769,6 +775,7 @@
         <enforcer.skip>true</enforcer.skip>
         <spotless.check.skip>true</spotless.check.skip>
         <excludedGroups>architecture,slow</excludedGroups>
+        <millrace.tests.archive>false</millrace.tests.archive>
       </properties>
       <build>
         <plugins>

@@ -13,8 +13,6 @@
   <name>Millrace: cluster tests</name>
 
   <properties>
-    <!-- One cluster needs the whole machine. -->
-    <it.forks>1</it.forks>
     <!-- The simulation schedules virtual threads by itself, and leaves behind those of killed processes. -->
     <simulation.jvmArgs>--add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</simulation.jvmArgs>
   </properties>
@@ -139,6 +137,11 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <argLine>@{argLine} ${test.jvmArgs} ${simulation.jvmArgs}</argLine>
+          <!-- CellsIT is the longest and so comes first. -->
+          <runOrder>alphabetical</runOrder>
+          <systemPropertyVariables>
+            <millrace.tests.archive>${millrace.tests.archive}</millrace.tests.archive>
+          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -27,6 +27,8 @@ public final class Cluster {
     private final Spec spec;
     private final Path directory;
     private final Distribution distribution;
+    /** For the processes of that distribution, not of another. */
+    private final List<String> jvmOptions;
     private final FreePorts ports = new FreePorts();
     private final List<Integer> zooKeeperPorts = new ArrayList<>();
     private final int brokerPort;
@@ -79,7 +81,12 @@ public final class Cluster {
 
     /** Lays out the files and picks the ports; starts nothing. */
     public Cluster(Spec spec) throws IOException {
+        this(spec, ClassArchive.options(Distribution.find()));
+    }
+
+    Cluster(Spec spec, List<String> jvmOptions) throws IOException {
         this.spec = spec;
+        this.jvmOptions = jvmOptions;
         distribution = Distribution.find();
         directory = Path.of(System.getProperty("basedir", ""))
                 .toAbsolutePath()
@@ -88,8 +95,9 @@ public final class Cluster {
         deleteTree(directory);
         Files.createDirectories(directory.resolve("logs"));
         brokerPort = ports.next();
-        List<String> quiet = List.of("-Dlogback.configurationFile=io/millrace/deploy/logback-tools.xml",
-                "-Dmillrace.log.level=INFO");
+        List<String> quiet = new ArrayList<>(jvmOptions);
+        quiet.add("-Dlogback.configurationFile=io/millrace/deploy/logback-tools.xml");
+        quiet.add("-Dmillrace.log.level=INFO");
         layOutZooKeeper(quiet);
         Faulty faulty = spec.faulty();
         proxies = new Proxies(ports, zooKeeperPorts, brokerPort);
@@ -167,15 +175,16 @@ public final class Cluster {
     /** A stopped node with another distribution; not started. It keeps its place among the nodes. */
     public Node with(Distribution other, Node node) {
         Node changed = new Node(node.name(), node.ports(), node.directory(), node.log(),
-                process(other, node.name(), node.directory().resolve("config.yaml")));
+                process(other, List.of(), node.name(), node.directory().resolve("config.yaml")));
         nodes.replaceAll(each -> each.name().equals(node.name()) ? changed : each);
         return changed;
     }
 
-    private ChildProcess process(Distribution of, String name, Path config) {
-        return new ChildProcess(name, of.command(nodeHeapMb(),
-                List.of("-XX:+HeapDumpOnOutOfMemoryError", "-XX:HeapDumpPath=" + directory.resolve("logs")),
-                of.nodeMain(),
+    private ChildProcess process(Distribution of, List<String> moreOptions, String name, Path config) {
+        List<String> options = new ArrayList<>(moreOptions);
+        options.add("-XX:+HeapDumpOnOutOfMemoryError");
+        options.add("-XX:HeapDumpPath=" + directory.resolve("logs"));
+        return new ChildProcess(name, of.command(nodeHeapMb(), options, of.nodeMain(),
                 List.of("server", "--config", config.toString())), output(name));
     }
 
@@ -210,7 +219,7 @@ public final class Cluster {
                         proxies.bootstrap(name),
                         System.getProperty("millrace.tests.log", "information"), log, moreYaml),
                 StandardCharsets.UTF_8);
-        return new Node(name, nodePorts, home, log, process(distribution, name, config));
+        return new Node(name, nodePorts, home, log, process(distribution, jvmOptions, name, config));
     }
 
     private static int nodeHeapMb() {

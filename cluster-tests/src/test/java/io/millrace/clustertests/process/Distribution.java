@@ -69,6 +69,23 @@ public final class Distribution {
         return command;
     }
 
+    /** The command line that makes an archive of the listed classes, for the processes of {@link #command}. */
+    List<String> archiveCommand(Path classList, Path archive) {
+        return List.of(java().toString(), "-Xshare:dump", "-XX:+UseSerialGC", "--enable-native-access=ALL-UNNAMED",
+                "-XX:SharedClassListFile=" + classList, "-XX:SharedArchiveFile=" + archive, "-cp", jar.toString());
+    }
+
+    /** Changes with what the JVM compares before it uses such an archive: its own version, and each jar's size and time. */
+    String fingerprint() throws IOException {
+        StringBuilder all = new StringBuilder(Runtime.version().toString());
+        try (Stream<Path> jars = Files.list(home.resolve("lib"))) {
+            for (Path each : jars.sorted().toList()) {
+                all.append(each).append(Files.size(each)).append(Files.getLastModifiedTime(each));
+            }
+        }
+        return Integer.toHexString(all.toString().hashCode());
+    }
+
     static Path javaHome() {
         return Path.of(System.getProperty("java.home"));
     }

@@ -8,6 +8,7 @@
  * target/clusters/NAME/kafka/       data of the broker
  * target/clusters/NAME/node1/       config.yaml, data/
  * target/clusters/NAME/logs/        NAME.out: what a process printed; NAME.log: a node's log
+ * target/class-archive/             the classes of all these processes, if ClassArchive is asked for them
  * </pre>
  *
  * <h2>Guarantees</h2>

@@ -38,7 +38,8 @@ final class NodeProcess implements AutoCloseable {
                 """.formatted(dir.resolve("data"), log) + more);
         Path output = dir.resolve("output");
         process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx" + heapMegabytes + "m", "-Xss8m", "-XX:+UseSerialGC", "--enable-native-access=ALL-UNNAMED",
+                "-Xmx" + heapMegabytes + "m", "-Xss8m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow", "-cp", System.getProperty("java.class.path"),
                 Main.class.getName(), "server", "--config", config.toString())
                 .redirectErrorStream(true)

@@ -54,7 +54,8 @@ final class SecureZooKeeper implements AutoCloseable {
                 stores.password(), Objects.requireNonNull(stores.authorities()), stores.password()));
         Path log = directory.resolve("server.log");
         Process process = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m", "-Dzookeeper.admin.enableServer=false", "--enable-native-access=ALL-UNNAMED",
+                "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+                "-Dzookeeper.admin.enableServer=false", "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow", "-cp", System.getProperty("java.class.path"),
                 ZooKeeperServerMain.class.getName(), config.toString())
                 .redirectErrorStream(true)
