@@ -36,11 +36,16 @@ public final class Mix {
         }
     }
 
-    /** Plans first, then variants: thirty ways to be killed do not push out the rest. */
-    public static Draw draw(RandomGenerator random) {
-        List<String> plans = CELLS.stream().map(Cell::plan).distinct().toList();
+    /**
+     * Plans first, then variants: thirty ways to be killed do not push out the rest.
+     *
+     * @param only names, separated by commas; empty for all
+     */
+    public static Draw draw(RandomGenerator random, String only) {
+        List<Cell> cells = only.isEmpty() ? CELLS : Cells.of(only, 0);
+        List<String> plans = cells.stream().map(Cell::plan).distinct().toList();
         String plan = plans.get(random.nextInt(plans.size()));
-        List<Cell> variants = CELLS.stream().filter(cell -> cell.plan().equals(plan)).toList();
+        List<Cell> variants = cells.stream().filter(cell -> cell.plan().equals(plan)).toList();
         Cell cell = variants.get(random.nextInt(variants.size()));
         return new Draw(cell.name(), cell.what(), random.nextLong());
     }

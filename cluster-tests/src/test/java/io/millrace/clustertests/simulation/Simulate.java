@@ -96,7 +96,7 @@ public final class Simulate {
         System.out.println(batch.summary());
         if (isRecorded) {
             RecordFile.ofSourceTree()
-                    .add("X2 simulated worlds" + (size == Plan.Size.SMALL ? ", small" : ""), batch.runs(),
+                    .add(RecordFile.SIMULATION + (size == Plan.Size.SMALL ? ", small" : ""), batch.runs(),
                             batch.counts().total(), batch.rows(), batch.failures().size());
         }
         recorded.countDown();

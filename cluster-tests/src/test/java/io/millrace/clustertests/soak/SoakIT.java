@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * System properties: {@code soak.minutes} (without it nothing is run), {@code soak.seed}, {@code soak.nodes}, {@code soak.rate}, {@code soak.calm} (minutes from
- * one calm to the next), {@code soak.record}.
+ * one calm to the next), {@code soak.only} (the cells to draw from), {@code soak.record}.
  */
 @EnabledIfSystemProperty(named = "soak.minutes", matches = "[1-9]\\d*")
 class SoakIT {
@@ -27,6 +27,7 @@ class SoakIT {
     private static final int NODES = Integer.getInteger("soak.nodes", 3);
     private static final double RATE = Integer.getInteger("soak.rate", 200);
     private static final int CALM_MINUTES = Integer.getInteger("soak.calm", 4);
+    private static final String ONLY = System.getProperty("soak.only", "");
     private static final int FLUSH_MS = 1_500;
     private static final int SESSION_MS = 5_000;
     private static final int GROUP_SESSION_MS = 6_000;
@@ -63,12 +64,12 @@ class SoakIT {
                 System.out.println("soak: FAILED after " + (System.nanoTime() - startNs) / 60_000_000_000L
                         + " minutes: "
                         + failed + "\n  kept in " + cluster.directory() + "\n  again: cluster-tests/soak --minutes "
-                        + MINUTES + " --seed " + SEED + " --nodes " + NODES + " --rate " + Math.round(RATE));
+                        + MINUTES + " --seed " + SEED + " --nodes " + NODES + " --rate " + Math.round(RATE)
+                        + (ONLY.isEmpty() ? "" : " --only " + ONLY));
+                record(1);
                 throw failed;
             }
-            if (Boolean.getBoolean("soak.record")) {
-                RecordFile.ofSourceTree().add("X1 soak of " + MINUTES + " minutes", 1, faults, compared, 0);
-            }
+            record(0);
         } finally {
             cluster.stop();
             cluster.abandon();
@@ -76,6 +77,13 @@ class SoakIT {
             if (isSuccess) {
                 cluster.deleteData();
             }
+        }
+    }
+
+    private void record(int violations) throws IOException, InterruptedException {
+        if (Boolean.getBoolean("soak.record")) {
+            String row = RecordFile.SOAK + " of " + MINUTES + " minutes" + (ONLY.isEmpty() ? "" : ", only " + ONLY);
+            RecordFile.ofSourceTree().add(row, 1, faults, compared, violations);
         }
     }
 
@@ -87,7 +95,7 @@ class SoakIT {
             long weatherCount;
             try (Weather weather = new Weather(rig, random.nextLong())) {
                 while (System.nanoTime() < calmNs) {
-                    Mix.Draw draw = Mix.draw(random);
+                    Mix.Draw draw = Mix.draw(random, ONLY);
                     picture.show("phase " + phase + " " + draw.name(), faults + weather.firedCount(), compared);
                     rig.say(draw.name() + ": " + draw.what());
                     fire(rig, draw);
