@@ -13,6 +13,8 @@
   <name>Millrace: cluster tests</name>
 
   <properties>
+    <!-- A cluster under a steady load falls behind if it gets much less than a core. -->
+    <it.forks>2</it.forks>
     <!-- The simulation schedules virtual threads by itself, and leaves behind those of killed processes. -->
     <simulation.jvmArgs>--add-opens java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</simulation.jvmArgs>
   </properties>

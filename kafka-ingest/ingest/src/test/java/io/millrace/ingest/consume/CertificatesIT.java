@@ -66,7 +66,8 @@ final class CertificatesIT extends BrokerFixture {
     }
 
     private static void makeKeys(String name, String host) throws Exception {
-        keytool("-genkeypair", "-alias", name, "-keyalg", "RSA", "-validity", "9999", "-dname", "CN=" + host, "-ext",
+        keytool("-genkeypair", "-alias", name, "-keyalg", "RSA", "-keysize", "2048", "-validity", "9999", "-dname",
+                "CN=" + host, "-ext",
                 "san=dns:" + host, "-keystore", file(name + ".p12"), "-storetype", "PKCS12", "-storepass", PASSWORD);
         keytool("-exportcert", "-rfc", "-alias", name, "-file", file(name + ".crt"), "-keystore", file(name + ".p12"),
                 "-storepass", PASSWORD);
