@@ -3,7 +3,6 @@ package io.millrace.clustertests.backlog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-
 import io.millrace.clustertests.oracle.Messages;
 import io.millrace.clustertests.oracle.Topics;
 import io.millrace.clustertests.process.Await;
@@ -78,7 +77,7 @@ class BacklogIT {
         whileStopped(() -> produce(EVENTS));
 
         awaitRows(TABLES, EVENTS);
-        
+
         assertThat(wasShort || TABLES < 50).as("system.kafka_consumers has said that memory is short").isTrue();
     }
 
@@ -87,7 +86,7 @@ class BacklogIT {
         Topics.create(cluster.bootstrap(), name, Integer.getInteger("backlog.partitions", BROKERS));
         try (ManyBrokers brokers = new ManyBrokers(cluster.bootstrap(), BROKERS)) {
             produce(MESSAGES);
- pipeline("t0", brokers.bootstrap(), GITHUB, "(event_type, repo_name, created_at)", "");
+            pipeline("t0", brokers.bootstrap(), GITHUB, "(event_type, repo_name, created_at)", "");
 
             awaitRows(1, MESSAGES);
             assertThat(brokers.leastFetchedBytes()).isGreaterThan(20L * MESSAGES / BROKERS);
@@ -148,20 +147,21 @@ class BacklogIT {
         awaitRows(4, 50_000);
     }
 
-    /** Half of the tables have more parts than they may. */
+    /** Half of the tables refuse each block until their parts are merged. */
     @Test
     @EnabledIfSystemProperty(named = "backlog.tables", matches = ".*")
     void tablesThatCannotCommitLeaveTheMemoryToOthers() throws Exception {
         Topics.create(cluster.bootstrap(), name, 2);
         for (int i = 0; i < 12; i++) {
             pipeline("t" + i, cluster.bootstrap(), GITHUB, "offset", "");
-            pipeline("stuck" + i, cluster.bootstrap(), GITHUB, "offset", " SETTINGS parts_to_throw_insert = 1, parts_to_delay_insert = 1");
+            pipeline("stuck" + i, cluster.bootstrap(), GITHUB, "offset",
+                    " SETTINGS parts_to_throw_insert = 1, parts_to_delay_insert = 1");
             sql.run("INSERT INTO stuck" + i + " (offset) VALUES (0)");
         }
         whileStopped(() -> produce(60_000));
 
         awaitRows(12, 60_000);
-        assertThat(sql.number("SELECT count() FROM stuck0")).isEqualTo(1);
+        assertThat(node.logText()).containsPattern("stuck[0-9]+_queue-0: a block of [0-9]+ messages failed: Too many");
     }
 
     private void pipeline(String table, String brokers, String columns, String key, String settings) throws Exception {

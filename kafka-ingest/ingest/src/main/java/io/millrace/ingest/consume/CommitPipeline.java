@@ -249,8 +249,10 @@ final class CommitPipeline {
                 return refused;
             }
             backoff.reset();
- boolean isInDoubt = false;
- while (true) { try { CommitOutcome outcome = prepared.commit(flight.block.advances()); // step 7
+            boolean isInDoubt = false;
+            while (true) {
+                try {
+                    CommitOutcome outcome = prepared.commit(flight.block.advances()); // step 7
                     if (outcome instanceof CommitOutcome.Committed) {
                         log.visible(flight.block);
                     }
@@ -258,10 +260,15 @@ final class CommitPipeline {
                             : new Result.Abandoned();
                 } catch (RetriableException | UnknownOutcomeException e) {
                     isInDoubt |= e instanceof UnknownOutcomeException;
- boolean isAbsent = !isInDoubt;
- BooleanSupplier givesUp = () -> meanwhile.getAsBoolean() || (isAbsent && flight.isMemoryWanted && flight.holdsRows);
- if (!pause("the commit of a block", e, givesUp)) { return new Result.Abandoned(); }
- if (givesUp.getAsBoolean()) { return new Result.Failed(e); }
+                    boolean isAbsent = !isInDoubt;
+                    BooleanSupplier givesUp = () -> meanwhile.getAsBoolean()
+                            || (isAbsent && flight.isMemoryWanted && flight.holdsRows);
+                    if (!pause("the commit of a block", e, givesUp)) {
+                        return new Result.Abandoned();
+                    }
+                    if (givesUp.getAsBoolean()) {
+                        return new Result.Failed(e);
+                    }
                 }
             }
         } finally {

@@ -21,7 +21,8 @@ final class MemoryTurnsTest {
 
     private final FakeTicker ticker = new FakeTicker();
     /** Time stands still for the budget, so it never loses its patience. */
-    private final IngestBudget budget = new IngestBudget(LIMIT_BYTES, LIMIT_BYTES, new MemoryBudget(0), new FakeTicker());
+    private final IngestBudget budget = new IngestBudget(LIMIT_BYTES, LIMIT_BYTES, new MemoryBudget(0),
+            new FakeTicker());
     private long peakBytes;
 
     private List<LoopFixture> tables(int count) {
@@ -51,8 +52,10 @@ final class MemoryTurnsTest {
     @Test
     void allAdvanceTogetherWithinTheLimitAndLeaveNothingHeld() {
         List<LoopFixture> tables = tables(20);
-        stepUntil(tables, () -> tables.stream().anyMatch(table -> table.log.status().state() == ConsumerState.MEMORY_BOUND
-                && table.log.status().stateReason().contains("MILLRACE_HEAP")));
+        stepUntil(tables,
+                () -> tables.stream()
+                        .anyMatch(table -> table.log.status().state() == ConsumerState.MEMORY_BOUND
+                                && table.log.status().stateReason().contains("MILLRACE_HEAP")));
         stepUntil(tables, () -> tables.stream().anyMatch(table -> rows(table) == MESSAGES));
         assertThat(tables).allMatch(table -> rows(table) > 0);
 

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 final class UnpackedTest {
     private final List<Long> asked = new ArrayList<>();
     private final Unpacked unpacked = new Unpacked(asked::add);
-    private final MemoryRecords records = MemoryRecords.withRecords(Compression.gzip().build(), new SimpleRecord(new byte[1 << 20]));
+    private final MemoryRecords records = MemoryRecords.withRecords(Compression.gzip().build(),
+            new SimpleRecord(new byte[1 << 20]));
 
     @Test
     void asksBeforeItGrows() throws IOException {
@@ -38,10 +39,13 @@ final class UnpackedTest {
         try (DataOutputStream out = new DataOutputStream(new GZIPOutputStream(bytes))) {
             ByteUtils.writeVarint(2_000_000_000, out);
         }
-        ByteBuffer batch = ByteBuffer.wrap(bytes.toByteArray()).putInt(Long.BYTES, bytes.size() - Long.BYTES - Integer.BYTES);
+        ByteBuffer batch = ByteBuffer.wrap(bytes.toByteArray())
+                .putInt(Long.BYTES, bytes.size() - Long.BYTES - Integer.BYTES);
 
-        assertThatThrownBy(() -> unpacked.admitRecords((DefaultRecordBatch) MemoryRecords.readableRecords(batch).firstBatch(), 1))
-                .isInstanceOf(RecordTooLargeException.class).hasMessageContaining("MILLRACE_HEAP");
+        assertThatThrownBy(
+                () -> unpacked.admitRecords((DefaultRecordBatch) MemoryRecords.readableRecords(batch).firstBatch(), 1))
+                .isInstanceOf(RecordTooLargeException.class)
+                .hasMessageContaining("MILLRACE_HEAP");
         assertThat(asked).isEmpty();
     }
 }

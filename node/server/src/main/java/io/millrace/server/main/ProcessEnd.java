@@ -84,12 +84,13 @@ final class ProcessEnd implements FaultHandler {
         }
         if (failure instanceof OutOfMemoryError) {
             try {
- LOG.error("This node stops, because it ran out of memory while {}; acknowledged data is safe."
-                    + " Its heap is {} MiB: give it more with MILLRACE_HEAP", where, Runtime.getRuntime().maxMemory() >> 20, failure);
- } finally {
- status.complete(FAULT); // also if there is no memory for the message
- }
- return;
+                LOG.error("This node stops, because it ran out of memory while {}; acknowledged data is safe."
+                        + " Its heap is {} MiB: give it more with MILLRACE_HEAP", where,
+                        Runtime.getRuntime().maxMemory() >> 20, failure);
+            } finally {
+                status.complete(FAULT); // also if there is no memory for the message
+            }
+            return;
         }
         LOG.error("This node stops, because it failed unexpectedly while {}; acknowledged data is safe", where,
                 failure);
