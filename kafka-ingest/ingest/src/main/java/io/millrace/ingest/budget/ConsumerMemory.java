@@ -247,10 +247,9 @@ public final class ConsumerMemory implements AutoCloseable {
         return viewFactor < MAX_VIEW_FACTOR;
     }
 
-    /** For the block that was cut last. */
-    public ViewRoom newViewRoom() {
-        long blockBytes = Math.max(1, flightBytes);
-        return new ViewRoom(blockBytes, viewBytes(Math.max(blockBytes, rooms.blockBytes())));
+    /** For the block that was cut last. Its size must be exact: an estimate would teach too small a factor. */
+    public ViewRoom newViewRoom(long blockBytes) {
+        return new ViewRoom(Math.max(1, blockBytes), viewBytes(Math.max(flightBytes, rooms.blockBytes())));
     }
 
     /** The memory for what views make of one block. Owned by the thread that commits the block. */

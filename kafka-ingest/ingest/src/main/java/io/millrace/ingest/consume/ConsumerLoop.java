@@ -195,7 +195,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         setup.failpoints().reach(ConsumerFailpoints.BEFORE_HAND_OVER);
         turns.handedOver(filler.open().sizeBytes());
         ClosedBlock closed = filler.cut();
-        pipeline.submit(closed, memory.newViewRoom()); // step 5
+        pipeline.submit(closed, memory.newViewRoom(closed.block().sizeBytes())); // step 5
         steering.blockEnded();
         return true;
     }
