@@ -6,7 +6,6 @@ import io.millrace.values.type.Block;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -80,7 +79,7 @@ final class KafkaTransactions implements TopicTransactions {
             TopicTimestamps timestamps) {
         try (KafkaTransactions probe = open(config, clientId, topic, id, 0, timestamps)) {
             var _ = probe.readProgress();
-            probe.addProgress(0);
+            probe.addProgress(new Progress(0, ""));
             probe.producer.abortTransaction();
             return Optional.empty();
         } catch (KafkaException | RetriableException e) {
@@ -89,11 +88,11 @@ final class KafkaTransactions implements TopicTransactions {
     }
 
     @Override
-    public OptionalLong readProgress() {
+    public Optional<Progress> readProgress() {
         try {
             OffsetAndMetadata found = group.committed(Set.of(progressKey), ProducerProperties.TRANSACTION_PATIENCE)
                     .get(progressKey);
-            return found == null ? OptionalLong.empty() : OptionalLong.of(found.offset());
+            return found == null ? Optional.empty() : Optional.of(new Progress(found.offset(), found.metadata()));
         } catch (KafkaException e) {
             throw failed(topic, e);
         }
@@ -122,7 +121,7 @@ final class KafkaTransactions implements TopicTransactions {
     }
 
     @Override
-    public void commit(long progress) {
+    public void commit(Progress progress) {
         try {
             producer.flush(); // has more patience than the commit
             addProgress(progress);
@@ -151,9 +150,10 @@ final class KafkaTransactions implements TopicTransactions {
         }
     }
 
-    private void addProgress(long progress) {
+    private void addProgress(Progress progress) {
         begin();
-        producer.sendOffsetsToTransaction(Map.of(progressKey, new OffsetAndMetadata(progress)), group.groupMetadata());
+        producer.sendOffsetsToTransaction(Map.of(progressKey, new OffsetAndMetadata(progress.index(), progress.mark())),
+                group.groupMetadata());
     }
 
     private static RetriableException failed(String topic, KafkaException e) {

@@ -2,15 +2,22 @@ package io.millrace.ingest.produce;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.values.type.Block;
-import java.util.OptionalLong;
+import java.util.Optional;
 
 /**
- * Writes messages and a number, the <i>progress</i>, atomically. Opening it has fenced all earlier writers with its id, and has ended
+ * Writes messages and their <i>progress</i> atomically. Opening it has fenced all earlier writers with its id, and has ended
  * their transactions. Calls throw {@link RetriableException}; close it then. Owned by one thread.
  */
 public interface TopicTransactions extends AutoCloseable {
+    /**
+     * How far the messages are in the topic.
+     *
+     * @param mark tells what stood at the index; empty if an earlier release wrote the progress
+     */
+    record Progress(long index, String mark) {}
+
     /** The progress of the last transaction with this id; empty if there was none, or the brokers have forgotten it. */
-    OptionalLong readProgress();
+    Optional<Progress> readProgress();
 
     /** False if a message of this size needs another client. */
     boolean isFor(int messageBytes);
@@ -19,7 +26,7 @@ public interface TopicTransactions extends AutoCloseable {
     void send(Block packed);
 
     /** If this throws, only the next writer can tell whether the transaction is committed. */
-    void commit(long progress);
+    void commit(Progress progress);
 
     @Override
     void close();

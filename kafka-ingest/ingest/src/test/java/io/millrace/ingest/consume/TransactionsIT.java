@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.ingest.produce.KafkaTableProducer;
 import io.millrace.ingest.produce.TopicTransactions;
+import io.millrace.ingest.produce.TopicTransactions.Progress;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
@@ -47,13 +48,14 @@ final class TransactionsIT extends BrokerFixture {
             try (TopicTransactions first = producer.openTransactions("id", 0)) {
                 assertThat(first.readProgress()).isEmpty();
                 first.send(producer.pack(row(1)));
-                first.commit(0);
+                first.commit(new Progress(0, "first"));
                 first.send(producer.pack(row(2)));
                 try (TopicTransactions second = producer.openTransactions("id", 0)) {
-                    assertThatThrownBy(() -> first.commit(1)).isInstanceOf(RetriableException.class);
-                    assertThat(second.readProgress()).hasValue(0);
+                    assertThatThrownBy(() -> first.commit(new Progress(1, "late")))
+                            .isInstanceOf(RetriableException.class);
+                    assertThat(second.readProgress()).hasValue(new Progress(0, "first"));
                     second.send(producer.pack(row(3)));
-                    second.commit(1);
+                    second.commit(new Progress(1, "second"));
                 }
             }
         }

@@ -10,9 +10,10 @@ interface OutboxQueue {
      * The messages that one view made of one block.
      *
      * @param index  its log index
+     * @param mark   a checksum of its messages, which a rebuilt part has too
      * @param isHere false until its part is fetched
      */
-    record Parcel(long index, long sizeBytes, boolean isHere) {}
+    record Parcel(long index, String mark, long sizeBytes, boolean isHere) {}
 
     /** In log order. */
     List<Parcel> parcels();

@@ -1,15 +1,19 @@
 package io.millrace.server.table.outbox;
 
 import io.millrace.coordination.failpoint.Failpoints;
-import io.millrace.coordination.failure.RetriableException;
 import io.millrace.ingest.produce.TopicTransactions;
+import io.millrace.ingest.produce.TopicTransactions.Progress;
 import io.millrace.server.table.outbox.OutboxQueue.Parcel;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The steps of sending. Safe beside any number of other senders of the outbox. Owned by one thread. */
 final class OutboxSender implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(OutboxSender.class);
     /** A transaction takes no further parcel once it has this much. */
     private static final long TRANSACTION_BYTES = 8 << 20;
     private static final long NOTHING = -1;
@@ -58,7 +62,7 @@ final class OutboxSender implements AutoCloseable {
         }
         batch.forEach(parcel -> queue.read(parcel, open::send)); // step 3
         failpoints.reach(OutboxFailpoints.AFTER_SEND);
-        open.commit(batch.getLast().index()); // step 4
+        open.commit(new Progress(batch.getLast().index(), batch.getLast().mark())); // step 4
         progress = batch.getLast().index();
         failpoints.reach(OutboxFailpoints.AFTER_COMMIT);
         dropSent();
@@ -81,14 +85,25 @@ final class OutboxSender implements AutoCloseable {
         TopicTransactions open = opener.apply(largestBytes); // step 1
         topic = open;
         failpoints.reach(OutboxFailpoints.AFTER_FENCE);
-        progress = open.readProgress().orElse(NOTHING); // step 2
+        Optional<Progress> found = open.readProgress(); // step 2
         long applied = queue.sync();
-        if (progress > applied) {
-            throw new RetriableException(
-                    "the offset of the outbox's group is " + progress + ", but its log ends at " + applied
-                            + ". The offset was reset, or ZooKeeper was restored. Delete the group to go on");
+        progress = found.filter(each -> isOfThisLog(each, applied, queue.parcels()))
+                .map(Progress::index)
+                .orElse(NOTHING);
+        if (found.isPresent() && progress == NOTHING) {
+            LOG.warn(
+                    "The offset {} of an outbox's group does not fit its log, which ends at {}: the offset was reset, or"
+                            + " the cluster was restored from an older copy. All waiting messages are sent, some perhaps again",
+                    found.get().index(), applied);
         }
         failpoints.reach(OutboxFailpoints.AFTER_PROGRESS);
+    }
+
+    /** A restored log gives its indexes out again. Step 5 drops all sent parcels at once, so the last is there while any is. */
+    private static boolean isOfThisLog(Progress found, long appliedIndex, List<Parcel> parcels) {
+        List<Parcel> sent = parcels.stream().filter(parcel -> parcel.index() <= found.index()).toList();
+        return found.index() <= appliedIndex && (sent.isEmpty() || found.mark().isEmpty()
+                || (sent.getLast().index() == found.index() && sent.getLast().mark().equals(found.mark())));
     }
 
     private void dropSent() {

@@ -124,7 +124,8 @@ final class OutboxTable implements OutboxQueue {
     @Override
     public List<Parcel> parcels() {
         return parts().stream()
-                .map(part -> new Parcel(part.fact().minBlock(), part.fact().sizeBytes(), part.state().hasBytes()))
+                .map(part -> new Parcel(part.fact().minBlock(), Long.toHexString(part.fact().contentChecksum().low()),
+                        part.fact().sizeBytes(), part.state().hasBytes()))
                 .toList();
     }
 

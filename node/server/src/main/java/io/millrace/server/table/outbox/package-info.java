@@ -11,14 +11,15 @@
  * /tables/{outbox id}/{shard}          an ordinary table with the rows of PackedMessages; created after a test transaction has worked
  * /tables/{outbox id}/{shard}/schema   the transactional id; random, so that a new log never meets an old progress
  * /leases/{transactional id}           the sender
- * group {transactional id} in Kafka    the progress, as the offset of the topic's partition 0
+ * group {transactional id} in Kafka    the progress, as the offset of the topic's partition 0; its metadata is that parcel's checksum
  * space "outboxes" in the store        outbox id -> 1, for each replica on this node
  * </pre>
  *
  * <h2>Steps</h2>
  * <ol>
  * <li>Open a producer with the transactional id. The brokers fence earlier senders and end their transactions.
- * <li>Read the progress. Then apply the log to its end.
+ * <li>Read the progress. Then apply the log to its end. A progress beyond the log, or with another checksum, is of a time before a restore
+ * and counts as none.
  * <li>Send the parcels after the progress, in log order, up to the first one that is not fetched yet.
  * <li>Commit them and the new progress in one Kafka transaction.
  * <li>Drop the parcels up to the progress. Go on at step 3.

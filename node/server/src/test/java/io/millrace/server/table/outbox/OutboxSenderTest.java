@@ -1,10 +1,10 @@
 package io.millrace.server.table.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.ingest.produce.TopicTransactions;
+import io.millrace.ingest.produce.TopicTransactions.Progress;
 import io.millrace.server.failpoint.FailpointNames;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.type.Block;
@@ -14,7 +14,7 @@ import io.millrace.values.type.number.NumberType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,7 +22,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three senders without a lease. At each step one may crash, or stand still while the others run. */
 final class OutboxSenderTest {
@@ -42,7 +44,7 @@ final class OutboxSenderTest {
         private final NavigableSet<Long> outbox = new TreeSet<>();
         private final List<Long> topic = new ArrayList<>();
         private final Set<String> crashes = new TreeSet<>();
-        private OptionalLong progress = OptionalLong.empty();
+        private Optional<Progress> progress = Optional.empty();
         private int epoch;
         private boolean isCalm;
 
@@ -55,6 +57,11 @@ final class OutboxSenderTest {
             for (int i = 0; i < 200; i++) {
                 event();
             }
+            return drains();
+        }
+
+        /** Whether the topic has each parcel once, after the faults have ended. */
+        boolean drains() {
             isCalm = true;
             for (int i = 0; i < 1000 && !outbox.isEmpty(); i++) {
                 replicas.getFirst().follow();
@@ -72,8 +79,8 @@ final class OutboxSenderTest {
                 }
                 case 1 -> replica.follow();
                 case 2 -> { // the group's offset expires
-                    if (outbox.floor(progress.orElse(-1)) == null) {
-                        progress = OptionalLong.empty();
+                    if (outbox.floor(progress.map(Progress::index).orElse(-1L)) == null) {
+                        progress = Optional.empty();
                     }
                 }
                 default -> {
@@ -112,7 +119,7 @@ final class OutboxSenderTest {
 
             void follow() {
                 seen = outbox.stream()
-                        .map(index -> new Parcel(index, 3 << 20, isCalm || random.nextInt(5) > 0))
+                        .map(index -> new Parcel(index, "m" + index, 3 << 20, isCalm || random.nextInt(5) > 0))
                         .filter(parcel -> parcel.isHere() || flaw != Flaw.HIDES_MISSING_PARCELS)
                         .toList();
             }
@@ -160,8 +167,8 @@ final class OutboxSenderTest {
             }
 
             @Override
-            public OptionalLong readProgress() {
-                return flaw == Flaw.NO_PROGRESS ? OptionalLong.empty() : progress;
+            public Optional<Progress> readProgress() {
+                return flaw == Flaw.NO_PROGRESS ? Optional.empty() : progress;
             }
 
             @Override
@@ -176,13 +183,13 @@ final class OutboxSenderTest {
             }
 
             @Override
-            public void commit(long index) {
+            public void commit(Progress next) {
                 if (ownEpoch != epoch && flaw != Flaw.NO_FENCE) {
                     throw new RetriableException("fenced");
                 }
                 topic.addAll(open);
                 open.clear();
-                progress = OptionalLong.of(index);
+                progress = Optional.of(next);
                 reach("reply to a commit");
             }
 
@@ -210,17 +217,24 @@ final class OutboxSenderTest {
         assertThat(IntStream.range(0, SEEDS).allMatch(seed -> new Model(seed, flaw).deliversOnce())).isFalse();
     }
 
-    @Test
-    void aProgressBeyondTheLogDropsNothing() {
+    @ParameterizedTest
+    @CsvSource({"500, ''", "500, other", "1, other"})
+    void aProgressFromBeforeARestoreDropsNothing(long index, String mark) {
         Model model = new Model(0, Flaw.NONE);
-        model.isCalm = true;
-        model.inserted.add(0L);
-        model.outbox.add(0L);
-        model.progress = OptionalLong.of(500);
-        model.replicas.getFirst().follow();
-        assertThatThrownBy(model.replicas.getFirst().sender::doWork)
-                .hasMessageContaining("is 500, but its log ends at 0");
-        model.replicas.getFirst().work();
-        assertThat(model.outbox).containsExactly(0L);
+        model.inserted.addAll(List.of(0L, 1L, 2L));
+        model.outbox.addAll(model.inserted);
+        model.progress = Optional.of(new Progress(index, mark));
+        assertThat(model.drains()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"m1", ""})
+    void aProgressOfThisLogHoldsAlsoWithoutAMark(String mark) {
+        Model model = new Model(0, Flaw.NONE);
+        model.inserted.addAll(List.of(0L, 1L, 2L));
+        model.outbox.addAll(model.inserted);
+        model.topic.addAll(List.of(0L, 1L));
+        model.progress = Optional.of(new Progress(1, mark));
+        assertThat(model.drains()).isTrue();
     }
 }
