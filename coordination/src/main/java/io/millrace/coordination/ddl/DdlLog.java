@@ -129,6 +129,16 @@ public final class DdlLog {
         }
     }
 
+    /** The token of one statement; empty if the log has not come so far, or has deleted it. */
+    public Optional<String> tokenAt(long index) {
+        return znodes.read(path(index)).map(znode -> LoggedStatement.decode(znode.text(), path(index)).token());
+    }
+
+    /** Whether the log has, or has had, a statement at this index. */
+    public boolean hasReached(long index) {
+        return znodes.exists(path(index)) || firstKeptIndex() > index;
+    }
+
     /** Every statement below this index has been, or is being, deleted. */
     long firstKeptIndex() {
         return SnapshotMark.read(znodes).map(mark -> mark.value().firstKeptIndex()).orElse(0L);

@@ -5,6 +5,7 @@ import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.NotConnectedException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.rescue.RescueMode;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
@@ -25,40 +26,44 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's fence. Made once per process, used by all its writers on any thread: its only state is the fence's
- * version as last seen, which only rises.
+ * version as last seen, which only rises, and the session that saw it.
  */
 public final class WriterFence {
     private static final Logger LOG = LoggerFactory.getLogger(WriterFence.class);
     private static final Duration FIRST_PAUSE = Duration.ofMillis(20);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    /** Below every version, and not the one that matches all. */
+    private static final int NOT_RAISED = -2;
 
     private final Znodes znodes;
     private final Ticker ticker;
     private final String node;
     private final WriterRecord record;
     private final String path;
-    private final AtomicInteger version;
+    private final AtomicInteger version = new AtomicInteger(NOT_RAISED);
     private final Failpoints failpoints;
-
-    private WriterFence(Znodes znodes, Ticker ticker, String node, WriterRecord record, int version,
-            Failpoints failpoints) {
-        this.znodes = znodes;
-        this.ticker = ticker;
-        this.node = node;
-        this.record = record;
-        this.path = WriterRecord.path(node);
-        this.version = new AtomicInteger(version);
-        this.failpoints = failpoints;
-    }
+    private final RescueMode rescue;
+    private volatile long seenInSession;
 
     /**
-     * Raises the node's fence for this instance (step 1). Blocks until done or until the timeout.
+     * A fence that is not raised yet. No write passes it before {@link #raise}.
      *
      * @param node           the node's name
      * @param installationId random, kept in the data directory
      * @param instanceId     random, new for each start of the process
-     * @throws RetriableException not done within the timeout
      */
+    public WriterFence(Znodes znodes, Ticker ticker, String node, String installationId, String instanceId,
+            Failpoints failpoints, RescueMode rescue) {
+        this.znodes = znodes;
+        this.ticker = ticker;
+        this.node = node;
+        this.record = new WriterRecord(installationId, instanceId, FormatLevel.CURRENT);
+        this.path = WriterRecord.path(node);
+        this.rescue = rescue;
+        this.failpoints = failpoints;
+    }
+
+    /** A new fence, {@linkplain #raise raised}. */
     public static WriterFence open(Znodes znodes, Ticker ticker, String node, String installationId,
             String instanceId, Duration timeout) {
         return open(znodes, ticker, node, installationId, instanceId, timeout, Failpoints.NONE);
@@ -67,30 +72,27 @@ public final class WriterFence {
     /** The same with failpoints. */
     public static WriterFence open(Znodes znodes, Ticker ticker, String node, String installationId,
             String instanceId, Duration timeout, Failpoints failpoints) {
-        WriterRecord mine = new WriterRecord(installationId, instanceId, FormatLevel.CURRENT);
-        String path = WriterRecord.path(node);
+        WriterFence fence = new WriterFence(znodes, ticker, node, installationId, instanceId, failpoints,
+                new RescueMode());
+        fence.raise(timeout);
+        return fence;
+    }
+
+    /**
+     * Raises the node's fence for this instance (step 1). Blocks until done or until the timeout.
+     *
+     * @throws RetriableException not done within the timeout
+     */
+    public void raise(Duration timeout) {
         Deadline deadline = Deadline.after(ticker, timeout);
         Retry retry = Retry.doubling(FIRST_PAUSE, LONGEST_PAUSE);
         while (true) {
             try {
-                znodes.ensurePath(WriterRecord.ROOT);
-                Optional<Znode> found = znodes.read(path);
-                if (found.isEmpty()) {
-                    znodes.multi(List.of(new ZnodeOp.Create(path, mine.encode(), CreateMode.PERSISTENT)));
-                    return new WriterFence(znodes, ticker, node, mine, 0, failpoints);
-                }
-                WriterRecord before = WriterRecord.decode(found.get().text(), path);
-                int version = found.get().version();
-                if (before.equals(mine)) {
-                    return new WriterFence(znodes, ticker, node, mine, version, failpoints);
-                }
-                if (!before.installationId().equals(installationId)) {
-                    LOG.warn("node {} previously used another data directory (installation {}, now {})", node,
-                            before.installationId(), installationId);
-                }
-                znodes.multi(List.of(new ZnodeOp.SetData(path, mine.encode(), version)));
-                return new WriterFence(znodes, ticker, node, mine, version + 1, failpoints);
+                raiseSeen(writeOwnRecord());
+                seenInSession = znodes.sessionId();
+                return;
             } catch (ZnodeConflictException | UnknownOutcomeException | RetriableException e) {
+                rescue.requireOff();
                 // Each write expects what was read, so that sending it again is harmless; then the read tells.
                 if (!retry.pause(deadline)) {
                     // The session tells for how long there is none; here that would be another message at each try.
@@ -100,6 +102,41 @@ public final class WriterFence {
                 }
             }
         }
+    }
+
+    /** Returns the fence's version. */
+    private int writeOwnRecord() {
+        znodes.ensurePath(WriterRecord.ROOT);
+        Optional<Znode> found = znodes.read(path);
+        if (found.isEmpty()) {
+            znodes.multi(List.of(new ZnodeOp.Create(path, record.encode(), CreateMode.PERSISTENT)));
+            return 0;
+        }
+        WriterRecord before = WriterRecord.decode(found.get().text(), path);
+        if (before.equals(record)) {
+            return found.get().version();
+        }
+        if (!before.installationId().equals(installationId())) {
+            LOG.warn("node {} previously used another data directory (installation {}, now {})", node,
+                    before.installationId(), installationId());
+        }
+        znodes.multi(List.of(new ZnodeOp.SetData(path, record.encode(), found.get().version())));
+        return found.get().version() + 1;
+    }
+
+    /** Says so if ZooKeeper has the fence lower than this process has raised it. A server that lags shows that too. */
+    public Optional<String> difference() {
+        int raised = version.get();
+        return znodes.read(path)
+                .filter(seen -> seen.version() < raised
+                        && WriterRecord.decode(seen.text(), path).installationId().equals(installationId()))
+                .map(seen -> "ZooKeeper has the fence of node " + node + " at version " + seen.version()
+                        + ", although it was raised to " + raised + ": ZooKeeper was restored from an older copy");
+    }
+
+    /** Whether this node has left ZooKeeper for good. */
+    public RescueMode rescue() {
+        return rescue;
     }
 
     /** The node's name. */
@@ -263,9 +300,9 @@ public final class WriterFence {
     }
 
     private Znode readMine() {
-        Znode seen = znodes.read(path)
-                .orElseThrow(
-                        () -> new SupersededException("the fence of node " + node + " was deleted: " + path));
+        long session = znodes.sessionId();
+        Znode seen = znodes.read(path).orElseThrow(this::deleted);
+        seenInSession = session;
         WriterRecord found = WriterRecord.decode(seen.text(), path);
         // A stale read may show the time before this instance; then the version is below.
         if (!found.equals(record) && seen.version() >= version.get()) {
@@ -274,6 +311,13 @@ public final class WriterFence {
                     + record.instanceId() + " installation=" + record.installationId() + " and must stop");
         }
         return seen;
+    }
+
+    /** A node is removed only while it has no session. So a fence that goes within one was deleted by hand, and perhaps all else too. */
+    private RuntimeException deleted() {
+        return seenInSession != 0 && seenInSession == znodes.sessionId()
+                ? rescue.enter("its znodes were deleted from ZooKeeper while it ran: " + path + " is gone")
+                : new SupersededException("the fence of node " + node + " was deleted: " + path);
     }
 
     private void raiseSeen(int seen) {

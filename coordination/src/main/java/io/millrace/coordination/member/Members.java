@@ -7,7 +7,6 @@ import io.millrace.coordination.ephemeral.Hold;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.znode.Watch;
-import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeName;
 import io.millrace.coordination.znode.ZnodeOp;
@@ -78,7 +77,7 @@ public final class Members {
      * @throws RetriableException not known yet; try again
      */
     public String clusterId(String candidate) {
-        Optional<Znode> found = znodes.read(CLUSTER_ID);
+        Optional<String> found = readClusterId(znodes);
         if (found.isEmpty()) {
             znodes.ensurePath(CLUSTER);
             try {
@@ -87,10 +86,14 @@ public final class Members {
             } catch (ZnodeConflictException | UnknownOutcomeException e) {
                 // Whoever was first, the read tells.
             }
-            found = znodes.read(CLUSTER_ID);
+            found = readClusterId(znodes);
         }
-        return found.map(znode -> CLUSTER_FORMAT.decode(znode.text(), CLUSTER_ID).string("id"))
-                .orElseThrow(() -> new RetriableException("the cluster has no id yet at " + CLUSTER_ID));
+        return found.orElseThrow(() -> new RetriableException("the cluster has no id yet at " + CLUSTER_ID));
+    }
+
+    /** Empty if no node has ever started with this tree. */
+    public static Optional<String> readClusterId(Znodes znodes) {
+        return znodes.read(CLUSTER_ID).map(znode -> CLUSTER_FORMAT.decode(znode.text(), CLUSTER_ID).string("id"));
     }
 
     private static String path(String name) {

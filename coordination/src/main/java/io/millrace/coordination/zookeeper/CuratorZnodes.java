@@ -3,6 +3,7 @@ package io.millrace.coordination.zookeeper;
 import io.millrace.coordination.failure.NotConnectedException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.rescue.RescueMode;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
@@ -30,10 +31,13 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.Op;
 import org.apache.zookeeper.OpResult;
+import org.apache.zookeeper.WatchedEvent;
+import org.apache.zookeeper.Watcher.Event.KeeperState;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,10 +61,13 @@ public final class CuratorZnodes implements Znodes {
     private volatile boolean hasBase;
     private volatile boolean isClosed;
     private final BooleanSupplier isEnding;
+    private final RescueMode rescue;
+    private final ConnectionGate gate = new ConnectionGate();
     /** When the connection was lost, by the ticker; now and then later than it was. */
     private volatile long lostAtNs;
 
-    private CuratorZnodes(ZooKeeperConfig config, Ticker ticker, BooleanSupplier isEnding) {
+    private CuratorZnodes(ZooKeeperConfig config, Ticker ticker, BooleanSupplier isEnding, RescueMode rescue) {
+        this.rescue = rescue;
         this.config = config;
         this.ticker = ticker;
         this.isEnding = isEnding;
@@ -80,13 +87,47 @@ public final class CuratorZnodes implements Znodes {
 
     /** @param isEnding whether the process ends: then no call waits for a connection any more */
     public static CuratorZnodes connect(ZooKeeperConfig config, Ticker ticker, BooleanSupplier isEnding) {
-        CuratorZnodes znodes = new CuratorZnodes(config, ticker, isEnding);
+        return connect(config, ticker, isEnding, new RescueMode());
+    }
+
+    /** @param rescue ends the session for good */
+    public static CuratorZnodes connect(ZooKeeperConfig config, Ticker ticker, BooleanSupplier isEnding,
+            RescueMode rescue) {
+        CuratorZnodes znodes = new CuratorZnodes(config, ticker, isEnding, rescue);
+        // Unlike the listeners of the state, this one runs on the client's event thread, so before the next connection shows.
+        znodes.client.getCuratorListenable().addListener((_, event) -> znodes.noteLoss(event.getWatchedEvent()));
         znodes.client.getConnectionStateListenable().addListener((_, next) -> znodes.stateChanged(next));
         znodes.client.start();
+        rescue.whenEntered(znodes::leave);
         return znodes;
     }
 
+    /**
+     * Has the present connection and each later one checked before it carries a request.
+     *
+     * @param check may use this session; is repeated if it throws {@link RetriableException}
+     */
+    public void checkConnectionsWith(Runnable check) {
+        gate.checkWith(check);
+    }
+
+    private void noteLoss(@Nullable WatchedEvent event) {
+        if (event != null
+                && (event.getState() == KeeperState.Disconnected || event.getState() == KeeperState.Expired)) {
+            gate.lost();
+        }
+    }
+
+    /** Gives up the ephemerals at once, so that no other node counts on this one. */
+    private void leave() {
+        listeners.forEach(listener -> listener.sessionChanged(SessionState.LOST));
+        Thread.ofPlatform().daemon().name("zookeeper-leave").start(this::close);
+    }
+
     private void stateChanged(ConnectionState next) {
+        if (rescue.isOn()) {
+            return;
+        }
         SessionState seen = switch (next) {
             case CONNECTED -> SessionState.CONNECTED;
             case RECONNECTED -> SessionState.RECONNECTED;
@@ -299,7 +340,7 @@ public final class CuratorZnodes implements Znodes {
 
     @Override
     public SessionState sessionState() {
-        return state;
+        return rescue.isOn() ? SessionState.LOST : state;
     }
 
     @Override
@@ -346,8 +387,12 @@ public final class CuratorZnodes implements Znodes {
         long startNs = ticker.nanoTime();
         try {
             while (!isClosed) {
+                rescue.requireOff();
                 if (watches.awaitKind(PAUSE) && client.getZookeeperClient().isConnected()) {
-                    return client.getZookeeperClient().getZooKeeper();
+                    ZooKeeper zooKeeper = client.getZookeeperClient().getZooKeeper();
+                    if (isChecked(deadline)) {
+                        return zooKeeper;
+                    }
                 }
                 if (deadline.isPassed() || isEnding.getAsBoolean() || isShortWaitOver(startNs)) {
                     throw new NotConnectedException("not sent: no connection to ZooKeeper at " + config.connectString()
@@ -357,6 +402,7 @@ public final class CuratorZnodes implements Znodes {
                     throw new InterruptedException();
                 }
             }
+            rescue.requireOff();
             throw new RetriableException("not sent: the ZooKeeper client is closed: " + path);
         } catch (InterruptedException e) {
             throw interrupted(path, e);
@@ -365,6 +411,20 @@ public final class CuratorZnodes implements Znodes {
         } catch (Exception e) {
             throw new RetriableException("not sent: no connection to ZooKeeper at " + config.connectString() + ": "
                     + path, e);
+        }
+    }
+
+    private boolean isChecked(Deadline deadline) throws InterruptedException {
+        try {
+            boolean isChecked = gate.pass(PAUSE);
+            rescue.requireOff();
+            return isChecked;
+        } catch (RetriableException e) {
+            if (e instanceof NotConnectedException || deadline.isPassed()) {
+                throw e;
+            }
+            LOG.debug("The connection is not checked yet: {}", e.getMessage());
+            return false;
         }
     }
 

@@ -29,6 +29,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,6 +54,7 @@ public final class DdlApplier implements Runnable {
     private final UnfinishedDrops drops;
     private final TableHost host;
     private Executor changes = Runnable::run;
+    private Consumer<IndexedStatement> afterBatch = _ -> {};
     private final FaultHandler faults;
     private final Failpoints failpoints;
     private final Semaphore wakes = new Semaphore(0);
@@ -88,6 +90,11 @@ public final class DdlApplier implements Runnable {
     /** Call this before the start. The executor must run each change of the tables at once, on the caller's thread. */
     public void runChangesIn(Executor executor) {
         changes = executor;
+    }
+
+    /** Call this before the start. The listener gets the last of each run of statements, once it is applied. */
+    public void afterEachBatch(Consumer<IndexedStatement> listener) {
+        afterBatch = listener;
     }
 
     /** Makes it look at the log now. */
@@ -188,6 +195,9 @@ public final class DdlApplier implements Runnable {
             }
             unpublished.add(new Unpublished(statement.index(), apply(statement)));
             publish();
+        }
+        if (!statements.isEmpty()) {
+            afterBatch.accept(statements.getLast());
         }
         tellProgress(statements.isEmpty());
         return statements.size();

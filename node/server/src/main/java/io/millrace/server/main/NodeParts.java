@@ -15,12 +15,14 @@ import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.rescue.RescueMode;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.znode.MeasuredZnodes;
 import io.millrace.coordination.znode.Znodes;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
+import io.millrace.coordination.zookeeper.ZooKeeperConfig;
 import io.millrace.coordination.zookeeper.ZooKeeperInspector;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.server.access.Authentication;
@@ -103,6 +105,7 @@ final class NodeParts {
     private static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(10);
     /** For all tables to be opened that a new node finds in the log, and for their logs. */
     private static final Duration LEARNING_PATIENCE = Duration.ofMinutes(5);
+    private static final Duration LEARNING_PAUSE = Duration.ofSeconds(1);
     private static final Duration VISIBLE_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration STALL_TIMEOUT = Duration.ofSeconds(15);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -173,22 +176,37 @@ final class NodeParts {
         String unreachable = "ZooKeeper at " + zooKeeperServers + " cannot be used yet";
         // step 3
         queries.waitingFor("there is no connection to ZooKeeper at " + zooKeeperServers + " yet");
-        CuratorZnodes session = CuratorZnodes.connect(
-                ZooKeeperConnection.of(config, zooKeeperServers, OPERATION_TIMEOUT), ticker,
-                () -> isStopping.getAsBoolean() || Allowance.isCurrentOver());
+        RescueMode rescue = new RescueMode();
+        rescue.whenEntered(() -> rescue.message().ifPresent(queries.readiness()::inRescueMode));
+        ZooKeeperConfig connection = ZooKeeperConnection.of(config, zooKeeperServers, OPERATION_TIMEOUT);
+        CuratorZnodes session = CuratorZnodes.connect(connection, ticker,
+                () -> isStopping.getAsBoolean() || Allowance.isCurrentOver(), rescue);
         ZooKeeperInspector inspector = new ZooKeeperInspector(session, zooKeeperServers, InstantSource.system());
         Znodes znodes = new MeasuredZnodes(session, ticker, InstantSource.system(), meters);
         keep.accept(znodes);
-        failpoints.reach(StartFailpoints.BEFORE_FENCE);
-        WriterFence fence = patient.untilDone(unreachable,
-                () -> WriterFence.open(znodes, ticker, config.nodeName(), installationId, instanceId,
-                        OPERATION_TIMEOUT, failpoints));
-        failpoints.reach(StartFailpoints.AFTER_FENCE);
+        WriterFence fence = new WriterFence(znodes, ticker, config.nodeName(), installationId, instanceId, failpoints,
+                rescue);
         Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM);
+        Members members = new Members(znodes, ephemerals);
+        ClusterLevel level = new ClusterLevel(znodes, members);
+        StoredCatalog stored = new StoredCatalog(store.space("catalog"), level);
+        Catalog onDisk = stored.load().orElse(Catalog.EMPTY);
+        ClusterMemory known = new ClusterMemory(store.space(ClusterMemory.SPACE));
+        ClusterCheck check = new ClusterCheck(znodes, fence, known, onDisk, new Macros(config.macros()),
+                (config.zooKeeper() == null ? "the embedded ZooKeeper" : "ZooKeeper at " + zooKeeperServers)
+                        + " (root " + connection.basePath() + ")");
+        session.checkConnectionsWith(check);
+        failpoints.reach(StartFailpoints.BEFORE_FENCE);
+        var _ = patient.unlessRescued(rescue, unreachable, () -> {
+            fence.raise(OPERATION_TIMEOUT);
+            return fence;
+        });
+        failpoints.reach(StartFailpoints.AFTER_FENCE);
         ephemerals.start();
         keep.accept(ephemerals);
-        Members members = new Members(znodes, ephemerals);
-        String clusterId = patient.untilDone(unreachable, () -> members.clusterId(UUID.randomUUID().toString()));
+        // In rescue mode the node belongs to no cluster, and exchanges parts with nobody.
+        String clusterId = patient.unlessRescued(rescue, unreachable, () -> check.join(members))
+                .orElseGet(() -> UUID.randomUUID().toString());
         // step 4
         TransferClient client = new TransferClient(clusterId, CONNECT_TIMEOUT, STALL_TIMEOUT,
                 TransferPorts.guard(inForce, certificates));
@@ -202,17 +220,16 @@ final class NodeParts {
         keep.accept(transfer);
         transfer.showIn(meters);
         Ledgers ledgers = new Ledgers(znodes, ticker, OPERATION_TIMEOUT, () -> UUID.randomUUID().toString());
-        ClusterLevel level = new ClusterLevel(znodes, members);
         MemoryBudget memory = MemoryBudget.ofHeap();
         MergeLimits mergeLimits = config.merges().limits();
         Merges merges = new Merges(context, mergeLimits, memory);
         keep.accept(merges);
         MergeMeters.showIn(meters, merges);
-        StoredCatalog stored = new StoredCatalog(store.space("catalog"), level);
         DdlLog log = new DdlLog(znodes, fence);
         DdlProgress progress = new DdlProgress(znodes, fence);
-        CatalogHolder catalog = new CatalogHolder(patient.untilDone(unreachable,
-                () -> FirstCatalog.load(stored, log, new DdlSnapshots(znodes, fence), progress)));
+        CatalogHolder catalog = new CatalogHolder(patient.unlessRescued(rescue, unreachable,
+                () -> FirstCatalog.load(stored, log, new DdlSnapshots(znodes, fence), progress)).orElse(onDisk));
+        check.follow(catalog::catalog, replicas::all);
         CurrentCatalog current = new CurrentCatalog(log, fence, catalog::catalog);
         Retention retention = new Retention(context, merges, current);
         LiveTables tables = tables(new NodeKafkaSetup(inForce, catalog::catalog), context, replicas, ledgers,
@@ -237,7 +254,7 @@ final class NodeParts {
         addresses.put("rpc", address(admin.port()));
         NodeInfo self = NodeInfo.of(config.nodeName(), installationId, instanceId, ServerVersion.build(),
                 System.currentTimeMillis(), addresses, config.macros());
-        keep.accept(patient.untilDone(unreachable, () -> members.register(self)));
+        patient.unlessRescued(rescue, unreachable, () -> members.register(self)).ifPresent(keep);
         failpoints.reach(StartFailpoints.AFTER_REGISTRATION);
         // step 5
         queries.waitingFor("the tables are being opened");
@@ -247,6 +264,9 @@ final class NodeParts {
         AsyncInserts asyncInserts = new AsyncInserts(() -> level.has(FormatLevel.SIXTH), memory,
                 activity.asyncInserts(), meters);
         applier.runChangesIn(asyncInserts::change);
+        applier.afterEachBatch(
+                last -> known.remember(new ClusterMemory.KnownStatement(last.index(), last.statement().token())));
+        rescue.whenEntered(applier::configurationChanged); // stops the consumers
         znodes.addSessionListener(applier::sessionChanged);
         tables.consumption().holdBlocksUnless(applier::hasCaughtUp);
         // The disk may be full, and opening puts right what the last run has left.
@@ -261,19 +281,20 @@ final class NodeParts {
             applier.stop();
             ddl.join(Duration.ofSeconds(15));
         });
-        keep.accept(patient.untilDone(unreachable, () -> log.watch(applier::wake)));
+        patient.unlessRescued(rescue, unreachable, () -> log.watch(applier::wake)).ifPresent(keep);
         DdlService ddlService = new DdlService(config.nodeName(), log, members, level, catalog, tables, applier, ticker,
                 end,
                 failpoints);
         DdlTruncation truncation = new DdlTruncation(znodes, fence, level, config.test().chores().keptEntries());
-        keep.accept(patient.untilDone(unreachable,
+        patient.unlessRescued(rescue, unreachable,
                 () -> new Chores(replicas, context, new Leases(znodes, ephemerals),
                         config.macros().getOrDefault("shard", ""), config.test().chores(),
                         () -> {
                             ddlService.freeExpired(Instant.now());
                             truncation.run(() -> CatalogSnapshot.of(catalog.catalog()));
                             refreshes.sweep();
-                        })));
+                        }))
+                .ifPresent(keep);
         keep.accept(new Scrub(replicas, context, ScrubLimits.DEFAULT));
         keep.accept(new Recovery(context, replicas, merges, tables.replay(), mergeLimits.repairAfter(), meters));
         keep.accept(retention);
@@ -293,19 +314,29 @@ final class NodeParts {
                 asyncInserts);
         FirstStart first = new FirstStart(config.nodeName(), znodes, new Leases(znodes, ephemerals), log,
                 () -> catalog.catalog().ddlIndex(), statements);
-        patient.untilDone("the initial statements are running", () -> {
+        var _ = patient.unlessRescued(rescue, "the initial statements are running", () -> {
             first.run(initial);
             return first;
         });
         // A new or emptied node knows of no table yet, and would answer that there is nothing.
-        Readiness readiness = queries.readiness();
-        BooleanSupplier learn = () -> readiness.learn(log, catalog, replicas, Deadline.after(ticker, LEARNING_PATIENCE),
-                isStopping);
+        BooleanSupplier isInVain = () -> isStopping.getAsBoolean() || rescue.isOn();
+        BooleanSupplier learn = () -> queries.readiness()
+                .learn(log, catalog, replicas, Deadline.after(ticker, LEARNING_PATIENCE), isInVain);
+        serve(statements, learn, isInVain);
+    }
+
+    /** Takes statements after the first try to learn what the cluster has, whatever came of it: one of them may be the cure. */
+    private void serve(StatementRunner statements, BooleanSupplier learn, BooleanSupplier isInVain) {
         boolean isLearned = learn.getAsBoolean();
         queries.ready(statements);
-        LOG.info("Ready");
-        while (!isLearned && !isStopping.getAsBoolean()) {
+        if (!isLearned && !isInVain.getAsBoolean()) {
+            LOG.warn("Taking statements, but not ready: {}", queries.readiness().waitingFor());
+        }
+        while (!isLearned && !isInVain.getAsBoolean() && Deadline.after(ticker, LEARNING_PAUSE).sleep(LEARNING_PAUSE)) {
             isLearned = learn.getAsBoolean();
+        }
+        if (isLearned) {
+            LOG.info("Ready");
         }
     }
 

@@ -3,8 +3,11 @@ package io.millrace.server.main;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.rescue.RescueMode;
+import io.millrace.coordination.rescue.RescueModeException;
 import io.millrace.coordination.time.Ticker;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -28,6 +31,17 @@ final class PatientStart {
         this.ticker = ticker;
         this.isStopping = isStopping;
         this.waitingFor = waitingFor;
+    }
+
+    /** The same for a step that needs ZooKeeper; empty if the node is in rescue mode, or enters it meanwhile. */
+    <T> Optional<T> unlessRescued(RescueMode rescue, String trouble, Supplier<T> step) {
+        return untilDone(trouble, () -> {
+            try {
+                return rescue.isOn() ? Optional.empty() : Optional.of(step.get());
+            } catch (RescueModeException e) {
+                return Optional.empty();
+            }
+        });
     }
 
     /**

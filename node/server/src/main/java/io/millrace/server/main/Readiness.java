@@ -3,6 +3,7 @@ package io.millrace.server.main;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.server.catalog.Catalog;
@@ -13,6 +14,7 @@ import io.millrace.server.http.NodeHealth;
 import io.millrace.server.http.ReplicaDelay;
 import io.millrace.storage.replica.Fetch;
 import io.millrace.storage.replica.ReplicaPhase;
+import io.millrace.storage.replica.ReplicaSummary;
 import io.millrace.storage.replica.Replicas;
 import io.millrace.storage.replica.TableReplica;
 import java.time.Duration;
@@ -46,6 +48,7 @@ final class Readiness implements NodeHealth {
     private volatile @Nullable Known known;
     private volatile boolean wasReady;
     private volatile boolean isStopping;
+    private volatile Optional<String> rescue = Optional.empty();
     private volatile Supplier<Optional<String>> writeStop = Optional::empty;
     /** Whether the table that was waited for last has an error of its own. Of the thread that learns. */
     private boolean isStuck;
@@ -74,6 +77,11 @@ final class Readiness implements NodeHealth {
     /** A node that cannot write falls behind the cluster. The question must not block. */
     void followWriteStop(Supplier<Optional<String>> why) {
         writeStop = why;
+    }
+
+    /** For good. The message says what was found, and the way out. */
+    void inRescueMode(String message) {
+        rescue = Optional.of(message);
     }
 
     /** From now on clients are to go to other nodes. */
@@ -118,26 +126,44 @@ final class Readiness implements NodeHealth {
                 waitingFor = "table " + unopened.get().name() + " is being opened";
                 return false;
             }
-            for (TableReplica replica : replicas.all()) {
-                waitingFor = "the log of " + name(catalog.catalog(), replica.tableId()) + " is being read";
-                long end = replica.log().lastIndex().orElse(-1);
-                ReplicaPhase phase = replica.view().phase();
-                if (phase != ReplicaPhase.GONE && phase != ReplicaPhase.CLOSED
-                        && !replica.awaitApplied(end, Deadline.after(ticker, TABLE_PATIENCE))) {
-                    isStuck = !replica.view().lastError().isEmpty();
-                    return false;
-                }
-            }
-            return true;
+            return replicas.all().stream().allMatch(replica -> hasReadLog(replica, catalog.catalog()))
+                    && replicas.all().stream().allMatch(replica -> isInZooKeeper(replica, catalog.catalog()));
         } catch (RetriableException | ConflictException e) {
             waitingFor = "the logs in ZooKeeper cannot be read: " + e.getMessage();
             return false;
         }
     }
 
+    private boolean hasReadLog(TableReplica replica, Catalog catalog) {
+        String reading = "the log of " + name(catalog, replica.tableId()) + " is being read";
+        waitingFor = reading;
+        ReplicaSummary view = replica.view();
+        if (view.phase() == ReplicaPhase.GONE || view.phase() == ReplicaPhase.CLOSED) {
+            return true;
+        }
+        // A replica that has not compared its disk with the log may only seem to be at its end.
+        boolean isRead = view.phase() != ReplicaPhase.REGISTERING && replica
+                .awaitApplied(replica.log().lastIndex().orElse(TableLog.START), Deadline.after(ticker, TABLE_PATIENCE));
+        String error = replica.view().lastError();
+        if (!isRead && !error.isEmpty() && (view.phase() != ReplicaPhase.REGISTERING || unopenedFor.isPassed())) {
+            isStuck = true;
+            waitingFor = reading + ": " + error;
+        }
+        return isRead;
+    }
+
+    private boolean isInZooKeeper(TableReplica replica, Catalog catalog) {
+        ReplicaSummary view = replica.view();
+        if (view.phase() == ReplicaPhase.GONE) {
+            isStuck = true;
+            waitingFor = name(catalog, replica.tableId()) + " takes no rows: " + view.lastError();
+        }
+        return !isStuck;
+    }
+
     @Override
     public List<String> missing() {
-        Optional<String> cannotWrite = writeStop.get();
+        Optional<String> cannotWrite = rescue.or(writeStop);
         if (cannotWrite.isPresent()) {
             return List.of("Not ready: " + cannotWrite.get());
         }
@@ -183,8 +209,8 @@ final class Readiness implements NodeHealth {
     @Override
     public List<ReplicaDelay> replicas() {
         Known now = known;
-        if (now == null) {
-            return List.of(new ReplicaDelay("system", "replicas", 0, 0, "Not known yet: " + waitingFor));
+        if (now == null || rescue.isPresent()) {
+            return List.of(new ReplicaDelay("system", "replicas", 0, 0, rescue.orElse("Not known yet: " + waitingFor)));
         }
         Map<UUID, Missing> missing = missingParts(now);
         List<ReplicaDelay> delays = new ArrayList<>();

@@ -137,6 +137,11 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
     }
 
     @Override
+    public Optional<String> rescueMessage() {
+        return tables.services().rescue().message();
+    }
+
+    @Override
     public Map<String, String> macros() {
         return inForce.get().macros();
     }

@@ -3,6 +3,7 @@ package io.millrace.server.query;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.rescue.RescueModeException;
 import io.millrace.storage.rocks.DiskException;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -18,6 +19,8 @@ public final class UserErrors {
             case UserException user -> user;
             case StackOverflowError deep -> new UserException(ErrorCode.TOO_DEEP_RECURSION,
                     "Stack overflow: the statement is nested too deeply", deep);
+            case RescueModeException rescue -> new UserException(ErrorCode.TABLE_IS_READ_ONLY,
+                    String.valueOf(rescue.getMessage()), rescue);
             case RetriableException retry -> new UserException(codeOf(retry),
                     String.valueOf(retry.getMessage()), retry);
             case UnknownOutcomeException unknown -> new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,

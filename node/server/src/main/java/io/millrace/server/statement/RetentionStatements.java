@@ -149,7 +149,9 @@ public final class RetentionStatements {
 
     private void alterParts(DdlStatement.AlterTable statement, Map<String, String> settings, QueryContext context) {
         QualifiedName name = statement.name().inDatabase(context.currentDatabase());
-        Catalog catalog = currentCatalog(name, context);
+        boolean onlyFreezes = RescueRule.onlyFreezes(statement);
+        Catalog catalog = onlyFreezes && tables.services().rescue().isOn() ? retention.catalog().applied().get()
+                : currentCatalog(name, context);
         TableEntry table = storing(catalog.require(name), catalog);
         table.target().ifPresent(target -> {
             throw new UserException(ErrorCode.INCORRECT_QUERY,
@@ -167,7 +169,9 @@ public final class RetentionStatements {
                         : prepare(action, table, settings, context))
                 .toList();
         commands.forEach(Runnable::run);
-        awaitReplicas(table, false, alterSync(settings));
+        if (!onlyFreezes) {
+            awaitReplicas(table, false, alterSync(settings));
+        }
     }
 
     private Runnable prepare(AlterAction action, TableEntry table, Map<String, String> settings, QueryContext context) {

@@ -266,6 +266,7 @@ public final class StatementRunner implements QueryService {
         String format = parsed.format();
         Statement statement = parsed.statement() instanceof DdlStatement s ? context.userFunctions().expand(s)
                 : parsed.statement();
+        RescueRule.check(statement, tables.services().rescue(), context);
         flushes.before(statement, context);
         return switch (statement) {
             case Statement.SelectStatement s -> select(s.query(), format, effective, context);

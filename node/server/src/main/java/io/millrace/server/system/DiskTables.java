@@ -1,5 +1,6 @@
 package io.millrace.server.system;
 
+import io.millrace.coordination.member.NodeInfo;
 import io.millrace.server.catalog.TableKind;
 import io.millrace.storage.merging.MergeHistory;
 import io.millrace.storage.merging.RunningMerge;
@@ -9,10 +10,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code system.disks}, {@code storage_policies} and {@code warnings}. A node has one disk: its data directory. */
 final class DiskTables {
+    private static final String COPIED = "The nodes {} run on copies of one data directory, so upgrades and the DDL log"
+            + " wait for only one of them. Stop each copy, delete its file installation_id, and start it again";
     private static final String DEFAULT = StorageNames.DEFAULT;
 
     private DiskTables() {}
@@ -79,10 +83,24 @@ final class DiskTables {
                 message String
                 message_format_string LowCardinality(String)
                 """, (sink, _) -> {
+            node.rescueMessage().ifPresent(message -> sink.row(message, "This node is in rescue mode, because {}"));
+            copiedDirectories(node).forEach(nodes -> sink.row(COPIED.replace("{}", nodes), COPIED));
             names(node).flatMap(names -> names.warning().stream())
                     .forEach(message -> sink.row(message, StorageNames.WARNING));
             ShardWarnings.of(node.catalog(), node.shards()).forEach(message -> sink.row(message, ShardWarnings.FORMAT));
         });
+    }
+
+    /** The names of live nodes with one installation id, for each such id. */
+    private static Stream<String> copiedDirectories(NodeFacts node) {
+        return node.members()
+                .stream()
+                .collect(Collectors.groupingBy(NodeInfo::installationId, TreeMap::new,
+                        Collectors.mapping(NodeInfo::name, Collectors.toList())))
+                .values()
+                .stream()
+                .filter(names -> names.size() > 1)
+                .map(names -> String.join(", ", names));
     }
 
     private static Stream<StorageNames> names(NodeFacts node) {

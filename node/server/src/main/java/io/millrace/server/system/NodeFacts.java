@@ -61,6 +61,9 @@ public interface NodeFacts {
     /** Live nodes as ZooKeeper lists them; this one alone when it cannot be asked. */
     List<NodeInfo> members();
 
+    /** Why the node is in rescue mode, and the way out; empty if it is not. */
+    Optional<String> rescueMessage();
+
     /** Those of stopped nodes too, in the order of their names. Without ZooKeeper, as they were seen last. */
     List<String> shards();
 

@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Which Kafka tables are consumed on this node: the attached ones that a materialized view reads from. Changed by the thread
- * {@code ddl}; read by everybody.
+ * Which Kafka tables are consumed on this node: the attached ones that a materialized view reads from. In rescue mode none is, so
+ * that other nodes get the topic partitions. Changed by the thread {@code ddl}; read by everybody.
  */
 public final class Consumption implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Consumption.class);
@@ -73,7 +73,9 @@ public final class Consumption implements AutoCloseable {
     void follow(Catalog next, Map<UUID, TableEngine> tables) {
         catalog = next;
         Set<QualifiedName> read = new HashSet<>();
-        next.tables().filter(t -> !t.isDetached()).forEach(t -> ViewSources.of(t).ifPresent(read::add));
+        if (!services.rescue().isOn()) {
+            next.tables().filter(t -> !t.isDetached()).forEach(t -> ViewSources.of(t).ifPresent(read::add));
+        }
 
         for (Running r : List.copyOf(running.values())) {
             boolean isWanted = next.attached(r.entry().name()).filter(t -> t.equals(r.entry())).isPresent()
@@ -176,6 +178,7 @@ public final class Consumption implements AutoCloseable {
 
     /** A stop also holds for later consumers of the table, until it is detached or the node restarts. */
     public synchronized void give(TableEntry table, ConsumerCommand command) {
+        services.rescue().requireOff();
         if (command.halts()) {
             halted.add(table.uuid());
         } else if (command == ConsumerCommand.START) {
@@ -216,6 +219,7 @@ public final class Consumption implements AutoCloseable {
 
     /** The consumers of a table. @throws UserException BAD_ARGUMENTS (36) when it is not consumed here */
     public KafkaTableConsumer require(TableEntry entry) {
+        services.rescue().requireOff();
         return Optional.ofNullable(running.get(entry.uuid()))
                 .map(Running::consumer)
                 .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS, "Table " + entry.name()

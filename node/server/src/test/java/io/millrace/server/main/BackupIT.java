@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,16 +32,6 @@ final class BackupIT {
 
     private TestNode start(String name, String keys) throws IOException {
         return TestNode.alone(dir.resolve(name), keys);
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Path copy = to.resolve(from.relativize(file));
-                Files.createDirectories(copy.getParent());
-                Files.copy(file, copy);
-            }
-        }
     }
 
     @Test
@@ -92,7 +81,7 @@ final class BackupIT {
 
     private Path copyIn(TestNode node, Path parts) throws IOException, InterruptedException {
         Path detached = dir.resolve("new/store/detached").resolve(node.ask(ID));
-        copy(parts, detached);
+        SavedDirectory.copy(parts, detached);
         return detached;
     }
 
@@ -120,7 +109,7 @@ final class BackupIT {
             assertThat(node.ask(ATTACH)).contains(file + ": no such file");
             Files.write(file, good);
         }
-        copy(detached.resolve(name), detached.resolve(name + "_try1"));
+        SavedDirectory.copy(detached.resolve(name), detached.resolve(name + "_try1"));
         assertThat(node.ask(ATTACH)).contains("overlap");
         node.run("ALTER TABLE t DROP DETACHED PART '" + name + "_try1' SETTINGS allow_drop_detached = 1");
         assertThat(node.ask("SELECT count() FROM t")).isEqualTo("0");

@@ -44,6 +44,11 @@ final class TestNode implements AutoCloseable {
         return new TestNode(data, "n1", keys);
     }
 
+    /** @param keys may name a ZooKeeper */
+    static TestNode named(Path data, String name, String keys) throws IOException {
+        return new TestNode(data, name, keys);
+    }
+
     /** One node of a cluster. */
     static TestNode member(Path data, String name, EmbeddedZooKeeper zooKeeper, String keys) throws IOException {
         return new TestNode(data, name,

@@ -40,6 +40,13 @@ record CommandContext(ReplicaContext node, LooseFiles files, Allowance allowance
         return new JointCommit(node.znodes(), node.fence(), home.replica().path(), token);
     }
 
+    /** The chosen parts that queries see here, whatever the log has. Close the result. */
+    PartSnapshot holdLocal(PartitionTable table, PartChoice choice) {
+        try (PartSnapshot all = table.replica().storage().snapshot()) {
+            return all.only(part -> choice.hasPart(part.fact()));
+        }
+    }
+
     /** The chosen parts, with every insert that was committed before this call. Close the result. */
     PartSnapshot hold(PartitionTable table, PartChoice choice) {
         long start = sync(table);

@@ -32,7 +32,10 @@ public final class Partitions {
             }
         });
         try {
-            command.detachedOf(table).settle(token -> command.jointCommit(table, token).settle(command.deadline()));
+            if (!table.replica().isStranded()) { // else only FREEZE and UNFREEZE can succeed, which need no settling
+                command.detachedOf(table)
+                        .settle(token -> command.jointCommit(table, token).settle(command.deadline()));
+            }
             work.accept(new PartitionChanges(command, table, level));
         } finally {
             busy.remove(tableId);

@@ -1,6 +1,7 @@
 package io.millrace.storage.replica;
 
 import io.millrace.coordination.log.MutationList;
+import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.storage.store.MetaSpace;
 import io.millrace.storage.store.PartRecord;
@@ -10,6 +11,8 @@ import io.millrace.storage.table.ClosedTables;
 import io.millrace.storage.table.PartSetChange;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.transfer.TableState;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -20,18 +23,26 @@ import java.util.UUID;
  */
 final class AppliedState {
     private static final String SPACE = "replica";
+    private static final String PUBLISHED_SPACE = "published";
 
     private final TableStorage storage;
     private final MetaSpace space;
+    private final MetaSpace published;
     private final Bell changed;
     /** The part set's change count that {@link #progress} belongs to. Written after it. */
     private volatile long changeCount;
     private volatile Progress progress;
+    /** Whether the part set may be ahead of {@link #progress} just now. */
+    private volatile boolean isAdvancing;
+
+    /** Progress and part set that belong together. */
+    record Moment(Progress progress, List<PartRecord> parts) {}
 
     /** @param changed rung after each change */
     AppliedState(PartStore store, TableStorage storage, Bell changed) {
         this.storage = storage;
         this.space = store.space(SPACE);
+        this.published = store.space(PUBLISHED_SPACE);
         this.changed = changed;
         byte[] stored = space.get(key());
         this.progress = stored == null ? Progress.NOTHING : Progress.decode(stored);
@@ -54,8 +65,13 @@ final class AppliedState {
 
     /** One synced batch; then the new snapshot is visible. */
     void commit(PartSetChange change, Progress next) {
-        change.put(space, key(), next.encode()).commit();
-        progress = next;
+        isAdvancing = !next.equals(progress);
+        try {
+            change.put(space, key(), next.encode()).commit();
+            progress = next;
+        } finally {
+            isAdvancing = false;
+        }
         changeCount = storage.index().changeCount();
         changed.ring();
     }
@@ -65,7 +81,30 @@ final class AppliedState {
         commit(change, progress);
     }
 
-    /** Part set and progress of one moment; empty while they change. */
+    /** Adds to a change that ZooKeeper has had this applied index of the replica. */
+    void notePublished(PartSetChange change, String replica, long appliedIndex) {
+        byte[] name = replica.getBytes(StandardCharsets.UTF_8);
+        change.put(published, key(),
+                ByteBuffer.allocate(Long.BYTES + name.length).putLong(appliedIndex).put(name).array());
+    }
+
+    /** The index of the last {@link #notePublished}, if that was under this name. */
+    long publishedIndex(String replica) {
+        byte[] stored = published.get(key());
+        return stored != null
+                && new String(stored, Long.BYTES, stored.length - Long.BYTES, StandardCharsets.UTF_8).equals(replica)
+                        ? ByteBuffer.wrap(stored).getLong()
+                        : TableLog.START;
+    }
+
+    /** Empty while entries are being applied. Whether a part is local may be of a later moment. */
+    Optional<Moment> moment() {
+        Progress before = progress;
+        List<PartRecord> parts = storage.partSet();
+        return isAdvancing || !before.equals(progress) ? Optional.empty() : Optional.of(new Moment(before, parts));
+    }
+
+    /** The state for a clone; empty while it changes. */
     Optional<TableState> snapshot() {
         long before = changeCount;
         Progress at = progress;
@@ -82,13 +121,14 @@ final class AppliedState {
 
     /** The table is dropped: its progress goes. */
     void delete() {
+        published.delete(key());
         space.delete(key());
     }
 
     /** The same for a table that is not open, with its parts and other records. */
     static void deleteClosed(PartStore store, UUID tableId) {
         StoreBatch batch = new StoreBatch();
-        List.of(SPACE, FirstFill.SPACE, PartLosses.SPACE)
+        List.of(SPACE, PUBLISHED_SPACE, FirstFill.SPACE, PartLosses.SPACE)
                 .forEach(name -> batch.delete(store.space(name), tableId.toString()));
         ClosedTables.delete(store, tableId, batch);
     }

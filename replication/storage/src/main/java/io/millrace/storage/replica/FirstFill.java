@@ -81,6 +81,20 @@ public final class FirstFill {
         }
     }
 
+    /** The disk is an older copy: it has had the parts up to this index, and needs them again like a new one. */
+    void refill(long publishedIndex) {
+        joinedAtIndex = Math.max(joinedAtIndex, publishedIndex);
+        space.put(key, ByteBuffer.allocate(Long.BYTES).putLong(joinedAtIndex).array());
+        stage = Stage.FILLING;
+    }
+
+    /** No log will tell any more what a replica lacks that has applied nothing, so it counts as empty. */
+    void giveUpJoining() {
+        if (stage == Stage.UNKNOWN) {
+            stage = Stage.READABLE;
+        }
+    }
+
     void update(long appliedIndex) {
         if (!isFilled()) {
             storage.swap().releaseFormer(); // this replica has never had all of them

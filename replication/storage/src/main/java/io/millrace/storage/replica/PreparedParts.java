@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,10 +40,18 @@ public final class PreparedParts implements AutoCloseable {
         UNKNOWN
     }
 
-    /** The parts of one target. */
-    record OfTarget(InsertTarget target, List<PartFact> parts) {
+    /**
+     * The parts of one target.
+     *
+     * @param appliedBefore the table's applied index before any commit of them
+     */
+    record OfTarget(InsertTarget target, List<PartFact> parts, long appliedBefore) {
         OfTarget {
             parts = List.copyOf(parts);
+        }
+
+        OfTarget(InsertTarget target, List<PartFact> parts) {
+            this(target, parts, target.table().view().appliedIndex());
         }
 
         /** Removes the parts, now or later; only when the log certainly does not name them. */
@@ -52,6 +61,7 @@ public final class PreparedParts implements AutoCloseable {
 
         void loggedAt(long logIndex) {
             ids().forEach(part -> target.table().storage().loggedAt(part, logIndex));
+            target.table().committed(logIndex);
             judgeAt(logIndex);
         }
 
@@ -76,6 +86,8 @@ public final class PreparedParts implements AutoCloseable {
     private final List<OfTarget> targets;
     private Fate fate = Fate.ABSENT;
     private Supplier<List<ZnodeOp>> others = List::of;
+    /** Once step 2 is done. */
+    private CommitOutcome.@Nullable Committed committed;
 
     PreparedParts(ReplicaContext context, Duration visibleTimeout, String token, List<OfTarget> targets) {
         this.context = context;
@@ -94,8 +106,8 @@ public final class PreparedParts implements AutoCloseable {
     }
 
     /**
-     * Steps 2 and 3. When it is known to be applied, the parts are visible on this node before this returns, unless the log
-     * cannot be read just now; then they become visible as soon as it can.
+     * Steps 2 and 3. When it is known to be applied, the parts are visible on this node before this returns, unless the replica
+     * lags; then they become visible as soon as it has caught up.
      *
      * @param ledgers advances that carry this insert's token; may be empty
      * @throws RetriableException certainly not applied; may be called again with the same advances
@@ -105,6 +117,13 @@ public final class PreparedParts implements AutoCloseable {
         List<OfTarget> wanted = targets.stream().filter(t -> !t.parts().isEmpty()).toList();
         if (ledgers.isEmpty() && wanted.isEmpty()) {
             return new CommitOutcome.Committed(List.of(), Map.<LedgerKey, Integer> of());
+        }
+        if (committed != null) {
+            awaitVisible(wanted, committed.targets());
+            return committed;
+        }
+        if (fate == Fate.ABSENT) {
+            context.fence().rescue().requireOff();
         }
         String notRegistered = whyNotRegistered(wanted);
         if (!notRegistered.isEmpty() && fate != Fate.ABSENT) {
@@ -133,6 +152,7 @@ public final class PreparedParts implements AutoCloseable {
         return switch (outcome) {
             case CommitOutcome.Committed c -> {
                 fate = Fate.LEFT_TO_STATE;
+                requireNewIndexes(wanted, c.targets());
                 long committedNs = context.ticker().nanoTime();
                 context.meters().commit.record(committedNs - startNs);
                 count(wanted, c.targets());
@@ -142,6 +162,7 @@ public final class PreparedParts implements AutoCloseable {
                         wanted.get(i).loggedAt(logged.logIndex());
                     }
                 }
+                committed = c;
                 context.failpoints().reach(ReplicaFailpoints.BEFORE_VISIBLE);
                 awaitVisible(wanted, c.targets()); // step 3
                 if (!wanted.isEmpty()) {
@@ -209,6 +230,19 @@ public final class PreparedParts implements AutoCloseable {
         };
     }
 
+    /** An entry at an index that was applied before would never be applied, so its insert must not be acknowledged. */
+    private void requireNewIndexes(List<OfTarget> wanted, List<TargetResult> results) {
+        for (int i = 0; i < wanted.size(); i++) {
+            OfTarget target = wanted.get(i);
+            if (results.get(i) instanceof TargetResult.Logged(long index) && index <= target.appliedBefore()) {
+                throw context.fence()
+                        .rescue()
+                        .enter("ZooKeeper gave a new entry of " + target.target().table().path() + " the index " + index
+                                + ", although this node has applied that log up to " + target.appliedBefore());
+            }
+        }
+    }
+
     private void count(List<OfTarget> wanted, List<TargetResult> results) {
         for (int i = 0; i < wanted.size(); i++) {
             if (results.get(i) instanceof TargetResult.Logged) {
@@ -234,7 +268,7 @@ public final class PreparedParts implements AutoCloseable {
 
     /**
      * A table that is not entered under its path yet, or no more, must not write to whatever log is there; and when it is
-     * attached again, what was prepared before is judged by what the log has then.
+     * attached again, what was prepared before is judged by what the log has then. One that is stranded would never show the rows.
      */
     private static void requireRegistered(List<OfTarget> wanted) {
         String why = whyNotRegistered(wanted);
@@ -248,7 +282,7 @@ public final class PreparedParts implements AutoCloseable {
         for (OfTarget t : wanted) {
             ReplicaSummary view = t.target().table().view();
             boolean isIn = view.phase() == ReplicaPhase.FOLLOWING || view.phase() == ReplicaPhase.CLONING;
-            if (!isIn) {
+            if (!isIn || t.target().table().isStranded()) {
                 return "table at " + t.target().table().path() + " cannot take rows, it is " + view.phase()
                         + (view.lastError().isEmpty() ? "" : ": " + view.lastError());
             }
@@ -283,8 +317,24 @@ public final class PreparedParts implements AutoCloseable {
             }
         }
         if (!late.isEmpty()) {
+            requireStillLogged(wanted);
             LOG.warn("Insert {} is committed, but not yet visible here after {} ms: {}", token,
                     visibleTimeout.toMillis(), late);
+        }
+    }
+
+    /** Only ZooKeeper knows of a commit that is not applied here. If it returns without it, the rows will never show. */
+    private void requireStillLogged(List<OfTarget> wanted) {
+        try {
+            context.fence()
+                    .rescue()
+                    .enterIfFound(context.znodes(), () -> context.fence()
+                            .readSettled(() -> wanted.stream()
+                                    .flatMap(each -> each.target().table().differenceFromLog().stream())
+                                    .findFirst()));
+        } catch (RetriableException | SupersededException e) {
+            throw new UnknownOutcomeException("ZooKeeper took the commit, but was lost before this node could show the"
+                    + " rows: " + e.getMessage(), e);
         }
     }
 

@@ -22,6 +22,11 @@ final class ProgressPublisher {
         this.spec = spec;
     }
 
+    /** What this process has published last; below {@code TableLog.START} if nothing. */
+    long publishedIndex() {
+        return published.appliedIndex();
+    }
+
     void publish(Progress now, boolean isIdle) {
         long nowNs = context.ticker().nanoTime();
         boolean isDue = isIdle || nowNs - publishedAtNs > INTERVAL_NS;

@@ -4,9 +4,11 @@ import io.millrace.coordination.ephemeral.Hold;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.replica.ReplicaOwner;
 import io.millrace.coordination.replica.ReplicaRegistry;
+import io.millrace.coordination.replica.ReplicaState;
 import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.znode.Watch;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** What a running replica holds in ZooKeeper: its sign of life and its watch on the log. Owned by the replica's thread. */
@@ -25,13 +27,16 @@ final class ReplicaPresence {
         this.log = log;
     }
 
-    /** Creates the table if needed, and registers the replica. Returns false if the path belongs to another table. */
-    boolean enter(Runnable onLogChange) {
+    /**
+     * Creates the table if needed, and registers the replica. Returns what it has published, or nothing if the path belongs to
+     * another table.
+     */
+    Optional<ReplicaState> enter(Runnable onLogChange) {
         TableSchema schema = new TableSchema(spec.layout().schemaVersion(), spec.schemaText());
         if (!new Tables(context.znodes()).create(spec.path(), spec.tableId().toString(), schema)) {
-            return false;
+            return Optional.empty();
         }
-        registry.register(spec.replica(), context.fence().node());
+        ReplicaState published = registry.register(spec.replica(), context.fence().node());
         // An earlier try may have come as far as this.
         if (alive == null) {
             alive = registry.showAlive(context.ephemerals(), spec.replica(),
@@ -41,7 +46,7 @@ final class ReplicaPresence {
         if (watch == null) {
             watch = log.watch(onLogChange);
         }
-        return true;
+        return Optional.of(published);
     }
 
     void leave() {

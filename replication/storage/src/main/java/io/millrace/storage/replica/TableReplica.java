@@ -13,9 +13,12 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.log.TableLog;
 import io.millrace.coordination.replica.ReplicaRegistry;
+import io.millrace.coordination.replica.ReplicaState;
+import io.millrace.coordination.rescue.RescueModeException;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.znode.ConfirmedRead;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.TableStorage;
@@ -57,11 +60,13 @@ public final class TableReplica {
     private final PartLosses losses;
     private final ReplicaPresence presence;
     private final LookPace pace;
+    private final LogComparison comparison;
 
     // Written by the owner thread alone.
     private volatile ReplicaPhase phase = ReplicaPhase.REGISTERING;
     private volatile String lastError = "";
     private volatile long logReadAtMs;
+    private volatile boolean hasNobodyToClone;
 
     TableReplica(ReplicaSpec spec, ReplicaContext context, FetchQueue fetches, LookPace pace) {
         this.pace = pace;
@@ -84,6 +89,7 @@ public final class TableReplica {
         this.firstFill = new FirstFill(context.store(), storage, fetches, state.progress().appliedIndex());
         this.presence = new ReplicaPresence(spec, context, registry, log);
         this.losses = new PartLosses(spec, context);
+        this.comparison = new LogComparison(spec, context.znodes(), state);
         context.store().damageReports().listen(spec.tableId(), part -> {
             context.meters().damaged.increment();
             inbox.damaged(part);
@@ -142,10 +148,25 @@ public final class TableReplica {
     public ReplicaSummary view() {
         Progress now = state.progress();
         ReplicaPhase at = phase;
-        String reason = !context.znodes().sessionState().isConnected()
-                ? "no session with ZooKeeper"
-                : at == ReplicaPhase.GONE ? "the table is gone from ZooKeeper" : "";
+        String reason = context.fence().rescue().isOn() ? "the node is in rescue mode"
+                : !context.znodes().sessionState().isConnected() ? "no session with ZooKeeper"
+                        : at == ReplicaPhase.GONE ? "the table is gone from ZooKeeper" : "";
         return new ReplicaSummary(at, now.appliedIndex(), now.stateHash(), reason, storage.knownPartCount(), lastError);
+    }
+
+    /** Whether the replica cannot reach the end of its log by itself. New rows would not show here; what it has can be read and frozen. */
+    public boolean isStranded() {
+        return hasNobodyToClone || phase == ReplicaPhase.GONE || context.fence().rescue().isOn();
+    }
+
+    /** See {@link LogComparison#difference}. */
+    public Optional<String> differenceFromLog() {
+        return comparison.difference().filter(_ -> phase != ReplicaPhase.CLOSED); // last: a closed table looks empty
+    }
+
+    /** An insert of this process has got this index. Any thread. */
+    void committed(long logIndex) {
+        comparison.committed(logIndex);
     }
 
     /** A later schema of the table. */
@@ -263,6 +284,11 @@ public final class TableReplica {
             return 0;
         } catch (SupersededException e) {
             throw e; // no retry: the node stops
+        } catch (RescueModeException e) {
+            firstFill.giveUpJoining();
+            lastError = String.valueOf(e.getMessage());
+            pace.setIdle(true);
+            return 0;
         } catch (CorruptionException e) {
             // This table stands still and says so; the others go on, and a later look may find it mended.
             if (!lastError.equals(e.getMessage())) {
@@ -278,15 +304,42 @@ public final class TableReplica {
     }
 
     private int register() {
-        if (!presence.enter(this::lookSoon)) {
+        // Before anything is created: an empty log in its place would have every index again that was applied here.
+        if (ConfirmedRead.of(context.znodes(), () -> Optional.of(spec.path()).filter(_ -> comparison.isTableMissing()))
+                .isPresent()) {
+            lastError = "ZooKeeper has no such table at " + spec.path() + ", although this node has applied its log."
+                    + " Unless the table is being dropped, the node's macros have changed, its data directory is"
+                    + " another shard's, or the znodes were deleted: see \"Rescue mode\" in docs/recovery.md";
+            become(ReplicaPhase.GONE, lastError);
+            return 1;
+        }
+        context.fence().rescue().enterIfFound(context.znodes(), comparison::difference);
+        Optional<ReplicaState> published = presence.enter(this::lookSoon);
+        if (published.isEmpty()) {
             lastError = "path " + spec.path()
                     + " in ZooKeeper belongs to another table; drop that one, or choose another path";
             return 0;
         }
+        noteOlderDisk(published.get().appliedIndex());
         firstFill.join(() -> context.fence().readSettled(undecided::endOfLog));
         requeueKnown();
         become(ReplicaPhase.FOLLOWING, "registered as " + spec.replica());
         return 1;
+    }
+
+    /** An index is published only after it is durable, so a disk that is behind its own is not the one that was here before. */
+    private void noteOlderDisk(long publishedIndex) {
+        long appliedIndex = state.progress().appliedIndex();
+        if (appliedIndex == TableLog.START || appliedIndex >= publishedIndex) {
+            return;
+        }
+        LOG.warn("The data directory is an older copy: replica {} of {} had applied its log up to {}, and is at {} now."
+                + " The parts in between must come from other replicas or from Kafka", spec.replica(), spec.path(),
+                publishedIndex, appliedIndex);
+        // Without the entries in between it may have nobody to clone, and must stay readable.
+        if (log.firstKeptIndex() <= appliedIndex + 1) {
+            firstFill.refill(publishedIndex);
+        }
     }
 
     private void requeueKnown() {
@@ -336,6 +389,9 @@ public final class TableReplica {
         entries.forEach(application::apply);
         context.failpoints().reach(ReplicaFailpoints.BEFORE_APPLY);
         losses.record(application.lost(), application.change());
+        if (publisher.publishedIndex() > TableLog.START) {
+            state.notePublished(application.change(), spec.replica(), publisher.publishedIndex());
+        }
         state.commit(application.change(), application.progress());
         application.lost().forEach(losses::applied);
         context.failpoints().reach(ReplicaFailpoints.AFTER_APPLY);
@@ -348,6 +404,7 @@ public final class TableReplica {
     private int cloneState() {
         return switch (clone.attempt(this)) {
             case StateClone.Outcome.Taken taken -> {
+                hasNobodyToClone = false;
                 become(ReplicaPhase.FOLLOWING, "took the state of a peer at " + taken.appliedIndex() + " with "
                         + taken.partCount() + " parts");
                 requeueKnown();
@@ -355,6 +412,7 @@ public final class TableReplica {
             }
             case StateClone.Outcome.NotNow later -> {
                 lastError = later.why();
+                hasNobodyToClone = true;
                 yield 0;
             }
         };

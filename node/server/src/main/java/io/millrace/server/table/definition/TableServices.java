@@ -3,6 +3,7 @@ package io.millrace.server.table.definition;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.rescue.RescueMode;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.server.catalog.Catalog;
@@ -29,6 +30,10 @@ public record TableServices(String node, String processId, Path userFilesPath, R
         KafkaTableSettings.SessionDefaults kafkaDefaults,
         long maxPartitions, ZoneId zone, Supplier<QueryContext> contexts, Ticker ticker, Failpoints failpoints,
         Meters meters, MergeServices merging, TableRetention retention) {
+
+    public RescueMode rescue() {
+        return inserter.context().fence().rescue();
+    }
 
     /** For checking tables against a catalog that is not in force yet. */
     public TableServices under(Catalog catalog) {

@@ -184,7 +184,7 @@ public final class TableWriter implements InsertWriter {
                                 + " insert_deduplication_token, or check the table first. Cause: " + e.getMessage(),
                         e);
             }
-            if (!retry.pause(deadline)) {
+            if (inserter.context().fence().rescue().isOn() || !retry.pause(deadline)) {
                 throw gaveUp(failure);
             }
         }

@@ -1,0 +1,132 @@
+package io.millrace.server.main;
+
+import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.fence.KnownWriter;
+import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.member.Members;
+import io.millrace.coordination.table.Tables;
+import io.millrace.coordination.znode.Znodes;
+import io.millrace.server.catalog.Catalog;
+import io.millrace.server.table.definition.Macros;
+import io.millrace.server.table.mergetree.MergeTreeDefinition;
+import io.millrace.storage.replica.TableReplica;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whether ZooKeeper is the one that this node's disk was written by, and not older: step 1 of {@code coordination.rescue}. Runs on
+ * whichever thread first uses a new connection.
+ */
+final class ClusterCheck implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterCheck.class);
+
+    private final Znodes znodes;
+    private final WriterFence fence;
+    private final DdlLog log;
+    private final ClusterMemory memory;
+    private final Macros macros;
+    private final String zooKeeper;
+    private volatile @Nullable String joinedId;
+    private volatile Supplier<Catalog> catalog;
+    private volatile Supplier<Collection<TableReplica>> replicas = List::of;
+
+    /** @param zooKeeper its servers and root, for messages */
+    ClusterCheck(Znodes znodes, WriterFence fence, ClusterMemory memory, Catalog onDisk, Macros macros,
+            String zooKeeper) {
+        this.znodes = znodes;
+        this.fence = fence;
+        this.log = new DdlLog(znodes, fence);
+        this.memory = memory;
+        this.catalog = () -> onDisk;
+        this.macros = macros;
+        this.zooKeeper = zooKeeper;
+    }
+
+    /** Returns the id of the cluster, which is founded if there is none. From now on no other will do. */
+    String join(Members members) {
+        String clusterId = members.clusterId(UUID.randomUUID().toString());
+        joinedId = clusterId;
+        memory.remember(clusterId);
+        long index = catalog.get().ddlIndex();
+        if (index != DdlLog.START) {
+            log.tokenAt(index).ifPresent(token -> memory.remember(new ClusterMemory.KnownStatement(index, token)));
+        }
+        return clusterId;
+    }
+
+    /** Call it before a statement is applied or a replica is opened. */
+    void follow(Supplier<Catalog> applied, Supplier<Collection<TableReplica>> open) {
+        catalog = applied;
+        replicas = open;
+    }
+
+    @Override
+    public void run() {
+        fence.rescue().enterIfFound(znodes, this::difference);
+    }
+
+    private Optional<String> difference() {
+        Catalog applied = catalog.get();
+        return ofIdentity(applied).or(() -> ofStatements(applied.ddlIndex()))
+                .or(() -> replicas.get().stream().flatMap(replica -> ofTable(replica).stream()).findFirst())
+                .or(fence::difference);
+    }
+
+    private Optional<String> ofIdentity(Catalog applied) {
+        String joined = joinedId;
+        if (joined == null && applied.ddlIndex() == DdlLog.START) {
+            return Optional.empty(); // a directory without tables has nothing to lose, and joins any cluster
+        }
+        Optional<String> own = Optional.ofNullable(joined).or(memory::clusterId);
+        Optional<String> found = Members.readClusterId(znodes);
+        if (found.isEmpty()) {
+            return Optional.of(zooKeeper + " has no cluster, although this node belongs to one"
+                    + own.map(id -> " (" + id + ")").orElse("") + ": ZooKeeper was emptied, or is another one");
+        }
+        boolean isOwn = own.isPresent() ? own.equals(found) : knowsThisDirectory(applied);
+        return isOwn ? Optional.empty()
+                : Optional.of(zooKeeper + " has cluster " + found.get() + ", but this node belongs to "
+                        + own.orElse("another one"));
+    }
+
+    /** For the directory of a release that stored no cluster id. A node that was removed is known by its tables only. */
+    private boolean knowsThisDirectory(Catalog applied) {
+        return KnownWriter.list(znodes).stream().anyMatch(node -> node.installationId().equals(fence.installationId()))
+                || applied.tables()
+                        .anyMatch(table -> MergeTreeDefinition.path(table, macros)
+                                .flatMap(new Tables(znodes)::head)
+                                .filter(head -> head.value().incarnation().equals(table.uuid().toString()))
+                                .isPresent());
+    }
+
+    private Optional<String> ofStatements(long appliedIndex) {
+        if (appliedIndex == DdlLog.START) {
+            return Optional.empty();
+        }
+        if (!log.hasReached(appliedIndex)) {
+            return Optional.of("the DDL log in " + zooKeeper + " ends before statement " + appliedIndex
+                    + ", which this node has applied: ZooKeeper was restored from an older copy");
+        }
+        return memory.statement()
+                .filter(known -> log.tokenAt(known.index()).filter(token -> !token.equals(known.token())).isPresent())
+                .map(known -> "the DDL log in " + zooKeeper + " has another statement " + known.index()
+                        + " than this node has applied: ZooKeeper was restored from an older copy");
+    }
+
+    private static Optional<String> ofTable(TableReplica replica) {
+        try {
+            return replica.differenceFromLog();
+        } catch (CorruptionException e) {
+            // One table that cannot be read stands still by itself; it must not keep all others from ZooKeeper.
+            LOG.warn("The log of {} cannot be compared with this node's disk: {}", replica.path(), e.getMessage());
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.millrace.server.main;
+
+import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.codec.ValueFormat;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.storage.store.MetaSpace;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the data directory remembers of its cluster, to know it again. A directory of an earlier release has nothing here, and such a
+ * release ignores it. Any thread.
+ */
+final class ClusterMemory {
+    static final String SPACE = "cluster";
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterMemory.class);
+    private static final String ID_KEY = "id";
+    private static final String STATEMENT_KEY = "statement";
+    private static final ValueFormat ID = new ValueFormat("known-cluster", 1);
+    private static final ValueFormat STATEMENT = new ValueFormat("known-statement", 1);
+
+    private final MetaSpace space;
+
+    /** A statement that was seen in the DDL log. */
+    record KnownStatement(long index, String token) {}
+
+    ClusterMemory(MetaSpace space) {
+        this.space = space;
+    }
+
+    Optional<String> clusterId() {
+        return read(ID_KEY, ID).map(fields -> fields.string("id"));
+    }
+
+    Optional<KnownStatement> statement() {
+        return read(STATEMENT_KEY, STATEMENT)
+                .map(fields -> new KnownStatement(fields.longValue("index"), fields.string("token")));
+    }
+
+    void remember(String clusterId) {
+        if (!clusterId().equals(Optional.of(clusterId))) {
+            write(ID_KEY, ID.encode(new Fields().with("id", clusterId)));
+        }
+    }
+
+    void remember(KnownStatement statement) {
+        if (!statement().equals(Optional.of(statement))) {
+            write(STATEMENT_KEY,
+                    STATEMENT.encode(new Fields().with("index", statement.index()).with("token", statement.token())));
+        }
+    }
+
+    private Optional<Fields> read(String key, ValueFormat format) {
+        return Optional.ofNullable(space.get(key))
+                .map(bytes -> format.decode(new String(bytes, StandardCharsets.UTF_8), SPACE + "/" + key));
+    }
+
+    /** A node with a full disk must start, and run the DROP that frees it. The check then has less to go by. */
+    private void write(String key, String text) {
+        try {
+            space.put(key, text.getBytes(StandardCharsets.UTF_8));
+        } catch (RetriableException e) {
+            LOG.warn("The cluster's {} is not stored until the next start: {}", key, e.getMessage());
+        }
+    }
+}

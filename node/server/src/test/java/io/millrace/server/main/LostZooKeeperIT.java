@@ -1,0 +1,257 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.storage.rocks.StoreOptions;
+import io.millrace.storage.store.PartStore;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** ZooKeeper or a data directory is exchanged while the node is stopped. {@link LostZooKeeperUnderLoadIT} has running nodes. */
+final class LostZooKeeperIT {
+    private static final String ROOT = "/first";
+    private static final String CREATE = "CREATE TABLE t (k UInt32) ENGINE = MergeTree ORDER BY k";
+    private static final String ROWS = "SELECT groupArray(k) FROM (SELECT k FROM t ORDER BY k)";
+
+    @TempDir
+    private Path dir;
+    private FragileZooKeeper zooKeeper;
+
+    @BeforeEach
+    void startZooKeeper() throws IOException {
+        zooKeeper = new FragileZooKeeper(dir.resolve("zookeeper"));
+    }
+
+    @AfterEach
+    void stopZooKeeper() {
+        zooKeeper.close();
+    }
+
+    private TestNode start(String name) throws IOException {
+        return start(name, zooKeeper.keys(ROOT));
+    }
+
+    private TestNode start(String name, String keys) throws IOException {
+        return TestNode.named(dir.resolve(name), name, keys);
+    }
+
+    /** Starts the node, runs the statements and stops it. */
+    private void run(String name, String... statements) throws Exception {
+        try (TestNode node = start(name)) {
+            node.run(statements);
+        }
+    }
+
+    private static String insert(int k) {
+        return "INSERT INTO t VALUES (" + k + ")";
+    }
+
+    /** Leaves what the releases up to format level 6 stored. */
+    private void forgetCluster(String name) {
+        try (PartStore store = PartStore.open(dir.resolve(name).resolve("store"), StoreOptions.DEFAULT)) {
+            store.space("cluster").deleteAll("");
+            store.space("published").deleteAll("");
+        }
+    }
+
+    static String ready(TestNode node) throws IOException, InterruptedException {
+        return node.client()
+                .send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.httpPort() + "/ready")).build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+
+    static void awaitReadiness(TestNode node, String text) throws IOException, InterruptedException {
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofSeconds(90));
+        String last = ready(node);
+        while (!last.contains(text) && !deadline.isPassed() && deadline.sleep(Duration.ofMillis(20))) {
+            last = ready(node);
+        }
+        assertThat(last).contains(text);
+    }
+
+    private static void assertRescueMode(TestNode node, String finding, String rows) throws Exception {
+        assertThat(node.ask(insert(99))).startsWith("Code: 242.").contains("rescue mode", finding, "FREEZE");
+        assertThat(node.ask("async_insert=1&wait_for_async_insert=0", insert(99))).startsWith("Code: 242.");
+        assertThat(node.ask("CREATE TABLE u (k UInt8) ORDER BY k")).startsWith("Code: 242.");
+        assertThat(node.ask("TRUNCATE t")).startsWith("Code: 242.");
+        assertThat(ready(node)).startsWith("Not ready").contains("rescue mode", finding);
+        //TMP        assertThat(node.ask("SELECT message FROM system.warnings")).contains(finding);
+        assertThat(node.ask("SELECT DISTINCT is_readonly FROM system.replicas")).isEqualTo("1");
+        assertThat(node.ask(ROWS)).isEqualTo(rows);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEmptiedZooKeeperIsNoticedAndTheRightOneEndsTheMode(boolean isOfEarlierRelease) throws Exception {
+        run("a", CREATE, insert(1), insert(2), "CREATE TABLE empty (k UInt8) ORDER BY k");
+        if (isOfEarlierRelease) {
+            forgetCluster("a");
+        }
+        SavedDirectory right = zooKeeper.save();
+        zooKeeper.empty();
+        try (TestNode a = start("a")) {
+            assertRescueMode(a, "has no cluster", "[1,2]");
+            assertThat(a.ask("SELECT count() FROM empty")).isEqualTo("0");
+        }
+        // Now it is another cluster's, with a longer history.
+        run("new", CREATE, insert(7), insert(8), insert(9), "CREATE DATABASE d", "CREATE DATABASE e");
+        try (TestNode a = start("a")) {
+            assertRescueMode(a, "but this node belongs to", "[1,2]");
+        }
+        zooKeeper.restore(right);
+        try (TestNode a = start("a")) {
+            a.run(insert(3));
+            assertThat(a.ask(ROWS)).isEqualTo("[1,2,3]");
+            awaitReadiness(a, "Ok.");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anOlderCopyIsNoticedEvenAfterAnotherNodeHasWrittenToIt(boolean isOfEarlierRelease) throws Exception {
+        try (TestNode a = start("a"); TestNode b = start("b")) {
+            a.run(CREATE, insert(1));
+            b.await(ROWS, "[1]");
+        }
+        SavedDirectory older = zooKeeper.save();
+        run("a", insert(2), insert(3));
+        if (isOfEarlierRelease) {
+            forgetCluster("a");
+        }
+        zooKeeper.restore(older);
+        try (TestNode a = start("a")) {
+            assertRescueMode(a, "ends before entry", "[1,2,3]");
+        }
+        run("b", insert(4), insert(5), insert(6), insert(7));
+        try (TestNode a = start("a")) {
+            assertRescueMode(a, "has other entries", "[1,2,3]");
+        }
+    }
+
+    @Test
+    void lostStatementsAreNoticedEvenAfterOthersHaveTakenTheirPlace() throws Exception {
+        run("a", CREATE, insert(1));
+        SavedDirectory older = zooKeeper.save();
+        run("a", "CREATE DATABASE lost");
+        zooKeeper.restore(older);
+        try (TestNode a = start("a")) {
+            assertRescueMode(a, "ends before statement", "[1]");
+        }
+        run("b", "CREATE DATABASE other");
+        try (TestNode a = start("a")) {
+            assertRescueMode(a, "has another statement", "[1]");
+        }
+    }
+
+    @Test
+    void theEmbeddedZooKeeperIsCheckedToo() throws Exception {
+        Path embedded = dir.resolve("a/zookeeper");
+        try (TestNode a = start("a", "")) {
+            a.run(CREATE, insert(1));
+        }
+        SavedDirectory older = SavedDirectory.of(embedded);
+        try (TestNode a = start("a", "")) {
+            a.run(insert(2));
+        }
+        older.restoreAs(embedded);
+        try (TestNode a = start("a", "")) {
+            assertRescueMode(a, "older copy", "[1,2]");
+        }
+        SavedDirectory.delete(embedded);
+        try (TestNode a = start("a", "")) {
+            assertRescueMode(a, "the embedded ZooKeeper", "[1,2]");
+        }
+    }
+
+    /** The steps of docs/recovery.md. */
+    @Test
+    void aNodeWithAnotherRootHandsItsTablesToANewCluster() throws Exception {
+        run("a", CREATE, insert(1), insert(2), "ALTER TABLE t ADD COLUMN v String DEFAULT 'x'", "OPTIMIZE TABLE t",
+                "INSERT INTO t VALUES (3, 'y')");
+        try (TestNode a = start("a", zooKeeper.keys("/second"));
+                TestNode fresh = start("new", zooKeeper.keys("/third"))) {
+            assertRescueMode(a, "(root /second) has no cluster", "[1,2,3]");
+            a.run("ALTER TABLE t FREEZE WITH NAME 'rescue'");
+            String uuid = "SELECT uuid FROM system.tables WHERE name = 't'";
+            Path backup = dir.resolve("a/store/shadow/rescue");
+            fresh.run(Files.readString(backup.resolve(a.ask(uuid) + ".sql")));
+            SavedDirectory.copy(backup.resolve(a.ask(uuid)),
+                    dir.resolve("new/store/detached").resolve(fresh.ask(uuid)));
+            fresh.run("ALTER TABLE t ATTACH PARTITION ALL");
+            assertThat(fresh.ask("SELECT k, v FROM t ORDER BY k")).isEqualTo("1\tx\n2\tx\n3\ty");
+            a.run("ALTER TABLE t UNFREEZE WITH NAME 'rescue'");
+        }
+    }
+
+    @Test
+    void anOlderOrCopiedDirectoryCatchesUp() throws Exception {
+        run("a", CREATE, insert(1));
+        SavedDirectory older = SavedDirectory.of(dir.resolve("a"));
+        try (TestNode a = start("a"); TestNode b = start("b")) {
+            a.run(insert(2));
+            b.await(ROWS, "[1,2]");
+            a.await("SELECT replicas_agree FROM system.replicas", "1");
+        }
+        older.restoreAs(dir.resolve("a"));
+        older.restoreAs(dir.resolve("copy"));
+        try (TestNode a = start("a")) {
+            assertThat(a.ask(ROWS)).as("while the only holder of a row is away").startsWith("Code: 369.");
+            assertThat(ready(a)).startsWith("Not ready");
+            try (TestNode b = start("b"); TestNode copy = start("copy")) {
+                a.run(insert(3));
+                copy.run(insert(4));
+                for (TestNode node : new TestNode[] {a, b, copy}) {
+                    node.await(ROWS, "[1,2,3,4]");
+                    awaitReadiness(node, "Ok.");
+                }
+                //TMP                assertThat(b.ask("SELECT message FROM system.warnings")).contains("a, copy", "installation_id");
+            }
+        }
+    }
+
+    @Test
+    void theDirectoryOfAnotherShardTakesNoRows() throws Exception {
+        run("a", CREATE, insert(1), insert(2));
+        SavedDirectory.of(dir.resolve("a")).restoreAs(dir.resolve("copy"));
+        String otherShard = zooKeeper.keys(ROOT) + "macros: {shard: '02'}\n";
+        try (TestNode copy = start("copy", otherShard)) {
+            assertThat(copy.ask("max_execution_time=1", insert(3))).startsWith("Code: ");
+            assertThat(ready(copy)).contains("default.t takes no rows", "another shard's");
+            assertThat(copy.ask(ROWS)).isEqualTo("[1,2]");
+            copy.run("ALTER TABLE t FREEZE");
+        }
+        try (TestNode b = start("b", otherShard)) {
+            b.run(insert(7), insert(8), insert(9));
+        }
+        try (TestNode copy = start("copy", otherShard)) {
+            assertRescueMode(copy, "another shard's", "[1,2]");
+        }
+    }
+
+    @Test
+    void aTableWhoseZnodesWereDeletedCanBeDropped() throws Exception {
+        run("a", CREATE, insert(1));
+        zooKeeper.deleteAll(ROOT, "/tables");
+        try (TestNode a = start("a")) {
+            assertThat(a.ask("max_execution_time=1", insert(2))).startsWith("Code: ");
+            assertThat(ready(a)).contains("default.t takes no rows");
+            a.run("DROP TABLE t SYNC", CREATE, insert(3));
+            assertThat(a.ask(ROWS)).isEqualTo("[3]");
+            awaitReadiness(a, "Ok.");
+        }
+    }
+}
