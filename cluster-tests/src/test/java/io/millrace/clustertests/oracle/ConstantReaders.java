@@ -78,11 +78,16 @@ public final class ConstantReaders implements AutoCloseable {
         try {
             return Optional.of(node.sql().run("SELECT sequence FROM " + table));
         } catch (IOException failed) {
-            if (failed instanceof SqlException refused && refused.status() != UNAVAILABLE) {
+            if (failed instanceof SqlException refused && !isStarting(refused)) {
                 throw refused;
             }
             return Optional.empty();
         }
+    }
+
+    /** A start that outlasts the query's wait gives code 999, which a node that serves must not answer. */
+    private static boolean isStarting(SqlException refused) {
+        return refused.status() == UNAVAILABLE || refused.toString().contains("The node is not ready yet");
     }
 
     /** Waits until each reader has checked a query that began after this call, or has reported a violation. */
