@@ -7,6 +7,7 @@ import io.millrace.coordination.ledger.Gap;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.ingest.seek.TableSeek;
+import io.millrace.ingest.source.LeaderLog;
 import io.millrace.ingest.source.RecordSource;
 import io.millrace.ingest.source.TopicIds;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ final class Acquisition {
     private final LedgerIdentity identity;
     private final ClusterLedger clusterLedger;
     private final String owner;
+    /** Refused repeatedly by a broker that knows less than the newest leader. Each further try comes after a pause. */
+    private final Set<TopicPartition> putOff = new HashSet<>();
 
     Acquisition(ConsumerSetup setup, RecordSource source, Assignment assignment, ConsumerLog log,
             LedgerIdentity identity,
@@ -288,6 +291,12 @@ final class Acquisition {
         long at = held.value().nextOffset();
         Long begin = source.beginningOffsets(List.of(tp), setup.tuning().brokerTimeout()).get(tp);
         Long end = source.endOffsets(List.of(tp), setup.tuning().brokerTimeout()).get(tp);
+        // Retention is plain to see. Anything else may be the word of a leader that was replaced and does not know it.
+        Optional<LeaderLog> newest = begin != null && at < begin ? Optional.empty() : setup.topicIds().lookupLog(tp);
+        if (newest.isPresent()) {
+            begin = newest.get().bounds().startOffset();
+            end = newest.get().bounds().endOffsetExclusive();
+        }
         // Asked after the offsets: if the id is still the ledger's, they are of that topic.
         Optional<String> topicId = setup.topicIds().lookup(tp.topic());
         if (topicId.isEmpty()) {
@@ -300,6 +309,13 @@ final class Acquisition {
         if (begin == null || end == null) {
             throw new RetriableException("no offsets of " + tp);
         }
+        if (newest.isPresent() && newest.get().mayBeOutdated(at, held.value().leaderEpoch())) {
+            throw new RetriableException(
+                    "the leader of epoch " + newest.get().leaderEpoch() + ", whose log ends at " + end
+                            + ", may have been replaced: the ledger is at offset " + at + " of epoch "
+                            + held.value().leaderEpoch()
+                            + ", and not all replicas answer. Waiting for them; SYSTEM SEEK chooses an offset instead");
+        }
         long divergent = partition.divergentOffset();
         if (at < begin) {
             String why = "OFFSET_GAP: offsets [" + at + ", " + begin + ") are gone from the topic";
@@ -309,7 +325,14 @@ final class Acquisition {
             String why = "LOG_TRUNCATED: offsets [" + to + ", " + at
                     + ") were consumed and have been lost by the broker";
             pass(partition, held, setup.positions().atGap() == ResetPolicy.LATEST ? Math.max(to, end) : to, why);
-        } else if (partition.retries(at, setup.ticker().nanoTime()) || held.value().leaderEpoch() < 0) {
+        } else if (partition.retries(at, setup.ticker().nanoTime())) {
+            run(partition, "the offset is in the topic again");
+        } else if (held.value().leaderEpoch() < 0) {
+            if (newest.isPresent() && putOff.add(tp)) {
+                throw new RetriableException(
+                        "the newest leader has offset " + at + ", but the broker that is read refuses it");
+            }
+            putOff.remove(tp);
             run(partition, "the offset is in the topic again");
         } else {
             // The brokers have the offset, and no such epoch: their log was put back from elsewhere, or an older one.

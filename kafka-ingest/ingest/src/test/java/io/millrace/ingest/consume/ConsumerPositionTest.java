@@ -9,11 +9,17 @@ import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.ingest.block.BlockLimits;
 import io.millrace.ingest.consume.LoopFixture.World;
+import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.ingest.settings.ErrorMode;
+import io.millrace.ingest.source.LeaderLog;
+import io.millrace.ingest.source.TopicIds;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 /** Where a consumer reads: at its first start, after a seek, and when the log has changed. */
@@ -65,6 +71,50 @@ final class ConsumerPositionTest {
         f.produce(P0, 1);
         f.flush();
         assertThat(world.store().offsets().keySet()).containsExactly("events-0@5");
+    }
+
+    /** The consumer's own client knows only a leader with two of the five messages that were read. */
+    private LoopFixture misled(AtomicReference<LeaderLog> surveyed) {
+        LoopFixture f = new LoopFixture(world, "node1", new BlockLimits(1000, 1 << 20, Duration.ofSeconds(7)),
+                ErrorMode.DEFAULT, 0,
+                ResetPolicy.EARLIEST, new Random(1), new TopicIds() {
+                    @Override
+                    public Optional<String> lookup(String topic) {
+                        return world.kafka().lookup(topic);
+                    }
+
+                    @Override
+                    public Optional<LeaderLog> lookupLog(TopicPartition partition) {
+                        return Optional.of(surveyed.get());
+                    }
+                });
+        LedgerKey key = new LedgerKey("group", TOPIC, 0);
+        var taken = f.ledgers.takeOwnership(key, "before", "id-1", 0);
+        f.ledgers.replace(key, taken.version(), taken.value().advanced("read", 5, 3, new Counters(5, 5, 0, 0, 0, 0)));
+        f.produce(P0, 2);
+        f.source.assign(List.of(P0));
+        f.flush();
+        return f;
+    }
+
+    @Test
+    void theLedgerStaysIfANewerLeaderHasItsOffset() {
+        LoopFixture f = misled(new AtomicReference<>(new LeaderLog(new LogBounds(0, 5), 3, true)));
+        assertThat(f.ledger(P0).nextOffset()).isEqualTo(5);
+    }
+
+    @Test
+    void theLedgerGoesBackForALeaderOfAnOlderEpochOnlyWhenAllReplicasAgree() {
+        var surveyed = new AtomicReference<>(new LeaderLog(new LogBounds(0, 2), 2, false));
+        LoopFixture f = misled(surveyed);
+        assertThat(f.ledger(P0).nextOffset()).isEqualTo(5);
+        assertThat(f.ledger(P0).gaps()).isEmpty();
+        assertThat(f.exceptions()).contains("may have been replaced");
+        surveyed.set(new LeaderLog(new LogBounds(0, 2), 2, true)); // the whole cluster was restored from a copy
+        for (int i = 0; i < 5; i++) {
+            f.flush();
+        }
+        assertThat(f.ledger(P0).nextOffset()).isEqualTo(2);
     }
 
     @Test
