@@ -16,6 +16,13 @@ groups:
         annotations:
           summary: "Queries at {{ $labels.instance }} miss rows. Ask its /ready, which names what is missing, and keep queries away until it answers Ok."
 
+      - alert: MillraceConsumerStalled
+        expr: millrace_kafka_stalled_seconds > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.database }}.{{ $labels.table }} has made no progress for {{ $value | humanizeDuration }} although messages wait. Look at state_reason in system.kafka_consumers on {{ $labels.instance }}, which names the topic partition and the cause."
+
       - alert: MillraceLagGrowing
         expr: delta(millrace_kafka_lag_seconds[15m]) > 300 and millrace_kafka_lag_seconds > 600
         for: 5m

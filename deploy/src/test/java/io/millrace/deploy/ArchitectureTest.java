@@ -70,7 +70,7 @@ final class ArchitectureTest {
             new MavenModule("kafka-ingest/ingest", "coordination values storage formats", "link budget",
                     "fetch settings",
                     "group",
-                    "source block", "seek", "consume produce"),
+                    "source block", "seek stall", "consume produce"),
             new MavenModule("node/sql", "values formats", "grammar syntax json time value", "parser settings",
                     "function",
                     "aggregate expression table", "window fill", "plan", "operator", "analysis", "execution explain"),

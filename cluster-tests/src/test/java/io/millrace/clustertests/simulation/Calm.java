@@ -27,7 +27,6 @@ final class Calm {
     private final Fibers fibers;
     private long deadlineNs;
     private int settledLooks;
-    private int orphanedLooks;
     private boolean isRestarted;
     private Map<String, Set<PartId>> before = Map.of();
 
@@ -52,7 +51,6 @@ final class Calm {
         List<String> open = open();
         if (!open.isEmpty()) {
             settledLooks = 0;
-            nudgeGroup();
             if (fibers.nowNs() > deadlineNs) {
                 world.report(new Violation(Kind.STUCK, PATIENCE_NS / MS / 1000 + " s after the last fault: " + open));
                 return;
@@ -67,23 +65,6 @@ final class Calm {
         }
         SimulatedProcess judge = world.newProcess("judge");
         fibers.start(judge, "judge", () -> world.judge(this::verdict));
-    }
-
-    /**
-     * Kafka's cooperative protocol withholds what changes hands until its old owner has joined again. A static member that is
-     * killed in between comes back without a round, so that nobody has the topic partition until the next round, which any
-     * change of the group brings. That is the coordinator's and not ours.
-     */
-    private void nudgeGroup() {
-        boolean isOrphaned = false;
-        for (int partition = 0; world.kafka().isTopicThere() && partition < world.plan().partitions(); partition++) {
-            isOrphaned |= world.kafka().ownerOf(partition) == null;
-        }
-        orphanedLooks = isOrphaned ? orphanedLooks + 1 : 0;
-        if (orphanedLooks * LOOK_EVERY_NS > 25_000 * MS) {
-            orphanedLooks = 0;
-            world.kafka().evict(false);
-        }
     }
 
     // --- liveness

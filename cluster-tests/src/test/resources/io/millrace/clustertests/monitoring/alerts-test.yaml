@@ -11,6 +11,7 @@ tests:
       - {series: 'up{job="millrace", instance="a"}', values: '1x120'}
       - {series: 'millrace_ready{instance="a"}', values: '1x120'}
       - {series: 'millrace_kafka_lag_seconds{topic="t"}', values: '2x120'}
+      - {series: 'millrace_kafka_stalled_seconds{table="q"}', values: '0x120'}
       - {series: 'millrace_kafka_retention_left_seconds{topic="t"}', values: '86398x120'}
       - {series: 'millrace_kafka_retention_left_messages{topic="t"}', values: '1000x120'}
       - {series: 'ClickHouseMetrics_ZooKeeperSession{instance="a"}', values: '1x120'}
@@ -34,6 +35,7 @@ tests:
       - {series: 'millrace_lost_parts{table="x"}', values: '1x120'}
       - {series: 'millrace_certificate_end_seconds{side="server"}', values: '1000000x120'}
       # Nothing is committed: the lag grows by a minute each minute.
+      - {series: 'millrace_kafka_stalled_seconds{table="q"}', values: '0+60x120'}
       - {series: 'millrace_kafka_lag_seconds{topic="t"}', values: '0+60x120'}
       - {series: 'millrace_kafka_retention_left_seconds{topic="t"}', values: '4500-60x120'}
     promql_expr_test:
@@ -42,6 +44,7 @@ tests:
         exp_samples:
           - {labels: '{alertname="MillraceNodeDown"}', value: 1}
           - {labels: '{alertname="MillraceNodeNotReady"}', value: 1}
+          - {labels: '{alertname="MillraceConsumerStalled"}', value: 1}
           - {labels: '{alertname="MillraceLagGrowing"}', value: 1}
           - {labels: '{alertname="MillraceUnreadMessagesEnd"}', value: 1}
           - {labels: '{alertname="MillraceZooKeeperAway"}', value: 1}

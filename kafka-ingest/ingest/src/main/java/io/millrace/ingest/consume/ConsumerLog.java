@@ -33,6 +33,8 @@ final class ConsumerLog {
     private List<Assignment> assignments = List.of();
     private ConsumerState state = ConsumerState.CONNECTING;
     private String stateReason = "";
+    /** Why the last client could not join the group; empty once another one has. */
+    private String exclusion = "";
     private @Nullable Instant lastPoll;
     private @Nullable Instant lastCommit;
     private @Nullable Instant lastRebalance;
@@ -111,7 +113,13 @@ final class ConsumerLog {
             LOG.debug("{}: {} -> {} {}", name(), state, to, reason);
         }
         state = to;
-        stateReason = reason;
+        stateReason = reason.isEmpty() && (to == ConsumerState.CONNECTING || to == ConsumerState.UNASSIGNED) ? exclusion
+                : reason;
+    }
+
+    /** The reason stays while new clients try to join. */
+    synchronized void excluded(String why) {
+        exclusion = why;
     }
 
     synchronized void polled() {
@@ -179,6 +187,7 @@ final class ConsumerLog {
 
     synchronized void assigned() {
         assigned++;
+        exclusion = "";
         meters.assignments().increment();
     }
 

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,19 +16,51 @@ import org.jspecify.annotations.Nullable;
  *
  * @param consumerId the client id that the broker knows it by
  * @param exceptions the latest 10, oldest first
+ * @param stalled    empty unless a topic partition stands still
  */
 public record ConsumerStatus(String database, String table, int index, String consumerId, ConsumerState state,
         String stateReason, List<Assignment> assignments, List<ExceptionEntry> exceptions,
         @Nullable Instant lastPollTime, @Nullable Instant lastCommitTime, @Nullable Instant lastRebalanceTime,
-        @Nullable Instant lastUsed, Counts counts) {
+        @Nullable Instant lastUsed, Counts counts, Optional<Stalled> stalled) {
     public ConsumerStatus {
         assignments = List.copyOf(assignments);
         exceptions = List.copyOf(exceptions);
     }
 
+    /** As the consumer sees itself. */
+    public ConsumerStatus(String database, String table, int index, String consumerId, ConsumerState state,
+            String stateReason, List<Assignment> assignments, List<ExceptionEntry> exceptions,
+            @Nullable Instant lastPollTime, @Nullable Instant lastCommitTime, @Nullable Instant lastRebalanceTime,
+            @Nullable Instant lastUsed, Counts counts) {
+        this(database, table, index, consumerId, state, stateReason, assignments, exceptions, lastPollTime,
+                lastCommitTime,
+                lastRebalanceTime, lastUsed, counts, Optional.empty());
+    }
+
     ConsumerStatus withAssignments(List<Assignment> others) {
         return new ConsumerStatus(database, table, index, consumerId, state, stateReason, others, exceptions,
-                lastPollTime, lastCommitTime, lastRebalanceTime, lastUsed, counts);
+                lastPollTime, lastCommitTime, lastRebalanceTime, lastUsed, counts, stalled);
+    }
+
+    ConsumerStatus stalled(ConsumerState shownState, String reason, Stalled how) {
+        return new ConsumerStatus(database, table, index, consumerId, shownState, reason, assignments, exceptions,
+                lastPollTime, lastCommitTime, lastRebalanceTime, lastUsed, counts, Optional.of(how));
+    }
+
+    /** The topic partitions whose lag this consumer shows. */
+    public List<Assignment> assignedAndUnowned() {
+        return stalled.map(how -> Stream.concat(assignments.stream(), how.unowned().stream()).toList())
+                .orElse(assignments);
+    }
+
+    /**
+     * @param sinceMs the Unix time since which the first topic partition has stood still
+     * @param unowned those that nobody reads; only a table's first consumer has any
+     */
+    public record Stalled(long sinceMs, List<Assignment> unowned) {
+        public Stalled {
+            unowned = List.copyOf(unowned);
+        }
     }
 
     /**

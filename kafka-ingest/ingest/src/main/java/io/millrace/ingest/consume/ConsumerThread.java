@@ -4,14 +4,21 @@ import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Worker;
 import io.millrace.coordination.time.Retry;
 import io.millrace.ingest.group.OldBrokersException;
+import io.millrace.ingest.group.Roster;
 import io.millrace.ingest.source.Departure;
+import io.millrace.ingest.source.OutsideView;
 import io.millrace.ingest.source.RecordSource;
 import io.millrace.ingest.source.RecordSources;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.FencedInstanceIdException;
+import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnreleasedInstanceIdException;
@@ -23,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * a broker that is away is waited for. When a client hangs, the whole object is retired and another one takes over.
  */
 final class ConsumerThread implements Runnable {
+    /** A client that has lived so long has got past whatever ended the one before it. */
+    private static final Duration PROVEN = Duration.ofSeconds(10);
     private final ConsumerSetup setup;
     private final RecordSources connection;
     private final ConsumerLog log;
@@ -34,6 +43,11 @@ final class ConsumerThread implements Runnable {
     private final CommitPipeline pipeline;
     private final TopicWatch topicWatch;
     private final Retry backoff;
+    /** Between clients. A good round does not reset it, because a client makes some before the group refuses it. */
+    private final Retry clientBackoff;
+    private final AtomicBoolean isRejoinAsked = new AtomicBoolean();
+    private long openedNs;
+    private boolean isProven;
     private volatile @Nullable RecordSource source;
     private volatile @Nullable Stop stop;
     private volatile boolean isRetired;
@@ -60,6 +74,7 @@ final class ConsumerThread implements Runnable {
         this.topicWatch = new TopicWatch(setup.topicIds(), setup.topics(), commits, setup.ticker(),
                 setup.tuning().topicCheck(), log);
         this.backoff = setup.newBackoff();
+        this.clientBackoff = setup.newBackoff();
         this.lastRoundNs = setup.ticker().nanoTime();
     }
 
@@ -88,10 +103,14 @@ final class ConsumerThread implements Runnable {
             opened = setup.threads().callHeavy(name, () -> connection.open(index));
         } catch (RuntimeException e) {
             log.become(ConsumerState.BROKER_UNREACHABLE, String.valueOf(e.getMessage()));
-            pause("no Kafka client", e);
+            pause("no Kafka client", e, clientBackoff.nextPause());
             return;
         }
         source = opened;
+        openedNs = setup.ticker().nanoTime();
+        isProven = false;
+        @Nullable
+        RuntimeException failure = null;
         @Nullable
         ConsumerLoop loop = null;
         try {
@@ -99,12 +118,15 @@ final class ConsumerThread implements Runnable {
                     .callHeavy(name, () -> new ConsumerLoop(setup, opened, pipeline, topicWatch, log, seeks, owner));
             drive(loop);
         } catch (RuntimeException e) {
-            failed(e);
+            failure = e;
         } finally {
             source = null;
             isResting = false;
             ConsumerLoop ended = loop;
             setup.threads().runHeavy(name, () -> end(opened, ended));
+        }
+        if (failure != null) {
+            failed(failure); // after the end, so that the old client holds up no rebalance during the pause
         }
     }
 
@@ -126,6 +148,12 @@ final class ConsumerThread implements Runnable {
 
     boolean isResting() {
         return isResting;
+    }
+
+    /** Makes the consumer start a rebalance in its next round. Any thread. */
+    void rejoin() {
+        isRejoinAsked.set(true);
+        rouse();
     }
 
     /** Makes a resting consumer look at its commands. */
@@ -150,8 +178,16 @@ final class ConsumerThread implements Runnable {
 
     private void round(ConsumerLoop loop) {
         try {
+            if (isRejoinAsked.getAndSet(false)) {
+                Objects.requireNonNull(source).rejoin();
+            }
             loop.step();
             backoff.reset();
+            if (!isProven && setup.ticker().nanoTime() - openedNs >= PROVEN.toNanos()) {
+                isProven = true;
+                clientBackoff.reset();
+                log.excluded("");
+            }
         } catch (AuthorizationException | AuthenticationException e) {
             loop.refused(e);
             pause("not allowed", e);
@@ -171,14 +207,44 @@ final class ConsumerThread implements Runnable {
             return;
         }
         log.rebuilt();
+        if (e instanceof InconsistentGroupProtocolException) {
+            log.excluded(whyExcluded());
+            log.become(ConsumerState.UNASSIGNED, "");
+        } else {
+            log.excluded("");
+            log.become(ConsumerState.CONNECTING, "the Kafka client failed and is replaced: " + e.getMessage());
+        }
         if (e instanceof UnsupportedVersionException) {
             connection.fallBack(index);
         } else if (e instanceof UnreleasedInstanceIdException) {
             evict();
         }
         // A member that took our name is another process of this node. Joining at once would throw it out in turn.
-        Duration pause = e instanceof FencedInstanceIdException ? setup.tuning().longestPause() : backoff.nextPause();
+        Duration pause = e instanceof FencedInstanceIdException ? setup.tuning().longestPause()
+                : clientBackoff.nextPause();
         pause("the Kafka client failed and is replaced", e, pause);
+    }
+
+    private String whyExcluded() {
+        Optional<Roster> roster = Optional.empty();
+        Optional<OutsideView> view = connection.newView(setup.topics());
+        try {
+            roster = view.map(OutsideView::roster).filter(told -> !told.assignor().isEmpty());
+        } catch (KafkaException | IllegalStateException e) { // the second: the table was stopped meanwhile
+            log.failed("the members of the group are not known", e);
+        } finally {
+            view.ifPresent(OutsideView::close);
+        }
+        return "group " + setup.group() + " has other consumers, with "
+                + roster.map(told -> "the assignor " + told.assignor() + " (client ids: "
+                        + told.members()
+                                .stream()
+                                .map(Roster.Member::clientId)
+                                .distinct()
+                                .limit(3)
+                                .collect(Collectors.joining(", "))
+                        + ")").orElse("an assignor")
+                + " that this table does not offer; stop them, or give both the same partition_assignment_strategy";
     }
 
     /** Our own member of before a crash still has the name. */

@@ -47,6 +47,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
     private final List<Slot> slots = new ArrayList<>();
     private final Bell watchStop;
     private final Optional<LagWatch> lag;
+    private final Optional<StallReport> stalls;
     private boolean isStarted;
     private volatile boolean isStopped;
 
@@ -137,6 +138,8 @@ public final class KafkaTableConsumer implements AutoCloseable {
         this.lag = connection.newProbe()
                 .map(probe -> new LagWatch(probe, topicIds, environment.clock(),
                         settings.flushInterval().plus(LAG_INTERVAL.multipliedBy(2))));
+        this.stalls = connection.newView(settings.topics())
+                .map(view -> new StallReport(setup, view, () -> slots.getFirst().thread.rejoin()));
         this.watchStop = environment.threads().newBell();
     }
 
@@ -167,20 +170,33 @@ public final class KafkaTableConsumer implements AutoCloseable {
     }
 
     private void watch() {
-        Duration interval = Duration
-                .ofMillis(Math.clamp(setup.tuning().hangTimeout().toMillis() / 4, 10, LAG_INTERVAL.toMillis()));
+        long wantedMs = Math.min(setup.tuning().hangTimeout().toMillis() / 4,
+                setup.tuning().stallPatience().toMillis() / 5);
+        Duration interval = Duration.ofMillis(Math.clamp(wantedMs, 10, LAG_INTERVAL.toMillis()));
         try {
             while (!isStopped) {
                 watchStop.awaitBeyond(0, interval);
                 replaceHanging();
                 if (!isStopped) {
+                    stalls.ifPresent(this::findStalls);
                     lag.ifPresent(this::measureLag);
                 }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
+            stalls.ifPresent(StallReport::close);
             lag.ifPresent(LagWatch::close);
+        }
+    }
+
+    private void findStalls(StallReport report) {
+        try {
+            report.look(slots.stream().map(slot -> slot.log.status()).toList());
+        } catch (RuntimeException e) {
+            if (!isStopped) { // a stop closes the connections
+                slots.getFirst().log.failed("stalls cannot be looked for", e);
+            }
         }
     }
 
@@ -218,6 +234,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
         return slots.stream()
                 .map(slot -> slot.log.status())
                 .map(status -> lag.map(watch -> watch.complete(status)).orElse(status))
+                .map(status -> stalls.map(report -> report.complete(status)).orElse(status))
                 .toList();
     }
 

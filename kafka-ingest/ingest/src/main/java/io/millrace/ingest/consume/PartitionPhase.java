@@ -18,7 +18,9 @@ public enum PartitionPhase {
     /** The next offset is not in the topic any more; the gap is being recorded. */
     OFFSET_GAP,
     /** As OFFSET_GAP, and {@code auto_offset_reset} forbids to pass over it: an operator must decide. */
-    OFFSET_LOST;
+    OFFSET_LOST,
+    /** Only shown: messages wait in it, and no consumer of the group reads it. */
+    UNOWNED;
 
     boolean waitsAtMessage() {
         return this == BROKEN_MESSAGE || this == DECODER_UNAVAILABLE;
@@ -32,6 +34,7 @@ public enum PartitionPhase {
             case FENCED -> EnumSet.of(ACQUIRING);
             case OFFSET_GAP -> EnumSet.of(RUNNING, FENCED, OFFSET_LOST, ACQUIRING);
             case OFFSET_LOST -> EnumSet.of(RUNNING, FENCED);
+            case UNOWNED -> EnumSet.noneOf(PartitionPhase.class);
         };
     }
 }

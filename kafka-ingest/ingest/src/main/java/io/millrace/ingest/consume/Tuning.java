@@ -13,7 +13,8 @@ import java.time.Duration;
  * @param fencedPause    before a ledger that someone else took is taken again, while the group says it is ours
  * @param hangTimeout    a consumer that has not come round for so long is given a new client; more than the time of a revocation
  *                       and of a ledger's write together
- * @param topicCheck     how often a consumer asks whether its topics were created again, besides before each commit
+ * @param topicCheck     how often a consumer asks whether its topics were created again, besides before each commit;
+ *                       also the measure of the {@link #stallPatience}
  */
 public record Tuning(long maxBlockBytes, Duration revokeDeadline, Duration brokerTimeout, Duration longestPause,
         Duration fencedPause, Duration hangTimeout, Duration topicCheck) {
@@ -25,6 +26,11 @@ public record Tuning(long maxBlockBytes, Duration revokeDeadline, Duration broke
     public Tuning withMaxBlockBytes(long bytes) {
         return new Tuning(bytes, revokeDeadline, brokerTimeout, longestPause, fencedPause, hangTimeout,
                 topicCheck);
+    }
+
+    /** For how long messages may wait without progress. With the survey before it and the looks around it, that stays below a minute. */
+    Duration stallPatience() {
+        return topicCheck.multipliedBy(5).dividedBy(2);
     }
 
     /** The poll of a resting consumer. All of them end at the same moments, which costs less than waking for each. */

@@ -32,6 +32,7 @@
  *
  * <h2>When it fails</h2>
  * A broker that does not answer, or leads no longer: metadata are asked for again, then the question. An offset that is not in the log: thrown.
+ * A leader that was replaced and does not know it fails nothing; the {@link io.millrace.ingest.fetch.SideChannel} tells of the newer one.
  * A damaged batch: thrown; the consumer makes a new client, which asks again from the ledger.
  */
 @NullMarked

@@ -170,7 +170,7 @@ public final class KafkaConnection implements RecordSources, TopicIds {
     }
 
     private RecordSource openSharing(Map<String, Object> properties) {
-        SharedBrokers share = new SharedBrokers(new AdminClientConfig(config.admin()));
+        SharedBrokers share = shared().another(); // the very connections whose survey the table subscribes to
         try {
             return new SharingRecordSource(fetching(properties), share);
         } catch (RuntimeException e) {

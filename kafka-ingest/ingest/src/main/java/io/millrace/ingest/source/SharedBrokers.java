@@ -7,9 +7,7 @@ import io.millrace.ingest.fetch.SideChannel;
 import io.millrace.ingest.link.KnownBrokers;
 import io.millrace.ingest.link.PartitionLeader;
 import io.millrace.ingest.link.PooledLink;
-import java.io.File;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,7 +18,6 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.SslConfigs;
 
 /** A share in the connections of all tables that have the same brokers and connection settings. For any thread. */
 final class SharedBrokers implements AutoCloseable {
@@ -29,9 +26,9 @@ final class SharedBrokers implements AutoCloseable {
     private static final long SHORTEST_SURVEY_MS = 500;
     private static final long LONGEST_SURVEY_MS = 10_000;
     /** Those of the whole process. An entry goes with its last share. */
-    private static final Map<List<Object>, Shared> ALL = new ConcurrentHashMap<>();
+    private static final Map<Map<String, Object>, Shared> ALL = new ConcurrentHashMap<>();
 
-    private final List<Object> key;
+    private final Map<String, Object> key;
     private final Shared shared;
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
@@ -44,19 +41,26 @@ final class SharedBrokers implements AutoCloseable {
 
     /** @throws KafkaException the security settings cannot be used */
     SharedBrokers(AdminClientConfig config) {
-        // A table that starts after a key store was renewed must get the new one.
-        this.key = List.of(Map.copyOf(config.originals()), changedMs(config, SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG),
-                changedMs(config, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG));
+        this.key = Map.copyOf(config.originals());
         Shared found = ALL.computeIfPresent(key, (_, known) -> known.plus(1));
         this.shared = found != null ? found : open(key, config);
     }
 
-    private static long changedMs(AdminClientConfig config, String setting) {
-        String path = config.getString(setting);
-        return path == null ? 0 : new File(path).lastModified();
+    private SharedBrokers(Map<String, Object> key, Shared shared) {
+        this.key = key;
+        this.shared = shared;
     }
 
-    private static Shared open(List<Object> key, AdminClientConfig config) {
+    /** One more share in the same connections, which its taker closes. */
+    SharedBrokers another() {
+        Shared found = ALL.computeIfPresent(key, (_, known) -> known.plus(1));
+        if (found == null) {
+            throw new IllegalStateException("the connections to the brokers are closed");
+        }
+        return new SharedBrokers(key, found);
+    }
+
+    private static Shared open(Map<String, Object> key, AdminClientConfig config) {
         PooledLink link = new PooledLink(config); // outside the map's lock, because a login may take long
         WakeTurns turns = new WakeTurns(WAKES_PER_CORE_SECOND * Runtime.getRuntime().availableProcessors(),
                 System.nanoTime());

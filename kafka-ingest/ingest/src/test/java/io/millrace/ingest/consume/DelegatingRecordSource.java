@@ -83,6 +83,11 @@ class DelegatingRecordSource implements RecordSource {
     }
 
     @Override
+    public void rejoin() {
+        inner.rejoin();
+    }
+
+    @Override
     public int connectionCount() {
         return inner.connectionCount();
     }

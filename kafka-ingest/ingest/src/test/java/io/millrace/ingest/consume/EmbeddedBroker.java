@@ -73,15 +73,17 @@ public final class EmbeddedBroker implements AutoCloseable {
         formatAndStart(1);
     }
 
-    /** Joins the cluster of {@code first}. It stops without handing over what it leads. */
-    EmbeddedBroker(EmbeddedBroker first, int id, int controllerPort) throws Exception {
+    /** Joins the cluster of {@code first}. Unless it is graceful, it stops without handing over what it leads. */
+    EmbeddedBroker(EmbeddedBroker first, int id, int controllerPort, boolean isGraceful) throws Exception {
         this.bootstrap = "localhost:" + freePort();
         this.controllerPort = controllerPort;
         this.clusterId = first.clusterId;
         properties.putAll(first.properties);
+        properties.remove("advertised.listeners");
         properties.putAll(Map.of("node.id", String.valueOf(id), "process.roles", "broker", "listeners",
                 "PLAINTEXT://" + bootstrap,
-                "controller.quorum.voters", "1@localhost:" + controllerPort, "controlled.shutdown.enable", "false"));
+                "controller.quorum.voters", "1@localhost:" + controllerPort, "controlled.shutdown.enable",
+                String.valueOf(isGraceful)));
         formatAndStart(id);
     }
 

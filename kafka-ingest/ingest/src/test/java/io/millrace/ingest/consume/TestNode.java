@@ -17,6 +17,7 @@ import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.KafkaTableSettings.SessionDefaults;
 import io.millrace.ingest.settings.SettingValue;
 import io.millrace.ingest.source.Departure;
+import io.millrace.ingest.source.KafkaConnection;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** A node of a test's cluster: its session, its fence, its sink, and one Kafka table. */
 final class TestNode implements AutoCloseable {
@@ -46,6 +48,9 @@ final class TestNode implements AutoCloseable {
     private final Ledgers ledgers;
     private final StoreSink sink;
     private final List<KafkaTableConsumer> consumers = new ArrayList<>();
+    /** Of the tables that are made from now on. */
+    Tuning tuning = TUNING;
+    Failpoints failpoints = Failpoints.NONE;
 
     TestNode(String name, MemoryZooKeeper zooKeeper, StoreSink.Store store) {
         this.name = name;
@@ -72,6 +77,17 @@ final class TestNode implements AutoCloseable {
         return ledgers;
     }
 
+    /** A connection of its own, which the caller closes. */
+    KafkaConnection connection(String brokers, String topic, String group) {
+        KafkaTableSettings settings = KafkaTableSettings.parse(
+                Stream.of(brokers, topic, group, "JSONEachRow").map(SettingValue::string).toList(), Map.of(),
+                SessionDefaults.CLICKHOUSE);
+        KafkaSection section = new KafkaSection(new KafkaSection.Level(Map.of("metadata_max_age_ms", "500"), List.of()),
+                KafkaSection.Level.EMPTY, KafkaSection.Level.EMPTY);
+        return new KafkaConnection(new KafkaClientConfig(section, settings), group, name, name, 1, 1,
+                tuning.brokerTimeout());
+    }
+
     /** Not started. */
     KafkaTableConsumer table(String table, String brokers, String topics, String group, Map<String, String> settings,
             Map<String, String> section) {
@@ -94,9 +110,9 @@ final class TestNode implements AutoCloseable {
         KafkaTableConsumer consumer = new KafkaTableConsumer(
                 new KafkaTableConsumer.Identity(as, UUID.randomUUID().toString(), "db", table, SCHEMA), parsed,
                 client, sink,
-                new KafkaTableConsumer.Environment(ledgers, FormatSettings.defaults(ZoneOffset.UTC), TUNING,
+                new KafkaTableConsumer.Environment(ledgers, FormatSettings.defaults(ZoneOffset.UTC), tuning,
                         Threads.PLATFORM, Ticker.SYSTEM,
-                        InstantSource.system(), new Random(7), Failpoints.NONE));
+                        InstantSource.system(), new Random(7), failpoints));
         consumers.add(consumer);
         return consumer;
     }

@@ -8,12 +8,17 @@ import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.ingest.settings.SettingValue;
+import io.millrace.ingest.source.KafkaConnection;
+import io.millrace.ingest.source.OutsideView;
 import io.millrace.values.text.FormatSettings;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.management.JMException;
 import javax.management.ObjectName;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -56,6 +61,104 @@ final class TroublesIT extends BrokerFixture {
         produce(1, 0, 5);
         await(() -> store.rowCount() >= 5);
         await(() -> table.status().getFirst().stateReason().isEmpty());
+        assertExactlyOnce();
+    }
+
+    /** Stalls after 2.5 s. */
+    private KafkaTableConsumer impatientTable(String name, Map<String, String> settings) {
+        Tuning usual = TestNode.TUNING;
+        node.tuning = new Tuning(usual.maxBlockBytes(), usual.revokeDeadline(), usual.brokerTimeout(),
+                usual.longestPause(),
+                usual.fencedPause(), usual.hangTimeout(), Duration.ofSeconds(1));
+        KafkaTableConsumer table = node.table(name, broker.bootstrap(), topic, group, settings,
+                Map.of("metadata_max_age_ms", "500"));
+        table.start();
+        return table;
+    }
+
+    @Test
+    void aConsumerWhoseThreadHangsIsShownStalledWithItsLagUnlessItIsPaused() throws Exception {
+        broker.createTopic(topic, 1);
+        AtomicBoolean isArmed = new AtomicBoolean();
+        CompletableFuture<Void> hung = new CompletableFuture<>();
+        CompletableFuture<Void> freed = new CompletableFuture<>();
+        node.failpoints = name -> {
+            if (name.equals(ConsumerFailpoints.AFTER_POLL) && isArmed.get()) {
+                hung.complete(null);
+                freed.join();
+            }
+        };
+        KafkaTableConsumer table = impatientTable("queue", FAST);
+        try {
+            produce(1, 0, 2);
+            await(() -> table.status()
+                    .getFirst()
+                    .assignments()
+                    .stream()
+                    .anyMatch(each -> each.committedOffset().orElse(0) == 2));
+            isArmed.set(true);
+            await(hung::isDone);
+            produce(1, 2, 3);
+            await(() -> table.status().getFirst().stateReason().contains("with a lag of 3"));
+            ConsumerStatus stalled = table.status().getFirst();
+            assertThat(stalled.state()).isEqualTo(ConsumerState.STALLED);
+            assertThat(stalled.assignments().getFirst().lag()).hasValue(3);
+            assertThat(stalled.assignments().getFirst().standing().lagMessages()).hasValue(3L);
+            table.pause(topic, 0);
+            await(() -> table.status().getFirst().stalled().isEmpty());
+            table.resume(topic, 0);
+            await(() -> table.status().getFirst().stalled().isPresent());
+        } finally {
+            freed.complete(null);
+        }
+        await(() -> store.rowCount() >= 5 && table.status().getFirst().state() == ConsumerState.CONSUMING);
+        assertExactlyOnce();
+    }
+
+    /** A stall ends only when the ledger reaches the end that the survey sees. */
+    @Test
+    void markersAndAbortedMessagesLeaveNothingWaiting() throws Exception {
+        broker.createTopic(topic, 1);
+        impatientTable("queue", FAST);
+        try (var producer = broker.producer(Map.of("transactional.id", group));
+                KafkaConnection connection = node.connection(broker.bootstrap(), topic, group);
+                OutsideView view = connection.newView(List.of("^" + topic + "$")).orElseThrow()) {
+            producer.initTransactions();
+            for (int i = 0; i < 2; i++) {
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>(topic, "{}".getBytes(StandardCharsets.UTF_8))).get();
+                if (i == 0) {
+                    producer.abortTransaction();
+                }
+            }
+            await(() -> view.partitions().values().stream().anyMatch(seen -> seen.endOffsetExclusive() == 2));
+            await(() -> node.ledger(group, topic, 0) != null && node.ledger(group, topic, 0).nextOffset() == 2);
+        }
+    }
+
+    @Test
+    void anotherAssignorIsNamedAndWhatNobodyReadsIsShownWithItsLag() throws Exception {
+        String otherTopic = topic + "-other";
+        broker.createTopic(topic, 1);
+        broker.createTopic(otherTopic, 1);
+        produce(1, 0, 4);
+        KafkaTableConsumer other = node.table("old", broker.bootstrap(), otherTopic, group, FAST,
+                Map.of("partition_assignment_strategy", "range", "group_member", "kafka_consumer"));
+        other.start();
+        await(() -> assigned(other) == 1);
+        KafkaTableConsumer table = impatientTable("queue",
+                Map.of("kafka_flush_interval_ms", "200", "kafka_consumer_reschedule_ms", "50"));
+        await(() -> table.status()
+                .getFirst()
+                .stateReason()
+                .matches(".*the assignor range \\(client ids: millrace-node1-db-old\\).*lag of 4: no consumer.*"));
+        assertThat(table.status().getFirst().assignedAndUnowned()).singleElement().satisfies(shown -> {
+            assertThat(shown.phase()).isEqualTo(PartitionPhase.UNOWNED);
+            assertThat(shown.standing().lagMessages()).hasValue(4L);
+        });
+        await(() -> exceptions(table).matches("(?s).*is replaced, retrying in \\d{4} ms.*"));
+        other.close();
+        await(() -> store.rowCount() >= 4 && table.status().getFirst().stateReason().isEmpty());
         assertExactlyOnce();
     }
 

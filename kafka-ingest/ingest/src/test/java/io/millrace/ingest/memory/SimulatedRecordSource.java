@@ -331,6 +331,17 @@ public final class SimulatedRecordSource implements RecordSource {
     }
 
     @Override
+    public void rejoin() {
+        requireOpen();
+        synchronized (kafka) {
+            SimulatedMember own = member;
+            if (own != null && process.reachesCoordinator()) {
+                kafka.group(group).rejoin(own, kafka.nowNs());
+            }
+        }
+    }
+
+    @Override
     public void commitAdvisory(Map<TopicPartition, OffsetAndMetadata> offsets) {
         requireOpen();
         try {

@@ -1,6 +1,7 @@
 package io.millrace.ingest.memory;
 
 import io.millrace.coordination.thread.Threads;
+import io.millrace.ingest.source.OutsideView;
 import io.millrace.ingest.source.RecordSources;
 import io.millrace.ingest.source.TopicIds;
 import java.time.Duration;
@@ -55,6 +56,15 @@ public final class SimulatedRecordSources implements RecordSources, TopicIds {
 
     void closed(SimulatedRecordSource source) {
         open.remove(source);
+    }
+
+    @Override
+    public Optional<OutsideView> newView(List<String> topics) {
+        return Optional.of(new SimulatedView(kafka, this, group, topics));
+    }
+
+    boolean hasMember(String name) {
+        return name.startsWith(instanceId + "-");
     }
 
     /** There is only the classic protocol. */

@@ -95,7 +95,7 @@ final class KafkaTables {
     }
 
     private static void row(ConsumerStatus c, long nowMs, RowSink sink) {
-        var a = c.assignments();
+        var a = c.assignedAndUnowned();
         ConsumerStatus.Counts n = c.counts();
         sink.row(c.database(), c.table(), c.consumerId(), a.stream().map(ConsumerStatus.Assignment::topic).toList(),
                 a.stream().map(ConsumerStatus.Assignment::topicPartition).toList(),

@@ -13,7 +13,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalLong;
 
 /** How far this node's consumers are in each topic partition that they have. Any thread. */
 public final class KafkaGauges {
@@ -45,6 +44,9 @@ public final class KafkaGauges {
                 "Messages of a topic partition since the group first read it, on all nodes, by outcome:"
                         + " inserted, filtered (no row), skipped (broken), dead_lettered, or missed (in a gap).",
                 gauges::messages);
+        meters.gauges("millrace_kafka_stalled_seconds",
+                "For how long a topic partition of the table has made no progress although messages wait; 0 if none is stalled.",
+                to -> gauges.stalls(to, clock.millis()));
         meters.gauges("millrace_kafka_consumers", "Consumers of this node by state.", gauges::consumers);
         meters.gauge("ClickHouseMetrics_KafkaConsumers", "Consumers of this node.", () -> node.consumers().size());
         meters.gauge("ClickHouseMetrics_KafkaConsumersWithAssignment", "Consumers that have a topic partition.",
@@ -53,7 +55,7 @@ public final class KafkaGauges {
                 () -> node.consumers().stream().mapToLong(c -> c.assignments().size()).sum());
     }
 
-    /** A number of one topic partition whose ledger its consumer has. */
+    /** A number of one topic partition whose position is known. */
     private interface Question {
         double answer(long committedOffset, Standing standing);
     }
@@ -69,10 +71,11 @@ public final class KafkaGauges {
 
     private void eachPartition(Visitor visitor) {
         for (ConsumerStatus consumer : node.consumers()) {
-            for (Assignment partition : consumer.assignments()) {
-                OptionalLong committed = partition.committedOffset();
-                if (committed.isPresent()) {
-                    visitor.visit(consumer, partition, committed.getAsLong());
+            for (Assignment partition : consumer.assignedAndUnowned()) {
+                // The position of a stalled topic partition is known even without its ledger.
+                long committed = partition.committedOffset().orElse(partition.standing().doneOffset());
+                if (committed >= 0) {
+                    visitor.visit(consumer, partition, committed);
                 }
             }
         }
@@ -85,6 +88,9 @@ public final class KafkaGauges {
 
     private void messages(Meters.Reader to) {
         eachPartition((consumer, partition, _) -> {
+            if (partition.ledger().isEmpty()) {
+                return;
+            }
             Counters counters = partition.standing().counters();
             outcome(to, consumer, partition, "inserted", counters.inserted());
             outcome(to, consumer, partition, "filtered", counters.filtered());
@@ -98,6 +104,15 @@ public final class KafkaGauges {
             long count) {
         to.value((double) count, "database", consumer.database(), "table", consumer.table(), "topic", partition.topic(),
                 "partition", Integer.toString(partition.topicPartition()), "outcome", outcome);
+    }
+
+    private void stalls(Meters.Reader to, long nowMs) {
+        Map<List<String>, Long> longestMs = new HashMap<>();
+        for (ConsumerStatus consumer : node.consumers()) {
+            longestMs.merge(List.of(consumer.database(), consumer.table()),
+                    consumer.stalled().map(stalled -> nowMs - stalled.sinceMs()).orElse(0L), Math::max);
+        }
+        longestMs.forEach((table, ms) -> to.value(ms / 1000.0, "database", table.get(0), "table", table.get(1)));
     }
 
     /** Each table has all states, so that an alert sees one end. */
