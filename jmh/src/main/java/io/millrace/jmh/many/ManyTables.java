@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 
 /** The command {@code ./jmh/many-tables}. */
 public final class ManyTables {
@@ -20,7 +19,7 @@ public final class ManyTables {
     private ManyTables() {}
 
     public static void main(String[] args) {
-        System.exit(Tool.run("./jmh/many-tables", Set.of(), ManyOptions.VALUED, args, System.out, System.err,
+        System.exit(Tool.run("./jmh/many-tables", ManyOptions.FLAGS, ManyOptions.VALUED, args, System.out, System.err,
                 line -> run(ManyOptions.of(line))));
     }
 
@@ -34,13 +33,14 @@ public final class ManyTables {
                     .build());
             services.startServices(ManyTables::note);
             if (options.tables() > 0) {
-                try (FreshNode node = FreshNode.start(options.node(), scratch.sub("tables"), teardown);
+                try (FreshNode node = FreshNode.start(options.node(), options.nodeYaml(), scratch.sub("tables"),
+                        teardown);
                         Pipelines pipelines = new Pipelines(services.bootstrap(), node, SMALL_BYTES)) {
                     new TablesRun(options, node, pipelines, findings).run();
                 }
             }
             if (options.partitions() > 0) {
-                try (FreshNode node = FreshNode.start(options.node(), scratch.sub(WIDE), teardown);
+                try (FreshNode node = FreshNode.start(options.node(), options.nodeYaml(), scratch.sub(WIDE), teardown);
                         Pipelines pipelines = new Pipelines(services.bootstrap(), node, options.messageBytes())) {
                     readWideTopic(options, node, pipelines, findings);
                 }

@@ -54,8 +54,15 @@ public final class FreshNode implements AutoCloseable {
     /** Starts both with their files in {@code directory}, and waits until the node serves; {@code teardown} ends them. */
     public static FreshNode start(Options options, Path directory, Teardown teardown)
             throws IOException, InterruptedException {
+        return start(options, "", directory, teardown);
+    }
+
+    /** The same, with more keys in the node's configuration. */
+    public static FreshNode start(Options options, String yaml, Path directory, Teardown teardown)
+            throws IOException, InterruptedException {
         LocalCluster files = LocalCluster.in(directory)
                 .nodes(1)
+                .nodeYaml(yaml)
                 .classPath(options.distribution().mainJar().toString())
                 .build();
         teardown.add(files);
