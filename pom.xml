@@ -47,6 +47,9 @@
     <clickhouse-java.version>0.11.2</clickhouse-java.version>
     <commons-io.version>2.20.0</commons-io.version>
     <curator.version>5.9.0</curator.version>
+    <aws-msk.version>2.4.0</aws-msk.version>
+    <!-- The one that aws-msk-iam-auth asks for. -->
+    <aws-sdk.version>2.51.2</aws-sdk.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <errorprone.version>2.50.0</errorprone.version>
     <grpc.version>1.83.0</grpc.version>
@@ -327,6 +330,16 @@
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients</artifactId>
         <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.msk</groupId>
+        <artifactId>aws-msk-iam-auth</artifactId>
+        <version>${aws-msk.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>regions</artifactId>
+        <version>${aws-sdk.version}</version>
       </dependency>
       <!-- The broker: for tests and the local cluster launcher only. -->
       <dependency>

@@ -149,7 +149,6 @@ final class KafkaSettingsParser {
     }
 
     private void refuseUnsupported() {
-        refuseIf(text("kafka_sasl_mechanism").equals("AWS_MSK_IAM"), "The SASL mechanism AWS_MSK_IAM is not supported");
         refuseIf(!text("kafka_partition_shard_num").isEmpty() || unsigned("kafka_shard_count", 0) != 0,
                 "kafka_partition_shard_num and kafka_shard_count are not supported: the group assigns the partitions");
     }
@@ -250,7 +249,8 @@ final class KafkaSettingsParser {
             level = Math.clamp(given.asSigned(), Integer.MIN_VALUE, Integer.MAX_VALUE);
         }
         return new ClientSettings(text("kafka_security_protocol"), text("kafka_sasl_mechanism"),
-                text("kafka_sasl_username"), text("kafka_sasl_password"), text("kafka_compression_codec"), level);
+                text("kafka_sasl_username"), text("kafka_sasl_password"), text("kafka_aws_region"),
+                text("kafka_compression_codec"), level);
     }
 
     private static List<String> topics(String list) {

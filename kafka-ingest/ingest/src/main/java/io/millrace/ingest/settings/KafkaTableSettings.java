@@ -63,14 +63,15 @@ public record KafkaTableSettings(String brokerList, List<String> topics, String 
      * @param saslPassword never printed
      */
     public record ClientSettings(String securityProtocol, String saslMechanism, String saslUsername,
-            String saslPassword, String compressionCodec, int compressionLevel) {
+            String saslPassword, String awsRegion, String compressionCodec, int compressionLevel) {
         /** Nothing given. */
-        public static final ClientSettings NONE = new ClientSettings("", "", "", "", "", -1);
+        public static final ClientSettings NONE = new ClientSettings("", "", "", "", "", "", -1);
 
         @Override
         public String toString() {
             return "ClientSettings[securityProtocol=" + securityProtocol + ", saslMechanism=" + saslMechanism
-                    + ", saslUsername=" + saslUsername + ", saslPassword=[HIDDEN], compressionCodec=" + compressionCodec
+                    + ", saslUsername=" + saslUsername + ", saslPassword=[HIDDEN], awsRegion=" + awsRegion
+                    + ", compressionCodec=" + compressionCodec
                     + ", compressionLevel=" + compressionLevel + "]";
         }
     }

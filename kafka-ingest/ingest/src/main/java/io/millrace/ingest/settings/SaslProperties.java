@@ -1,6 +1,8 @@
 package io.millrace.ingest.settings;
 
 import io.millrace.ingest.settings.KafkaTableSettings.ClientSettings;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -9,6 +11,7 @@ import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler;
 import org.jspecify.annotations.Nullable;
+import software.amazon.msk.auth.iam.IAMClientCallbackHandler;
 
 /** librdkafka's settings of SASL as the Java client's. */
 final class SaslProperties {
@@ -17,6 +20,7 @@ final class SaslProperties {
             "sasl.oauthbearer.client.credentials.client.id", "sasl.oauthbearer.client.secret",
             "sasl.oauthbearer.client.credentials.client.secret", "sasl.oauthbearer.scope",
             "sasl.oauthbearer.extensions", "sasl.oauthbearer.grant.type");
+    private static final String MSK_LOGIN = "software.amazon.msk.auth.iam.IAMLoginModule";
 
     private SaslProperties() {}
 
@@ -26,6 +30,10 @@ final class SaslProperties {
                 .toUpperCase(Locale.ROOT);
         if (!mechanism.isEmpty()) {
             out.put(SaslConfigs.SASL_MECHANISM, mechanism);
+        }
+        if (mechanism.equals("AWS_MSK_IAM")) {
+            mskIam(own, out);
+            return;
         }
         if (out.containsKey(SaslConfigs.SASL_JAAS_CONFIG) && own.saslUsername().isEmpty()) {
             return; // written for Java, and the table has no user of its own
@@ -43,6 +51,31 @@ final class SaslProperties {
         } else if (mechanism.isEmpty() || mechanism.equals(SaslConfigs.GSSAPI_MECHANISM)) {
             kerberos(values, out);
         }
+    }
+
+    /** Amazon's library finds the credentials. A JAAS line of the user's may name a profile or a role for it. */
+    private static void mskIam(ClientSettings own, Map<String, Object> out) {
+        String protocol = String.valueOf(out.computeIfAbsent("security.protocol", _ -> "SASL_SSL"));
+        if (!protocol.startsWith("SASL_")) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "The SASL mechanism AWS_MSK_IAM needs the security protocol sasl_ssl, but it is " + protocol);
+        }
+        if (!own.saslUsername().isEmpty() || !own.saslPassword().isEmpty()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "AWS_MSK_IAM uses the node's AWS credentials. Remove kafka_sasl_username and kafka_sasl_password");
+        }
+        if (!own.awsRegion().matches("[a-z0-9-]*")) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "kafka_aws_region is '" + own.awsRegion() + "', but must be a region such as eu-west-1");
+        }
+        String given = String.valueOf(out.getOrDefault(SaslConfigs.SASL_JAAS_CONFIG, ""));
+        StringBuilder login = new StringBuilder(
+                given.contains(MSK_LOGIN) ? given.replaceFirst(";\\s*$", "") : MSK_LOGIN + " required");
+        if (!own.awsRegion().isEmpty()) {
+            option(login, "awsMskRegionProvider", TableAwsRegion.class.getName() + "?region=" + own.awsRegion());
+        }
+        out.put(SaslConfigs.SASL_JAAS_CONFIG, login.append(';').toString());
+        out.putIfAbsent(SaslConfigs.SASL_CLIENT_CALLBACK_HANDLER_CLASS, IAMClientCallbackHandler.class.getName());
     }
 
     /** With librdkafka's defaults: the brokers' service is called kafka, and without a keytab there is a ticket already. */

@@ -173,4 +173,14 @@ final class KafkaClientConfigTest {
         assertThatThrownBy(() -> config(Map.of("ssl_ca_location", "/no/such/file")).check())
                 .hasMessageContaining("ssl_ca_location of the <kafka> section cannot be read: /no/such/file");
     }
+
+    @Test
+    void mskIamUsesAmazonsLibraryOverTls() {
+        assertThat(config(Map.of("sasl_mechanism", "aws_msk_iam")).producer())
+                .containsEntry("security.protocol", "SASL_SSL")
+                .containsEntry("sasl.mechanism", "AWS_MSK_IAM")
+                .containsEntry("sasl.jaas.config", "software.amazon.msk.auth.iam.IAMLoginModule required;");
+        assertThatThrownBy(() -> config(Map.of("sasl_mechanism", "AWS_MSK_IAM", "security_protocol", "ssl")).check())
+                .hasMessageContaining("needs the security protocol sasl_ssl");
+    }
 }

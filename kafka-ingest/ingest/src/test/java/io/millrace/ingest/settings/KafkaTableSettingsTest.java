@@ -121,16 +121,16 @@ final class KafkaTableSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"kafka_sasl_mechanism,AWS_MSK_IAM", "kafka_shard_count,2", "kafka_partition_shard_num,1"})
+    @CsvSource({"kafka_shard_count,2", "kafka_partition_shard_num,1"})
     void whatIsNotSupportedIsRefusedByName(String name, String value) {
         assertThatThrownBy(() -> with(name, literal(value))).isInstanceOfSatisfying(UserException.class, e -> {
             assertThat(e.code().number()).isEqualTo(48);
-            assertThat(e.getMessage()).contains(name.equals("kafka_sasl_mechanism") ? "AWS_MSK_IAM" : name);
+            assertThat(e.getMessage()).contains(name);
         });
     }
 
     @ParameterizedTest
-    @CsvSource({"kafka_commit_every_batch,1", "kafka_aws_region,x", "kafka_consumer_acquire_timeout_ms,5",
+    @CsvSource({"kafka_commit_every_batch,1", "kafka_consumer_acquire_timeout_ms,5",
         "kafka_max_failed_poll_attempts,3"})
     void whatIsNotNeededChangesNothing(String name, String value) {
         assertThat(with(name, literal(value))).isEqualTo(parse(FOUR, Map.of()));

@@ -70,7 +70,7 @@ final class LaterKafkaFeatures {
             "kafka_map_virtual_columns_on_write", OFF,
             "kafka_aws_region", "",
             "kafka_autodetect_client_rack", "",
-            "kafka_sasl_mechanism", "(?!AWS_MSK_IAM).*",
+            "kafka_sasl_mechanism", "(?i)(?!AWS_MSK_IAM).*",
             "kafka_consumer_acquire_timeout_ms", "30000");
     /** Where those stand among the engine's arguments. */
     private static final Map<Integer, String> POSITIONS = Map.of(3, "kafka_format", 9, "kafka_commit_every_batch",
@@ -100,7 +100,11 @@ final class LaterKafkaFeatures {
         String pattern = VALUES.get(name);
         if (pattern != null) {
             String text = value instanceof Expression.Identifier word ? word.joined() : Settings.text(value);
-            int level = name.equals("kafka_format") ? levelOf("format " + text) : FormatLevel.FOURTH;
+            int level = switch (name) {
+                case "kafka_format" -> levelOf("format " + text);
+                case "kafka_sasl_mechanism" -> FormatLevel.CURRENT;
+                default -> FormatLevel.FOURTH;
+            };
             return text.matches(pattern) ? Stream.empty() : LaterFeature.since(level, name + " = '" + text + "'");
         }
         boolean hasEffect = name.startsWith("kafka_") ? KafkaTableSettings.isKnown(name) : FormatSettings.isKnown(name);

@@ -43,7 +43,8 @@ final class Logging {
         before.forEach(Appender::stop);
         root.setLevel(Level.toLevel(config.level()));
         // Libraries tell of every reconnection; what matters of it we say ourselves.
-        for (String noisy : new String[] {"org.apache.zookeeper", "org.apache.kafka", "io.netty", "io.grpc"}) {
+        for (String noisy : new String[] {"org.apache.zookeeper", "org.apache.kafka", "io.netty", "io.grpc",
+            "software.amazon", "org.apache.hc"}) {
             context.getLogger(noisy).setLevel(Level.WARN);
         }
         context.resetTurboFilterList();

@@ -143,7 +143,7 @@ final class NodeSchemasIT {
     }
 
     @Test
-    void checksTheCertificate() throws Exception {
+    void checksTheCertificateWithTheFilesAsTheyAreNow() throws Exception {
         TestAuthority authority = new TestAuthority(dir, "ours");
         authority.issue("registry", Duration.ofDays(60));
         NodeConfig server = config("openSSL: {server: {certificateFile: " + authority.file("registry.crt")
@@ -151,15 +151,12 @@ final class NodeSchemasIT {
         try (MockRegistry secure = MockRegistry
                 .withTls(TlsFiles.load(server.tls().server(), InstantSource.system()).context())) {
             secure.add("a", "AVRO", "secure");
-            String other = new TestAuthority(dir.resolve("other"), "other").file("authority.crt");
-            assertThatThrownBy(
-                    () -> node("openSSL: {client: {caConfig: " + other + "}}").registry(at(secure.url())).fetch(id(1)))
-                    .isInstanceOf(DecoderUnavailableException.class)
+            Path trusted = Path.of(new TestAuthority(dir.resolve("other"), "other").file("authority.crt"));
+            Registry registry = node("openSSL: {client: {caConfig: " + trusted + "}}").registry(at(secure.url()));
+            assertThatThrownBy(() -> registry.fetch(id(1))).isInstanceOf(DecoderUnavailableException.class)
                     .hasMessageContaining("certif");
-            assertThat(node("openSSL: {client: {caConfig: " + authority.file("authority.crt") + "}}")
-                    .registry(at(secure.url()))
-                    .fetch(id(1))
-                    .text()).isEqualTo("secure");
+            Files.write(trusted, Files.readAllBytes(Path.of(authority.file("authority.crt"))));
+            assertThat(registry.fetch(id(1)).text()).isEqualTo("secure");
         }
     }
 
