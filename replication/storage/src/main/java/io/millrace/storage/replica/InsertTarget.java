@@ -17,6 +17,13 @@ import java.util.Optional;
 public record InsertTarget(TableReplica table, InsertRows rows, String viewPath, int viewVersion,
         Optional<BlockHash> hash) {
 
+    /** All that a commit needs once the parts are written. */
+    public InsertTarget withoutRows() {
+        int[] none = {};
+        return new InsertTarget(table, new InsertRows(rows.block().gather(none, 0), RowPartitions.single(""),
+                rows.sortKey().gather(none, 0), rows.sourceRanges(), rows.layout()), viewPath, viewVersion, hash);
+    }
+
     /** The rows of one table partition, with a hash of their own; empty if there are none. */
     Optional<InsertTarget> only(String partition) {
         int at = rows.partitions().ids().indexOf(partition);

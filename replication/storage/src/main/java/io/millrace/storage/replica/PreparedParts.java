@@ -83,7 +83,7 @@ public final class PreparedParts implements AutoCloseable {
     private final ReplicaContext context;
     private final Duration visibleTimeout;
     private final String token;
-    private final List<OfTarget> targets;
+    private List<OfTarget> targets;
     private Fate fate = Fate.ABSENT;
     private Supplier<List<ZnodeOp>> others = List::of;
     /** Once step 2 is done. */
@@ -99,6 +99,11 @@ public final class PreparedParts implements AutoCloseable {
     /** See {@link BlockCommit#others}. They are not applied if there are no ledgers and no new parts. */
     public void alsoCommit(Supplier<List<ZnodeOp>> ops) {
         others = ops;
+    }
+
+    /** Frees the rows; the commit needs only the parts. {@link #rowCount} and {@link #droppedDuplicates} find none from now on. */
+    public void forgetRows() {
+        targets = targets.stream().map(each -> new OfTarget(each.target().withoutRows(), each.parts())).toList();
     }
 
     public long rowCount() {

@@ -52,6 +52,10 @@ final class OutboxWrites {
         return missed;
     }
 
+    void forgetRows() {
+        writes.replaceAll(write -> new Write(write.outbox(), write.target().withoutRows(), write.sourcePath()));
+    }
+
     List<InsertTarget> targets() {
         return writes.stream().map(Write::target).toList();
     }

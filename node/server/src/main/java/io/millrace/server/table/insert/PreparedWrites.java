@@ -154,7 +154,8 @@ final class PreparedWrites implements PreparedInsert {
                 .toList();
         return missing.isEmpty() ? Optional.empty()
                 : Optional.of(new PreparedWrites(new KeeperWrites(), missed,
-                        inserter.prepare(UUID.randomUUID().toString(), missing), List.of(), List.of(), quorumOf));
+                        inserter.prepare(UUID.randomUUID().toString(), missing), List.of(), new ArrayList<>(),
+                        quorumOf));
     }
 
     /** Notes the messages that views went without. */
@@ -180,6 +181,18 @@ final class PreparedWrites implements PreparedInsert {
 
     KeeperWrites keeper() {
         return keeper;
+    }
+
+    /** Not if rows are still to be sent, or kept in a table. */
+    @Override
+    public boolean forgetRows() {
+        if (!afterCommit.isEmpty() || (!isSent && !beforeCommit.isEmpty())) {
+            return false;
+        }
+        beforeCommit.clear();
+        parts.forgetRows();
+        outboxes.forgetRows();
+        return true;
     }
 
     /** Whether the rows themselves stay in a table; parts and messages have copies. */
