@@ -52,6 +52,7 @@ import io.millrace.server.statement.PartitionStatements;
 import io.millrace.server.statement.ReplicaDrops;
 import io.millrace.server.statement.RetentionStatements;
 import io.millrace.server.statement.StatementRunner;
+import io.millrace.server.system.ShardWarnings;
 import io.millrace.server.system.StorageFacts;
 import io.millrace.server.system.SystemTables;
 import io.millrace.server.table.LiveTables;
@@ -61,6 +62,7 @@ import io.millrace.server.table.definition.Macros;
 import io.millrace.server.table.definition.MergeServices;
 import io.millrace.server.table.definition.TableServices;
 import io.millrace.server.table.retention.Retention;
+import io.millrace.server.table.small.ShardCheck;
 import io.millrace.server.watch.KafkaGauges;
 import io.millrace.server.watch.MergeMeters;
 import io.millrace.server.watch.TableGauges;
@@ -236,7 +238,12 @@ final class NodeParts {
                 MergeServices.of(merges, mergeLimits, level, meters).withDefaults(config.merges().tableDefaults()),
                 retention);
         Refreshes refreshes = new Refreshes(tables, current, memory);
-        tables.onChange(refreshes::follow);
+        ShardWatch shards = new ShardWatch(
+                () -> ShardWarnings.of(catalog.catalog(), ShardCheck.shardsOf(tables.shards().currentNodes())));
+        tables.onChange(changed -> {
+            refreshes.follow(changed);
+            shards.wake();
+        });
         RunningNode running = new RunningNode(inForce, catalog, tables, replicas, members, refreshes);
         Activity activity = Activity.of(inForce);
         MeterHistory history = new MeterHistory(meters);
@@ -260,6 +267,7 @@ final class NodeParts {
         queries.waitingFor("the tables are being opened");
         keep.accept(tables);
         keep.accept(refreshes);
+        keep.accept(shards);
         DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, stored, tables, end, failpoints);
         AsyncInserts asyncInserts = new AsyncInserts(() -> level.has(FormatLevel.SIXTH), memory,
                 activity.asyncInserts(), meters);
@@ -282,6 +290,7 @@ final class NodeParts {
             ddl.join(Duration.ofSeconds(15));
         });
         patient.unlessRescued(rescue, unreachable, () -> log.watch(applier::wake)).ifPresent(keep);
+        patient.unlessRescued(rescue, unreachable, () -> members.watch(shards::wake)).ifPresent(keep);
         DdlService ddlService = new DdlService(config.nodeName(), log, members, level, catalog, tables, applier, ticker,
                 end,
                 failpoints);
@@ -303,9 +312,9 @@ final class NodeParts {
         keep.accept(asyncInserts);
 
         failpoints.reach(StartFailpoints.AFTER_TABLES);
-        MergeStatements mergeStatements = new MergeStatements(catalog, tables, merges, members);
+        MergeStatements mergeStatements = new MergeStatements(catalog, tables, merges);
         RetentionStatements retentionStatements = new RetentionStatements(tables, merges, retention,
-                new PartitionStatements(tables, merges, new Partitions(context), serverContexts()), members, ticker);
+                new PartitionStatements(tables, merges, new Partitions(context), serverContexts()), ticker);
         StatementRunner statements = new StatementRunner(inForce, catalog, ddlService, tables,
                 new NodeCommands(inForce, schemas, catalog, replicas, mergeStatements, retentionStatements,
                         new ReplicaDrops(catalog::catalog, replicas, new Macros(config.macros()), znodes), tables,

@@ -40,8 +40,7 @@ public final class MergeStatements {
     private final LiveTables tables;
     private final Merges merges;
 
-    public MergeStatements(CatalogHolder catalog, LiveTables tables, Merges merges,
-            io.millrace.coordination.member.Members members) {
+    public MergeStatements(CatalogHolder catalog, LiveTables tables, Merges merges) {
         this.catalog = catalog;
         this.tables = tables;
         this.merges = merges;

@@ -1,7 +1,6 @@
 package io.millrace.server.statement;
 
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.member.Members;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
@@ -16,6 +15,7 @@ import io.millrace.server.table.engine.SmallEngine;
 import io.millrace.server.table.mergetree.MergeTreeSource;
 import io.millrace.server.table.mergetree.PartitionClause;
 import io.millrace.server.table.retention.Retention;
+import io.millrace.server.table.small.ShardCheck;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
@@ -49,16 +49,14 @@ public final class RetentionStatements {
     private final Merges merges;
     private final Retention retention;
     private final PartitionStatements partitions;
-    private final Members members;
     private final Ticker ticker;
 
     public RetentionStatements(LiveTables tables, Merges merges, Retention retention, PartitionStatements partitions,
-            Members members, Ticker ticker) {
+            Ticker ticker) {
         this.tables = tables;
         this.merges = merges;
         this.retention = retention;
         this.partitions = partitions;
-        this.members = members;
         this.ticker = ticker;
     }
 
@@ -288,20 +286,14 @@ public final class RetentionStatements {
     }
 
     void requireOneNode(@Nullable String cluster, String what) {
-        if (cluster != null && members.live().size() > 1) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    what + " ON CLUSTER is not supported: send the statement to each node");
+        if (cluster != null) {
+            tables.requireOneNode(what + " ON CLUSTER");
         }
     }
 
     void requireOneShard(@Nullable String cluster) {
-        if (cluster != null && members.live()
-                .stream()
-                .map(node -> node.macros().getOrDefault("shard", ""))
-                .distinct()
-                .count() > 1) {
-            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "Deleting rows ON CLUSTER is not supported with several shards: send the statement to one node of each shard");
+        if (cluster != null) {
+            tables.shards().requireOneNow("Changing rows or parts ON CLUSTER", ShardCheck.TO_EACH_SHARD);
         }
     }
 }

@@ -1,0 +1,108 @@
+package io.millrace.server.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordination.embedded.EmbeddedZooKeeper;
+import io.millrace.coordination.member.Members;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.zookeeper.CuratorZnodes;
+import io.millrace.coordination.zookeeper.ZooKeeperConfig;
+import io.millrace.server.admin.AdminCli;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What reaches only one shard or node is refused, whether the others run or not. */
+final class ShardsIT {
+    private static final List<String> ON_ONE_SHARD = List.of("SELECT count() FROM cluster(default, default.t)",
+            "TRUNCATE TABLE t ON CLUSTER default", "DELETE FROM t ON CLUSTER default WHERE n = 1",
+            "ALTER TABLE t ON CLUSTER default DELETE WHERE n = 1",
+            "ALTER TABLE t ON CLUSTER default DROP PARTITION tuple()", "OPTIMIZE TABLE t ON CLUSTER default",
+            "CREATE TABLE spread AS t ENGINE = Distributed(default, default, t)", "SELECT count() FROM spread");
+
+    @TempDir
+    private Path dir;
+
+    private TestNode start(String name, String shard, EmbeddedZooKeeper zooKeeper) throws IOException {
+        return TestNode.member(dir.resolve(name), name, zooKeeper, "macros: {shard: '" + shard + "'}\n");
+    }
+
+    /** What {@code millrace admin members --all} prints. */
+    private static String members(EmbeddedZooKeeper zooKeeper) {
+        String address;
+        try (CuratorZnodes znodes = CuratorZnodes.connect(ZooKeeperConfig.of(zooKeeper.connectString()),
+                Ticker.SYSTEM)) {
+            address = new PatientStart(Ticker.SYSTEM, () -> false, _ -> {})
+                    .untilDone("connecting", () -> Members.live(znodes))
+                    .getFirst()
+                    .addresses()
+                    .get("rpc");
+        }
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        PrintStream out = new PrintStream(printed, true, StandardCharsets.UTF_8);
+        assertThat(AdminCli.run(new String[] {"members", "--all", "--port", address.replaceFirst(".*:", "")}, out, out))
+                .as("stopped nodes are no failure")
+                .isZero();
+        return printed.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void aStoppedShardCountsUntilItsNodesAreDropped() throws Exception {
+        try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0);
+                ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            try (TestNode a = start("a", "02", zooKeeper)) {
+                a.run("CREATE TABLE t (n UInt8) ENGINE = MergeTree ORDER BY n");
+                a.run("CREATE TABLE r (n UInt8) ENGINE = ReplacingMergeTree ORDER BY n",
+                        "CREATE TABLE k (n UInt8) ENGINE = Kafka('127.0.0.1:" + silent.getLocalPort()
+                                + "', 't', 'g', 'CSV')",
+                        "CREATE MATERIALIZED VIEW v TO r AS SELECT n FROM k");
+                assertThat(a.ask("SELECT * FROM system.warnings")).isEmpty();
+                try (TestNode b = start("b", "01", zooKeeper)) {
+                    b.run("INSERT INTO t VALUES (1)");
+                    assertThat(a.ask("SELECT message FROM system.warnings")).contains("default.r", "[01, 02]");
+                    a.run("DROP TABLE v", "DROP TABLE k");
+                    a.await("SELECT shard_num, replica_num, is_local FROM system.clusters", "1\t1\t0\n2\t1\t1");
+                }
+            }
+            try (TestNode a = start("a", "02", zooKeeper)) {
+                for (String statement : ON_ONE_SHARD.subList(0, ON_ONE_SHARD.size() - 1)) {
+                    assertThat(a.ask(statement)).as(statement).contains("Code: 48", "several shards", "b is stopped");
+                }
+                assertThat(a.ask("SELECT shard_num FROM system.clusters")).isEqualTo("2");
+                assertThat(a.ask("SYSTEM DROP REPLICA 'typo'")).contains("Code: 251", "typo", "[b]");
+                a.run("SYSTEM DROP REPLICA 'b'");
+                for (String statement : ON_ONE_SHARD) {
+                    assertThat(a.ask(statement)).as(statement).isIn("", "0");
+                }
+            }
+        }
+    }
+
+    @Test
+    void aStoppedReplicaCountsAsANodeAndNotAsAShard() throws Exception {
+        try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0);
+                TestNode a = start("a", "01", zooKeeper)) {
+            a.run("CREATE TABLE t (n UInt8) ENGINE = ReplicatedMergeTree('/x/s{shard}/{table}', '{replica}') ORDER BY n");
+            try (TestNode b = start("b", "01", zooKeeper)) {
+                b.run("INSERT INTO t VALUES (1)");
+            }
+            a.run("TRUNCATE TABLE t ON CLUSTER default");
+            assertThat(a.ask("SELECT * FROM clusterAllReplicas(default, default.t)")).contains("Code: 48",
+                    "b is stopped");
+            assertThat(a.ask("ALTER TABLE t ON CLUSTER default FREEZE")).contains("Code: 48");
+            try (TestNode c = start("c", "02", zooKeeper)) {
+                c.run("INSERT INTO t VALUES (2)");
+            }
+            assertThat(a.ask("TRUNCATE TABLE t ON CLUSTER default")).contains("Code: 48", "[01, 02]");
+            assertThat(a.ask("SELECT * FROM remote('127.0.0.1', default.t)")).contains("Code: 48", "remote");
+            assertThat(members(zooKeeper)).containsPattern("(?m) c +no .*shard=02");
+        }
+    }
+}
