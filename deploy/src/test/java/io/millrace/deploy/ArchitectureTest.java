@@ -58,7 +58,7 @@ final class ArchitectureTest {
 
     private static final List<MavenModule> MODULES = List.of(
             new MavenModule("coordination", "", "failure failpoint meter thread", "time tls codec", "znode",
-                    "ephemeral fence table",
+                    "rescue", "ephemeral fence table",
                     "keyvalue lease member log", "ledger replica ddl", "commit", "zookeeper embedded"),
             new MavenModule("replication/values", "", "error hash", "calendar", "allowance", "column", "text", "type",
                     "cast registry", "input"),

@@ -55,6 +55,7 @@ public final class DdlApplier implements Runnable {
     private final TableHost host;
     private Executor changes = Runnable::run;
     private Consumer<IndexedStatement> afterBatch = _ -> {};
+    private Runnable atEnd = () -> {};
     private final FaultHandler faults;
     private final Failpoints failpoints;
     private final Semaphore wakes = new Semaphore(0);
@@ -95,6 +96,11 @@ public final class DdlApplier implements Runnable {
     /** Call this before the start. The listener gets the last of each run of statements, once it is applied. */
     public void afterEachBatch(Consumer<IndexedStatement> listener) {
         afterBatch = listener;
+    }
+
+    /** Call this before the start. The action runs whenever the log is found to have nothing new, so about once a second. */
+    public void atEndOfLog(Runnable action) {
+        atEnd = action;
     }
 
     /** Makes it look at the log now. */
@@ -187,6 +193,7 @@ public final class DdlApplier implements Runnable {
         long absencesBefore = absences.get();
         List<IndexedStatement> statements = log.read(holder.catalog().ddlIndex(), BATCH);
         if (statements.isEmpty()) {
+            atEnd.run();
             absencesMadeUp = absencesBefore;
         }
         for (IndexedStatement statement : statements) {

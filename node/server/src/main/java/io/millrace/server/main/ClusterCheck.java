@@ -70,13 +70,27 @@ final class ClusterCheck implements Runnable {
     @Override
     public void run() {
         fence.rescue().enterIfFound(znodes, this::difference);
+        replicas.get().forEach(ClusterCheck::compare);
+        judgeTables();
+        fence.rescue().enterIfFound(znodes, fence::difference);
+    }
+
+    /**
+     * Enters rescue mode if a table has found another log in place of its own. While statements are left to apply, that may be the log of
+     * a table that was dropped and created again; until they have told, the table takes no rows.
+     */
+    void judgeTables() {
+        fence.rescue()
+                .enterIfFound(znodes, () -> replicas.get()
+                        .stream()
+                        .flatMap(replica -> replica.foreignLog().stream())
+                        .findFirst()
+                        .filter(_ -> log.lastIndex().orElse(DdlLog.START) <= catalog.get().ddlIndex()));
     }
 
     private Optional<String> difference() {
         Catalog applied = catalog.get();
-        return ofIdentity(applied).or(() -> ofStatements(applied.ddlIndex()))
-                .or(() -> replicas.get().stream().flatMap(replica -> ofTable(replica).stream()).findFirst())
-                .or(fence::difference);
+        return ofIdentity(applied).or(() -> ofStatements(applied.ddlIndex()));
     }
 
     private Optional<String> ofIdentity(Catalog applied) {
@@ -120,13 +134,12 @@ final class ClusterCheck implements Runnable {
                         + " than this node has applied: ZooKeeper was restored from an older copy");
     }
 
-    private static Optional<String> ofTable(TableReplica replica) {
+    private static void compare(TableReplica replica) {
         try {
-            return replica.differenceFromLog();
+            replica.compareWithLog();
         } catch (CorruptionException e) {
             // One table that cannot be read stands still by itself; it must not keep all others from ZooKeeper.
             LOG.warn("The log of {} cannot be compared with this node's disk: {}", replica.path(), e.getMessage());
-            return Optional.empty();
         }
     }
 }

@@ -274,6 +274,7 @@ final class NodeParts {
         applier.runChangesIn(asyncInserts::change);
         applier.afterEachBatch(
                 last -> known.remember(new ClusterMemory.KnownStatement(last.index(), last.statement().token())));
+        applier.atEndOfLog(check::judgeTables);
         rescue.whenEntered(applier::configurationChanged); // stops the consumers
         znodes.addSessionListener(applier::sessionChanged);
         tables.consumption().holdBlocksUnless(applier::hasCaughtUp);

@@ -154,11 +154,12 @@ final class Readiness implements NodeHealth {
 
     private boolean isInZooKeeper(TableReplica replica, Catalog catalog) {
         ReplicaSummary view = replica.view();
-        if (view.phase() == ReplicaPhase.GONE) {
-            isStuck = true;
-            waitingFor = name(catalog, replica.tableId()) + " takes no rows: " + view.lastError();
+        if (view.phase() != ReplicaPhase.GONE) {
+            return true;
         }
-        return !isStuck;
+        isStuck = replica.foreignLog().isEmpty(); // else rescue mode or a DROP follows in a moment
+        waitingFor = name(catalog, replica.tableId()) + " takes no rows: " + view.lastError();
+        return false;
     }
 
     @Override

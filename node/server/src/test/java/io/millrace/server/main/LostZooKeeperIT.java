@@ -243,6 +243,19 @@ final class LostZooKeeperIT {
     }
 
     @Test
+    void aTableThatWasCreatedAgainWithItsUuidIsNoFinding() throws Exception {
+        String create = CREATE.replace("TABLE t", "TABLE t UUID '00000000-0000-4000-8000-000000000001'");
+        run("a", create, insert(1), insert(2));
+        try (TestNode b = start("b")) {
+            b.run("DROP TABLE t SYNC", create, insert(3));
+            try (TestNode a = start("a")) {
+                awaitReadiness(a, "Ok.");
+                assertThat(a.ask("SELECT count() FROM system.warnings")).isEqualTo("0");
+            }
+        }
+    }
+
+    @Test
     void aTableWhoseZnodesWereDeletedCanBeDropped() throws Exception {
         run("a", CREATE, insert(1));
         zooKeeper.deleteAll(ROOT, "/tables");

@@ -238,13 +238,13 @@ public final class PartitionChanges {
 
     /** See {@link Backups#freeze}. */
     public void freeze(PartChoice choice, String name, String definition) {
-        boolean isStranded = table.replica().isStranded();
-        try (PartSnapshot held = isStranded ? command.holdLocal(table, choice) : command.hold(table, choice)) {
+        boolean isOnItsOwn = table.replica().isOnItsOwn();
+        try (PartSnapshot held = isOnItsOwn ? command.holdLocal(table, choice) : command.hold(table, choice)) {
             // Without the table's znode nothing proves whose parts they are, so their columns will be matched by name.
-            String origin = isStranded ? table.replica().tableId() + "/stranded" : origin();
+            String origin = isOnItsOwn ? table.replica().tableId() + "/stranded" : origin();
             Path folder = backups().freeze(name, table.label(held.parts(), origin), definition);
             LOG.info("Froze {} parts of {} in {}", held.parts().size(), table.name(), folder);
-            if (isStranded) {
+            if (isOnItsOwn) {
                 LOG.warn("That backup has only what this node has of {}: {} known parts are missing, and {} mutations"
                         + " are unfinished", table.name(), table.replica().storage().knownPartCount(),
                         table.replica().storage().index().mutations().unfinished().size());

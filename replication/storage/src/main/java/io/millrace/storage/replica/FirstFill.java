@@ -88,9 +88,9 @@ public final class FirstFill {
         stage = Stage.FILLING;
     }
 
-    /** No log will tell any more what a replica lacks that has applied nothing, so it counts as empty. */
-    void giveUpJoining() {
-        if (stage == Stage.UNKNOWN) {
+    /** Nothing more will come, so what is here may be read. */
+    void giveUp() {
+        if (!isFilled()) {
             stage = Stage.READABLE;
         }
     }

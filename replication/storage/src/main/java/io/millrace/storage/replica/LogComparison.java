@@ -58,13 +58,21 @@ final class LogComparison {
      * @throws RetriableException not known now
      */
     Optional<String> difference() {
+        return lostCommit().or(this::ofApplied);
+    }
+
+    /** The part of {@link #difference} that is about inserts which are not applied yet. */
+    Optional<String> lostCommit() {
         long committed = committedIndex.get();
+        return committed > state.progress().appliedIndex() && read(committed, FEW_ENTRIES) instanceof LogTail.NotReached
+                ? Optional.of(lacks(committed))
+                : Optional.empty();
+    }
+
+    private Optional<String> ofApplied() {
         AppliedState.Moment now = state.moment()
                 .orElseThrow(() -> new RetriableException("the parts of " + spec.path() + " are changing"));
         long applied = now.progress().appliedIndex();
-        if (committed > applied && read(committed, FEW_ENTRIES) instanceof LogTail.NotReached) {
-            return Optional.of(lacks(committed));
-        }
         if (applied == TableLog.START) {
             return Optional.empty();
         }
@@ -86,7 +94,7 @@ final class LogComparison {
     }
 
     private boolean isOther(LogTail.Entries last, long applied, List<PartRecord> parts) {
-        Set<PartId> partSet = parts.stream().map(PartRecord::partId).collect(Collectors.toSet());
+        List<PartFact> partSet = parts.stream().map(PartRecord::fact).toList();
         Verdict verdict = judge(last.entries(), partSet);
         if (verdict == Verdict.UNDECIDED && read(applied, MANY_ENTRIES) instanceof LogTail.Entries more) {
             verdict = judge(more.entries(), partSet);
@@ -110,31 +118,31 @@ final class LogComparison {
 
     /**
      * Whether a part set can be the outcome of a log that ends with these entries. Part ids are random, so one that both have proves a
-     * common history up to its entry.
+     * common history up to its entry; the later entries must then fit as well.
      */
-    static Verdict judge(List<IndexedEntry> entries, Set<PartId> partSet) {
+    static Verdict judge(List<IndexedEntry> entries, List<PartFact> parts) {
+        Set<PartId> partSet = parts.stream().map(PartFact::partId).collect(Collectors.toSet());
+        // No part has a block number above the index of the entry that brought it.
+        long newestBlock = parts.stream().mapToLong(PartFact::maxBlock).max().orElse(TableLog.START);
         Set<PartId> removedLater = new HashSet<>();
         long expected = entries.getLast().index();
         for (IndexedEntry each : entries.reversed()) {
-            if (each.index() != expected--) {
-                return Verdict.UNDECIDED; // an entry that was truncated meanwhile may have removed anything
-            }
-            if (each.entry() instanceof LogEntry.SwapMark swap && !swap.isEnd()) {
-                return Verdict.UNDECIDED; // it has removed all earlier parts
+            if (each.index() != expected-- || (each.entry() instanceof LogEntry.SwapMark swap && !swap.isEnd())) {
+                return Verdict.UNDECIDED; // a swap, or an entry that was truncated meanwhile, may have removed anything
             }
             Verdict verdict = switch (each.entry()) {
                 case LogEntry.PartsAdded added -> ofAdded(added, partSet, removedLater);
-                // One whose sources were not all there was ignored; see EntryApplication.
-                case LogEntry.PartsReplaced merge -> partSet.contains(merge.result().partId()) ? Verdict.SAME
-                        : partSet.containsAll(merge.sources()) ? Verdict.OTHER : Verdict.UNDECIDED;
-                case LogEntry.PartsDropped drop -> ofRemoved(drop.parts(), partSet);
-                case LogEntry.PartLost lost -> ofRemoved(List.of(lost.part()), partSet);
+                case LogEntry.PartsReplaced merge -> ofMerge(merge, partSet, removedLater);
+                case LogEntry.PartsDropped drop -> ofRemoved(drop.parts(), partSet, removedLater);
+                case LogEntry.PartLost lost -> ofRemoved(List.of(lost.part()), partSet, removedLater);
                 case LogEntry.SwapMark _,LogEntry.MutationChanged _,LogEntry.SchemaChanged _ -> Verdict.UNDECIDED;
             };
             if (verdict != Verdict.UNDECIDED) {
                 return verdict;
             }
-            removedLater.addAll(removedBy(each.entry()));
+            if (each.index() <= newestBlock) {
+                return Verdict.OTHER;
+            }
         }
         return Verdict.UNDECIDED;
     }
@@ -147,17 +155,19 @@ final class LogComparison {
         return removedLater.containsAll(ids) ? Verdict.UNDECIDED : Verdict.OTHER;
     }
 
-    private static Verdict ofRemoved(List<PartId> removed, Set<PartId> partSet) {
-        return removed.stream().anyMatch(partSet::contains) ? Verdict.OTHER : Verdict.UNDECIDED;
+    /** A late merge, whose sources a swap had taken, was ignored, and has removed nothing; see {@link EntryApplication}. */
+    private static Verdict ofMerge(LogEntry.PartsReplaced merge, Set<PartId> partSet, Set<PartId> removedLater) {
+        if (partSet.contains(merge.result().partId())) {
+            return Verdict.SAME;
+        }
+        if (removedLater.contains(merge.result().partId())) {
+            removedLater.addAll(merge.sources());
+        }
+        return merge.sources().stream().anyMatch(partSet::contains) ? Verdict.OTHER : Verdict.UNDECIDED;
     }
 
-    private static List<PartId> removedBy(LogEntry entry) {
-        return switch (entry) {
-            case LogEntry.PartsReplaced merge -> merge.sources();
-            case LogEntry.PartsDropped drop -> drop.parts();
-            case LogEntry.PartLost lost -> List.of(lost.part());
-            case LogEntry.PartsAdded _,LogEntry.SwapMark _,LogEntry.MutationChanged _,LogEntry.SchemaChanged _ ->
-                List.of();
-        };
+    private static Verdict ofRemoved(List<PartId> removed, Set<PartId> partSet, Set<PartId> removedLater) {
+        removedLater.addAll(removed);
+        return removed.stream().anyMatch(partSet::contains) ? Verdict.OTHER : Verdict.UNDECIDED;
     }
 }

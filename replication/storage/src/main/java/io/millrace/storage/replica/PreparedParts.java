@@ -14,6 +14,7 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.rescue.RescueModeException;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.ZnodeOp;
@@ -103,7 +104,14 @@ public final class PreparedParts implements AutoCloseable {
 
     /** Frees the rows; the commit needs only the parts. {@link #rowCount} and {@link #droppedDuplicates} find none from now on. */
     public void forgetRows() {
-        targets = targets.stream().map(each -> new OfTarget(each.target().withoutRows(), each.parts())).toList();
+        targets = targets.stream()
+                .map(each -> new OfTarget(each.target().withoutRows(), each.parts(), each.appliedBefore()))
+                .toList();
+    }
+
+    /** Whether step 2 is done, although {@link #commit} may have thrown after it. */
+    public boolean isCommitted() {
+        return committed != null;
     }
 
     public long rowCount() {
@@ -240,10 +248,11 @@ public final class PreparedParts implements AutoCloseable {
         for (int i = 0; i < wanted.size(); i++) {
             OfTarget target = wanted.get(i);
             if (results.get(i) instanceof TargetResult.Logged(long index) && index <= target.appliedBefore()) {
-                throw context.fence()
+                RescueModeException rescue = context.fence()
                         .rescue()
                         .enter("ZooKeeper gave a new entry of " + target.target().table().path() + " the index " + index
                                 + ", although this node has applied that log up to " + target.appliedBefore());
+                throw new UnknownOutcomeException(String.valueOf(rescue.getMessage()), rescue);
             }
         }
     }
@@ -335,7 +344,7 @@ public final class PreparedParts implements AutoCloseable {
                     .rescue()
                     .enterIfFound(context.znodes(), () -> context.fence()
                             .readSettled(() -> wanted.stream()
-                                    .flatMap(each -> each.target().table().differenceFromLog().stream())
+                                    .flatMap(each -> each.target().table().lostCommit().stream())
                                     .findFirst()));
         } catch (RetriableException | SupersededException e) {
             throw new UnknownOutcomeException("ZooKeeper took the commit, but was lost before this node could show the"

@@ -66,7 +66,10 @@ public final class TableReplica {
     private volatile ReplicaPhase phase = ReplicaPhase.REGISTERING;
     private volatile String lastError = "";
     private volatile long logReadAtMs;
-    private volatile boolean hasNobodyToClone;
+    /** The log does not reach back to the applied index, and no peer has given its state yet. */
+    private volatile boolean awaitsPeer;
+    /** Set once, by any thread. */
+    private volatile Optional<String> foreignLog = Optional.empty();
 
     TableReplica(ReplicaSpec spec, ReplicaContext context, FetchQueue fetches, LookPace pace) {
         this.pace = pace;
@@ -154,14 +157,43 @@ public final class TableReplica {
         return new ReplicaSummary(at, now.appliedIndex(), now.stateHash(), reason, storage.knownPartCount(), lastError);
     }
 
-    /** Whether the replica cannot reach the end of its log by itself. New rows would not show here; what it has can be read and frozen. */
+    /** Whether it is in doubt that the replica will reach the end of its log. New rows might never show here. */
     public boolean isStranded() {
-        return hasNobodyToClone || phase == ReplicaPhase.GONE || context.fence().rescue().isOn();
+        return awaitsPeer || hasNoLog();
     }
 
-    /** See {@link LogComparison#difference}. */
-    public Optional<String> differenceFromLog() {
-        return comparison.difference().filter(_ -> phase != ReplicaPhase.CLOSED); // last: a closed table looks empty
+    /** Whether what it has is all that it can get: it has no log, or no live replica to clone. May ask ZooKeeper. */
+    public boolean isOnItsOwn() {
+        return hasNoLog() || (awaitsPeer
+                && registry.list().stream().noneMatch(other -> other.isAlive() && !other.replica().equals(replica())));
+    }
+
+    private boolean hasNoLog() {
+        return phase == ReplicaPhase.GONE || foreignLog.isPresent() || context.fence().rescue().isOn();
+    }
+
+    /**
+     * Compares the log with what was applied, and stops following it for good if it is another. Whether ZooKeeper has lost data, or the
+     * table was dropped and created again, only the DDL log can tell.
+     *
+     * @throws RetriableException not known now
+     */
+    public void compareWithLog() {
+        if (foreignLog.isEmpty()) {
+            ConfirmedRead.of(context.znodes(), comparison::difference)
+                    .filter(_ -> phase != ReplicaPhase.CLOSED) // last: a closed table looks empty
+                    .ifPresent(finding -> foreignLog = Optional.of(finding));
+        }
+    }
+
+    /** What {@link #compareWithLog} has found. */
+    public Optional<String> foreignLog() {
+        return foreignLog;
+    }
+
+    /** See {@link LogComparison#lostCommit}. */
+    Optional<String> lostCommit() {
+        return comparison.lostCommit();
     }
 
     /** An insert of this process has got this index. Any thread. */
@@ -259,6 +291,7 @@ public final class TableReplica {
         try {
             int done = inbox.takeArrived()
                     + inbox.takeDamaged(lost -> fetches.add(this, lost.fact(), lost.origin(), -1));
+            foreignLog.filter(_ -> phase.next().contains(ReplicaPhase.GONE)).ifPresent(this::giveUp);
             switch (phase) {
                 case REGISTERING -> done += register();
                 case FOLLOWING -> done += followIfDue();
@@ -274,6 +307,7 @@ public final class TableReplica {
             }
             return done;
         } catch (LogTruncatedException e) {
+            awaitsPeer = state.progress().appliedIndex() != TableLog.START;
             become(ReplicaPhase.CLONING,
                     "the log starts at " + e.firstKeptIndex() + ", applied is " + state.progress().appliedIndex());
             return 1;
@@ -285,7 +319,7 @@ public final class TableReplica {
         } catch (SupersededException e) {
             throw e; // no retry: the node stops
         } catch (RescueModeException e) {
-            firstFill.giveUpJoining();
+            firstFill.giveUp();
             lastError = String.valueOf(e.getMessage());
             pace.setIdle(true);
             return 0;
@@ -307,24 +341,34 @@ public final class TableReplica {
         // Before anything is created: an empty log in its place would have every index again that was applied here.
         if (ConfirmedRead.of(context.znodes(), () -> Optional.of(spec.path()).filter(_ -> comparison.isTableMissing()))
                 .isPresent()) {
-            lastError = "ZooKeeper has no such table at " + spec.path() + ", although this node has applied its log."
+            giveUp("ZooKeeper has no such table at " + spec.path() + ", although this node has applied its log."
                     + " Unless the table is being dropped, the node's macros have changed, its data directory is"
-                    + " another shard's, or the znodes were deleted: see \"Rescue mode\" in docs/recovery.md";
-            become(ReplicaPhase.GONE, lastError);
+                    + " another shard's, or the znodes were deleted: see \"Rescue mode\" in docs/recovery.md");
             return 1;
         }
-        context.fence().rescue().enterIfFound(context.znodes(), comparison::difference);
+        compareWithLog();
+        if (foreignLog.isPresent()) {
+            return 1;
+        }
         Optional<ReplicaState> published = presence.enter(this::lookSoon);
         if (published.isEmpty()) {
             lastError = "path " + spec.path()
                     + " in ZooKeeper belongs to another table; drop that one, or choose another path";
             return 0;
         }
+        long appliedIndex = state.progress().appliedIndex();
+        awaitsPeer = appliedIndex != TableLog.START && log.firstKeptIndex() > appliedIndex + 1;
         noteOlderDisk(published.get().appliedIndex());
         firstFill.join(() -> context.fence().readSettled(undecided::endOfLog));
         requeueKnown();
         become(ReplicaPhase.FOLLOWING, "registered as " + spec.replica());
         return 1;
+    }
+
+    private void giveUp(String why) {
+        lastError = why;
+        firstFill.giveUp();
+        become(ReplicaPhase.GONE, why);
     }
 
     /** An index is published only after it is durable, so a disk that is behind its own is not the one that was here before. */
@@ -337,7 +381,7 @@ public final class TableReplica {
                 + " The parts in between must come from other replicas or from Kafka", spec.replica(), spec.path(),
                 publishedIndex, appliedIndex);
         // Without the entries in between it may have nobody to clone, and must stay readable.
-        if (log.firstKeptIndex() <= appliedIndex + 1) {
+        if (!awaitsPeer) {
             firstFill.refill(publishedIndex);
         }
     }
@@ -361,6 +405,7 @@ public final class TableReplica {
         }
         try {
             int done = follow();
+            awaitsPeer = false;
             logReadAtMs = context.clock().millis();
             if (!reader.isAtEnd() || undecided.hasLeftovers()) {
                 pace.lookSoon();
@@ -379,6 +424,9 @@ public final class TableReplica {
         List<IndexedEntry> entries = isJudging
                 ? context.fence().readSettled(() -> reader.read(state.progress().appliedIndex(), BATCH))
                 : reader.read(state.progress().appliedIndex(), BATCH);
+        if (foreignLog.isPresent()) {
+            return 1; // found by the check of the connection that this read went over
+        }
         if (entries.isEmpty()) {
             if (isJudging) {
                 undecided.judgeLeftovers();
@@ -404,7 +452,7 @@ public final class TableReplica {
     private int cloneState() {
         return switch (clone.attempt(this)) {
             case StateClone.Outcome.Taken taken -> {
-                hasNobodyToClone = false;
+                awaitsPeer = false;
                 become(ReplicaPhase.FOLLOWING, "took the state of a peer at " + taken.appliedIndex() + " with "
                         + taken.partCount() + " parts");
                 requeueKnown();
@@ -412,7 +460,7 @@ public final class TableReplica {
             }
             case StateClone.Outcome.NotNow later -> {
                 lastError = later.why();
-                hasNobodyToClone = true;
+                awaitsPeer = true;
                 yield 0;
             }
         };

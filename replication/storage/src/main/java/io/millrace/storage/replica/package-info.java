@@ -9,7 +9,8 @@
  * 2 × i64; written in the same batch as the part set. With the same key, one big-endian i64 each: in space
  * {@code swaps} the log index at which a swap ends, until its parts are here; in
  * {@code first-fill} the end of the log when a new replica joined, until it has those parts; in {@code losses} the number of
- * part-lost entries applied. In ZooKeeper: see the coordination packages log, table and replica.
+ * part-lost entries applied; in {@code published} an applied index that ZooKeeper has had, followed by the replica's name in UTF-8.
+ * In ZooKeeper: see the coordination packages log, table and replica.
  *
  * <h2>Steps of an insert</h2>
  *
@@ -17,7 +18,7 @@
  * 1. Write every target's parts as files, synced; move them into the store; record them as prepared, synced.
  * 2. One multi: ledgers, block hashes, log entries of all targets (coordination's commit).
  * 3. Each target's replica applies its log up to the new entry: prepared parts become local, part set and applied index in one
- *    batch. Then the insert is acknowledged.
+ *    batch. Then the insert is acknowledged. If the replica lags, it is acknowledged once ZooKeeper has shown that it still has the entry.
  * </pre>
  *
  * <h2>Steps of following</h2>
@@ -25,8 +26,8 @@
  * <pre>
  * 1. Read the entries above the applied index.
  * 2. Apply them in order: one synced batch of part set, applied index and state hash; then the new snapshot is visible.
- * 3. Queue what is known but not here. Fetchers take it from the origin, else from any live replica, check it, and
- *    hand it to the owner thread, which makes it local.
+ * 3. Queue what is known but not here. The tables take turns at the fetchers. These take a part from its origin, unless that is
+ *    slow or away, else from another live replica; they check it, and hand it to the owner thread, which makes it local.
  * 4. Publish applied index and state hash.
  * </pre>
  *
@@ -43,6 +44,8 @@
  * part that the log names is on disk here, or known and being fetched, whatever crashed when. A part that is prepared goes when the
  * log certainly does not name it, or names it no more; where whoever committed it has given up without knowing the outcome, the
  * owner thread raises the fence, so that nothing of it is still to come, and waits until the state is of the log's end of then.
+ *
+ * <p>A replica follows only the log that it has applied so far; see {@code LogComparison} and {@link io.millrace.coordination.rescue}.
  *
  * <h2>Damaged parts</h2> Whoever meets a damage, reading, serving or scrubbing (see {@link
  * io.millrace.storage.replica.Scrub}), makes the owner thread record the part as known, which takes it out of what queries

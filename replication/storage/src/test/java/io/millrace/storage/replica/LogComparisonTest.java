@@ -7,23 +7,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.commit.CommitOutcome;
+import io.millrace.coordination.commit.TableChange;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.log.LogEntry;
+import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.memory.MemoryZooKeeper;
-import io.millrace.coordination.rescue.RescueModeException;
 import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.table.Tables;
 import io.millrace.storage.store.PartRecord;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** A replica meets a log that is not the one it has applied. A second ZooKeeper stands for a restored one. */
 final class LogComparisonTest {
-    private static final int SEEDS = 60;
+    private static final int SEEDS = 200;
 
     private final MemoryZooKeeper zooKeeper = newZooKeeper();
     private final MemoryZooKeeper restored = newZooKeeper();
@@ -48,44 +53,77 @@ final class LogComparisonTest {
         return rig;
     }
 
-    /** Inserts and drops, the first an insert. */
-    private static ReplicaRig withHistory(MemoryZooKeeper zooKeeper, String name, int entries, Random random) {
-        ReplicaRig rig = following(zooKeeper, name);
+    /** Adds inserts, drops and merges. A merge's result has no file, which the comparison does not need. */
+    private static void addHistory(ReplicaRig rig, int entries, Random random) {
         for (int i = 0; i < entries; i++) {
-            List<PartId> parts = rig.table.storage().partSet().stream().map(PartRecord::partId).toList();
-            if (parts.isEmpty() || random.nextBoolean()) {
-                rig.insert(1);
+            List<PartFact> parts = partSet(rig);
+            int kind = random.nextInt(3);
+            if (kind == 1 && !parts.isEmpty()) {
+                rig.drop(List.of(parts.get(random.nextInt(parts.size())).partId()));
+            } else if (kind == 2 && parts.size() > 1) {
+                merge(rig, parts.get(parts.size() - 2), parts.getLast(), new PartId(random.nextLong(), i));
             } else {
-                rig.drop(List.of(parts.get(random.nextInt(parts.size()))));
+                rig.insert(1);
             }
             rig.follow();
+            rig.table.compareWithLog();
+            assertThat(rig.table.foreignLog()).isEmpty();
         }
+    }
+
+    private static void merge(ReplicaRig rig, PartFact first, PartFact second, PartId id) {
+        PartFact result = new PartFact(id, first.tablePartition(), first.rowCount() + second.rowCount(), 1,
+                first.contentChecksum(), first.fileChecksum(), Math.max(first.level(), second.level()) + 1,
+                first.minBlock(), second.maxBlock(), 0, List.of());
+        LogEntry entry = new LogEntry.PartsReplaced("merge-" + id, rig.name, List.of(first.partId(), second.partId()),
+                result);
+        var _ = rig.context.committer().append(new TableChange(PATH, entry, Map.of(), OptionalInt.empty(), List.of()));
+    }
+
+    private static List<PartFact> partSet(ReplicaRig rig) {
+        return rig.table.storage()
+                .partSet()
+                .stream()
+                .map(PartRecord::fact)
+                .sorted(Comparator.comparingLong(PartFact::minBlock))
+                .toList();
+    }
+
+    /** The same name and seed give the same entries. */
+    private static ReplicaRig withCommonHistory(MemoryZooKeeper zooKeeper, int seed) {
+        ReplicaRig rig = following(zooKeeper, "a");
+        addHistory(rig, 1 + seed % 5, new Random(seed));
         return rig;
     }
 
     @Test
-    void itsOwnLogIsKnownAgainAndAnotherIsNot() {
+    void aLogThatHasPartedFromItsOwnIsNoticedWheneverEitherHasNewParts() {
+        int noticed = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
-            Random random = new Random(seed);
-            MemoryZooKeeper own = newZooKeeper();
+            Random random = new Random(-1 - seed);
             MemoryZooKeeper other = newZooKeeper();
-            ReplicaRig a = withHistory(own, "a", 1 + random.nextInt(8), random);
-            assertThat(a.table.differenceFromLog()).as("seed %d", seed).isEmpty();
-            boolean hasRows = !a.table.storage().partSet().isEmpty();
-            long applied = a.table.view().appliedIndex();
-            withInserts(other, "b", random.nextInt(12)); // shorter, as long, or longer
-            ReplicaRig moved = restart(a, other);
-            assertThat(moved.fence.rescue().isOn()).as("seed %d", seed).isTrue();
-            assertThat(moved.table.view().appliedIndex()).isEqualTo(applied);
-            assertThat(moved.table.storage().rowCount() > 0).isEqualTo(hasRows);
+            ReplicaRig a = withCommonHistory(newZooKeeper(), seed);
+            withCommonHistory(other, seed).znodes.close();
+            ReplicaRig b = following(other, "b");
+            List<PartFact> common = partSet(a);
+            int entries = 1 + random.nextInt(6);
+            addHistory(a, entries, random);
+            addHistory(b, entries, random);
+            boolean hasNewParts = !common.containsAll(partSet(a)) || !common.containsAll(partSet(b));
+            addHistory(b, random.nextInt(3), random);
+            if (hasNewParts) {
+                noticed++;
+                assertThat(restart(a, other).table.foreignLog()).as("seed %d", seed).isPresent();
+            }
         }
+        assertThat(noticed).isGreaterThan(SEEDS / 2);
     }
 
     @Test
     void aLogThatEndsWithDropsIsJudgedByWhatCameBefore() {
         ReplicaRig b = withInserts(restored, "b", 2);
         b.drop(List.of(b.table.storage().partSet().getFirst().partId()));
-        assertThat(restart(withInserts(zooKeeper, "a", 3), restored).fence.rescue().message().orElseThrow())
+        assertThat(restart(withInserts(zooKeeper, "a", 3), restored).table.foreignLog().orElseThrow())
                 .contains("has other entries up to 2");
     }
 
@@ -95,7 +133,7 @@ final class LogComparisonTest {
         withInserts(restored, "a", 1).znodes.close();
         ReplicaRig b = withInserts(restored, "b", 9);
         assertThat(b.table.log().truncateBelow(8)).isPositive();
-        assertThat(restart(a, restored).fence.rescue().message().orElseThrow())
+        assertThat(restart(a, restored).table.foreignLog().orElseThrow())
                 .contains("at entry 0, although it had published 2");
     }
 
@@ -105,7 +143,7 @@ final class LogComparisonTest {
         Tables tables = new Tables(zooKeeper.connect());
         tables.drop(PATH);
         assertThat(tables.create(PATH, TABLE.toString(), new TableSchema(0, "a UInt64"))).isTrue();
-        assertThatThrownBy(() -> a.insert(5)).isInstanceOf(RescueModeException.class)
+        assertThatThrownBy(() -> a.insert(5)).isInstanceOf(UnknownOutcomeException.class)
                 .hasMessageContaining("the index 0, although this node has applied that log up to 1");
     }
 
@@ -134,7 +172,8 @@ final class LogComparisonTest {
         Tables tables = new Tables(zooKeeper.connect());
         tables.drop(PATH);
         assertThat(tables.create(PATH, TABLE.toString(), new TableSchema(0, "a UInt64"))).isTrue();
-        assertThat(a.table.differenceFromLog().orElseThrow()).contains("ends before entry 0");
+        a.table.compareWithLog();
+        assertThat(a.table.foreignLog().orElseThrow()).contains("ends before entry 0");
     }
 
     @Test

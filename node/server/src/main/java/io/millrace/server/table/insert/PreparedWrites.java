@@ -3,6 +3,7 @@ package io.millrace.server.table.insert;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.GatheredHashes;
 import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.log.BlockHash;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.ingest.block.PreparedInsert;
@@ -51,6 +52,7 @@ final class PreparedWrites implements PreparedInsert {
     private final KeeperWrites keeper;
     private final OutboxWrites outboxes;
     private boolean isSent;
+    private boolean isLocalWritten;
     private List<Rejection> rejections = List.of();
 
     private PreparedWrites(KeeperWrites keeper, OutboxWrites outboxes, PreparedParts parts, List<Runnable> afterCommit,
@@ -117,11 +119,18 @@ final class PreparedWrites implements PreparedInsert {
             beforeCommit.forEach(Runnable::run);
             isSent = true;
         }
-        CommitOutcome outcome = keeper.commitWith(parts, ledgers);
+        CommitOutcome outcome;
+        try {
+            outcome = keeper.commitWith(parts, ledgers);
+        } catch (UnknownOutcomeException e) {
+            if (parts.isCommitted()) {
+                writeLocalTargets(); // nobody may call again, and a repeated INSERT is a duplicate
+            }
+            throw e;
+        }
         quorum.committed(outcome);
         switch (outcome) {
-            case CommitOutcome.Committed c ->
-                afterCommit.forEach(Runnable::run);
+            case CommitOutcome.Committed c -> writeLocalTargets();
             case CommitOutcome.Duplicate d -> {
                 // The rows are there from before.
             }
@@ -136,6 +145,13 @@ final class PreparedWrites implements PreparedInsert {
                             + " were dropped while rows were being inserted; nothing was inserted anywhere");
         }
         return outcome;
+    }
+
+    private void writeLocalTargets() {
+        if (!isLocalWritten) {
+            isLocalWritten = true;
+            afterCommit.forEach(Runnable::run);
+        }
     }
 
     @Override
