@@ -3,6 +3,7 @@ package io.millrace.clustertests.backlog;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.clustertests.monitoring.NodeMetrics;
 import io.millrace.clustertests.oracle.Messages;
 import io.millrace.clustertests.oracle.Topics;
 import io.millrace.clustertests.process.Await;
@@ -77,6 +78,7 @@ class BacklogIT {
         whileStopped(() -> produce(EVENTS));
 
         awaitRows(TABLES, EVENTS);
+        assertThat(NodeMetrics.page(node)).containsPattern("(?m)^millrace_ingest_memory_turns_total [1-9]");
 
         assertThat(wasShort || TABLES < 50).as("system.kafka_consumers has said that memory is short").isTrue();
     }

@@ -8,7 +8,7 @@ import io.millrace.server.collection.NamedCollection;
 import io.millrace.server.config.CollectionsSection;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.table.definition.KafkaSetup;
-import io.millrace.values.allowance.MemoryBudget;
+
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -17,9 +17,6 @@ import java.util.function.Supplier;
 /** The setup of Kafka tables on a running node. */
 record NodeKafkaSetup(Supplier<NodeConfig> config, Supplier<Catalog> catalog,
         IngestBudget memory) implements KafkaSetup {
-    NodeKafkaSetup(Supplier<NodeConfig> config, Supplier<Catalog> catalog) {
-        this(config, catalog, IngestBudget.ofHeap(MemoryBudget.ofHeap()));
-    }
 
     @Override
     public KafkaSection section() {

@@ -24,6 +24,7 @@ import io.millrace.coordination.znode.Znodes;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
 import io.millrace.coordination.zookeeper.ZooKeeperInspector;
+import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.server.access.Authentication;
 import io.millrace.server.activity.Activity;
@@ -223,6 +224,7 @@ final class NodeParts {
         transfer.showIn(meters);
         Ledgers ledgers = new Ledgers(znodes, ticker, OPERATION_TIMEOUT, () -> UUID.randomUUID().toString());
         MemoryBudget memory = MemoryBudget.ofHeap();
+        IngestBudget ingestMemory = IngestBudget.ofHeap(memory).shownIn(meters);
         MergeLimits mergeLimits = config.merges().limits();
         Merges merges = new Merges(context, mergeLimits, memory);
         keep.accept(merges);
@@ -234,7 +236,8 @@ final class NodeParts {
         check.follow(catalog::catalog, replicas::all);
         CurrentCatalog current = new CurrentCatalog(log, fence, catalog::catalog);
         Retention retention = new Retention(context, merges, current);
-        LiveTables tables = tables(new NodeKafkaSetup(inForce, catalog::catalog), context, replicas, ledgers,
+        KafkaSetup kafka = new NodeKafkaSetup(inForce, catalog::catalog, ingestMemory);
+        LiveTables tables = tables(kafka, context, replicas, ledgers,
                 MergeServices.of(merges, mergeLimits, level, meters).withDefaults(config.merges().tableDefaults()),
                 retention);
         Refreshes refreshes = new Refreshes(tables, current, memory);

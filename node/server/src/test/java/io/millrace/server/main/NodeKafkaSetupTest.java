@@ -2,6 +2,7 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.server.catalog.Catalog;
@@ -38,7 +39,7 @@ final class NodeKafkaSetupTest {
         Catalog catalog = Catalogs.after("CREATE NAMED COLLECTION made AS kafka.consumer.client.rack = 'of-sql'",
                 "CREATE TABLE q (n UInt8) ENGINE = Kafka(" + arguments
                         + ", kafka_broker_list = 'localhost:1', kafka_topic_list = 't', kafka_group_name = g, kafka_format = CSV)");
-        KafkaSetup setup = new NodeKafkaSetup(() -> config, () -> catalog);
+        KafkaSetup setup = new NodeKafkaSetup(() -> config, () -> catalog, IngestBudget.unlimited());
         TableEntry table = Catalogs.table(catalog, "q");
         KafkaTableSettings settings = KafkaDefinition.of(table, new Macros(Map.of()), setup,
                 KafkaTableSettings.SessionDefaults.CLICKHOUSE);
@@ -64,7 +65,8 @@ final class NodeKafkaSetupTest {
                 + format
                 + "') SETTINGS input_format_try_infer_dates = 'yes', output_format_orc_compression_block_size = '1M'");
         return KafkaDefinition
-                .of(Catalogs.table(catalog, "q"), new Macros(Map.of()), new NodeKafkaSetup(() -> config, () -> catalog),
+                .of(Catalogs.table(catalog, "q"), new Macros(Map.of()),
+                        new NodeKafkaSetup(() -> config, () -> catalog, IngestBudget.unlimited()),
                         KafkaTableSettings.SessionDefaults.CLICKHOUSE)
                 .formatSettings();
     }
