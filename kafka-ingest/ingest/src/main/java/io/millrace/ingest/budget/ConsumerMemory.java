@@ -28,6 +28,8 @@ public final class ConsumerMemory implements AutoCloseable {
     /** Bytes that views make of one byte of a block, by the last one. Never below 1: builders and parts need some slack. */
     private volatile double viewFactor = 1;
     private long fetchedBytes;
+    /** The largest batch since the buffers were last dropped. */
+    private long unpackedBytes;
     private boolean mayFetch = true;
     private boolean isShort;
 
@@ -142,6 +144,7 @@ public final class ConsumerMemory implements AutoCloseable {
             isShort = true;
             throw new ShortOfMemoryException(bytes);
         }
+        unpackedBytes = Math.max(unpackedBytes, bytes);
     }
 
     /** How large the open block may become without asking. */
@@ -189,10 +192,11 @@ public final class ConsumerMemory implements AutoCloseable {
         }
     }
 
-    /** Nothing is left to read. The block's room shrinks to what the builders have been filled with. */
+    /** Nothing is left to read. The rooms shrink to what the builders and the buffer for batches have been filled with. */
     public void caughtUp(long builderBytes) {
         least = Rooms.NONE;
-        Rooms used = rooms.withFetch(0).withBlock(Math.min(rooms.blockBytes(), builderBytes + LEAST_STEP_BYTES));
+        Rooms used = new Rooms(0, Math.min(rooms.unpackBytes(), unpackedBytes),
+                Math.min(rooms.blockBytes(), builderBytes + LEAST_STEP_BYTES));
         if (!used.equals(rooms)) {
             setRooms(used);
         }
@@ -200,6 +204,7 @@ public final class ConsumerMemory implements AutoCloseable {
 
     /** Step 3: answers, buffers and builders have been dropped. */
     public void emptied() {
+        unpackedBytes = 0;
         setRooms(Rooms.NONE);
     }
 

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 public final class IngestBudget {
     /** When the line has not moved for so long, the holders are taken to be stuck. */
     static final Duration PATIENCE = Duration.ofSeconds(15);
+    /** A waiter asks twice a second. One that has not for so long is busy or hangs, and loses its place. */
+    static final Duration SILENCE = Duration.ofSeconds(6);
     private static final int TURNS_AT_ONCE = 6;
     /** This part of the statements' budget is never borrowed. */
     private static final int SPARED_PART = 8;
@@ -101,6 +103,13 @@ public final class IngestBudget {
         return Math.max(0, heldBytes - floorBytes);
     }
 
+    /** Only the first in line can take a turn, and only by its own thread, so it must not hold up the others. */
+    private void dropSilent() {
+        while (!line.isEmpty() && ticker.nanoTime() - line.firstEntry().getKey().askedNs > SILENCE.toNanos()) {
+            line.pollFirstEntry();
+        }
+    }
+
     private void wakeFirst() {
         Map.Entry<Account, Long> first;
         synchronized (this) {
@@ -114,6 +123,7 @@ public final class IngestBudget {
     /** What one consumer holds. All amounts are totals, not changes. */
     final class Account {
         private final Runnable wake;
+        private long askedNs;
 
         private Account(Runnable wake) {
             this.wake = wake;
@@ -143,6 +153,7 @@ public final class IngestBudget {
                 if (bytes <= bytes()) {
                     return true;
                 }
+                dropSilent();
                 if (!line.isEmpty() || bytes > shareBytes() || !fits(bytes)) {
                     return false;
                 }
@@ -169,6 +180,8 @@ public final class IngestBudget {
                 if (bytes() > 0) {
                     throw new IllegalStateException("waits for memory while it holds " + bytes() + " bytes");
                 }
+                askedNs = ticker.nanoTime();
+                dropSilent();
                 if (line.isEmpty()) {
                     lineMovedNs = ticker.nanoTime();
                 }
@@ -195,6 +208,7 @@ public final class IngestBudget {
         /** Whether those who wait need more than what is free and what larger holders have. */
         boolean isAskedToGiveBack() {
             synchronized (IngestBudget.this) {
+                dropSilent();
                 long own = bytes();
                 if (line.isEmpty() || own == 0) {
                     return false;

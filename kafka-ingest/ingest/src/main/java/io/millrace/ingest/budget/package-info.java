@@ -16,7 +16,8 @@
  * </pre>
  *
  * <h2>Guarantees</h2>
- * Nobody waits in line while holding memory, so waiters cannot block each other. The line is served in order, so none starves. If
+ * Nobody waits in line while holding memory, so waiters cannot block each other. The line is served in order, so none starves; a waiter
+ * whose thread hangs loses its place. If
  * holders do not give back, or one message needs more than the limit, the first in line exceeds the limit; only one does at a time.
  * Nothing here is durable, and what is forgotten is read again from Kafka.
  */

@@ -13,6 +13,8 @@ final class MemoryTurns {
     private static final long TURN_NS = Duration.ofSeconds(5).toNanos();
     /** After the turn, what is fetched already is still read for so long. */
     private static final long FINISHING_NS = Duration.ofSeconds(2).toNanos();
+    /** A turn that has brought nothing yet waits so long for its first answer. On a slow link, each turn would start it anew. */
+    private static final long FIRST_ANSWER_NS = Duration.ofMinutes(2).toNanos();
     /** A shorter wait is not shown. */
     private static final long SHOWN_NS = Duration.ofSeconds(1).toNanos();
     private static final long QUIET_NS = Duration.ofSeconds(20).toNanos();
@@ -38,6 +40,8 @@ final class MemoryTurns {
     private long phaseNs;
     private long inputNs;
     private long attendedNs;
+    /** When it was last seen not to be halted. */
+    private long runningNs;
     /** Of the blocks that were cut in this turn. */
     private long cutBytes;
     /** Nothing was read in this turn yet. The answer that it waited for may have timed out, and the known lag be older still. */
@@ -52,11 +56,15 @@ final class MemoryTurns {
         this.pipeline = pipeline;
         this.phaseNs = nowNs;
         this.inputNs = nowNs;
+        this.runningNs = nowNs;
     }
 
     /** Once in each round, before the poll. {@code isHalted}: the consumer is paused or backs off. */
     void attend(boolean isHalted, long nowNs) {
         attendedNs = nowNs;
+        if (!isHalted) {
+            runningNs = nowNs;
+        }
         if (!pipeline.holdsRows()) {
             memory.landed();
         }
@@ -83,6 +91,10 @@ final class MemoryTurns {
             begin(nowNs);
             return;
         }
+        if (nowNs - runningNs > QUIET_NS && !pipeline.isBusy()) {
+            become(Phase.RETURNING, nowNs); // statements may need the memory, and they do not ask
+            return;
+        }
         boolean hasInput = memory.hasFetched() || !filler.polled().isEmpty();
         expectsInput &= cutBytes == 0 && !filler.open().hasProgress();
         boolean isCaughtUp = !hasInput && !expectsInput && !source.isAnswerWaiting() && !hasLag();
@@ -100,7 +112,7 @@ final class MemoryTurns {
         } else if (isHalted || isCaughtUp || pipeline.isStuck(nowNs)) {
             become(Phase.RETURNING, nowNs);
         } else if (phase == Phase.FINISHING) {
-            if (!hasInput || nowNs - phaseNs > FINISHING_NS) {
+            if (!hasInput || nowNs - phaseNs > (expectsInput ? FIRST_ANSWER_NS : FINISHING_NS)) {
                 become(Phase.RETURNING, nowNs);
             }
         } else if (2 * cutBytes >= memory.blockRoomBytes() || nowNs - phaseNs > TURN_NS) {

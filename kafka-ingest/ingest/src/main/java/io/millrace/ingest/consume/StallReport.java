@@ -64,7 +64,7 @@ final class StallReport implements AutoCloseable {
         Map<TopicPartition, Held> held = new HashMap<>();
         long changeCount = 0;
         for (ConsumerStatus consumer : consumers) {
-            consumer.assignments().forEach(shown -> held.put(nameOf(shown), held(consumer.index(), shown)));
+            consumer.assignments().forEach(shown -> held.put(nameOf(shown), held(consumer, shown)));
             ConsumerStatus.Counts counts = consumer.counts();
             changeCount += counts.clientRebuilds() + counts.rebalanceAssignments() + counts.rebalanceRevocations();
         }
@@ -102,8 +102,10 @@ final class StallReport implements AutoCloseable {
         return new TopicPartition(shown.topic(), shown.topicPartition());
     }
 
-    private static Held held(int consumerIndex, ConsumerStatus.Assignment shown) {
-        return new Held(consumerIndex, shown.phase() == PartitionPhase.RUNNING ? "" : shown.phase().name(),
+    private static Held held(ConsumerStatus consumer, ConsumerStatus.Assignment shown) {
+        String waitsIn = shown.phase() != PartitionPhase.RUNNING ? shown.phase().name()
+                : consumer.state() == ConsumerState.MEMORY_BOUND ? consumer.state().name() : "";
+        return new Held(consumer.index(), waitsIn,
                 shown.committedOffset().orElse(-1), shown.nextOffset(), shown.lag().orElse(-1) == 0);
     }
 

@@ -69,6 +69,7 @@ final class IngestBudgetTest {
         assertThat(a.isAskedToGiveBack()).isTrue();
         assertThat(b.isAskedToGiveBack()).isFalse();
         ticker.sleep(IngestBudget.PATIENCE.dividedBy(2));
+        assertThat(c.tryTurn(100)).isFalse();
         assertThat(b.isAskedToGiveBack()).isTrue();
     }
 
@@ -91,6 +92,17 @@ final class IngestBudgetTest {
         assertThat(c.tryTurn(100)).isFalse();
         b.hold(0);
         assertThat(c.tryTurn(100)).isTrue();
+    }
+
+    @Test
+    void aWaiterThatHangsLosesItsPlace() throws Exception {
+        a.hold(550);
+        assertThat(b.tryTurn(100)).isFalse();
+        a.hold(0);
+        assertThat(c.tryTurn(100)).isFalse();
+        ticker.sleep(IngestBudget.SILENCE.plusSeconds(1));
+        assertThat(c.tryTurn(100)).isTrue();
+        assertThat(a.tryGrow(100)).isTrue();
     }
 
     @Test

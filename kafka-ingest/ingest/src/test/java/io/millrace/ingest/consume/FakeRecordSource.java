@@ -1,5 +1,6 @@
 package io.millrace.ingest.consume;
 
+import io.millrace.ingest.budget.ConsumerMemory;
 import io.millrace.ingest.fetch.ListedRun;
 import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.ingest.fetch.MessageRun;
@@ -31,6 +32,10 @@ import org.apache.kafka.common.TopicPartition;
 final class FakeRecordSource implements RecordSource {
     private final FakeKafka kafka;
     private final FakeTicker ticker;
+    private ConsumerMemory memory = ConsumerMemory.unlimited();
+    private Duration answerTime = Duration.ZERO;
+    /** When the answer that is on its way began to come. */
+    private OptionalLong answerSinceNs = OptionalLong.empty();
     private final Map<TopicPartition, Long> positions = new LinkedHashMap<>();
     private final Map<TopicPartition, Integer> soughtEpochs = new HashMap<>();
     private final Set<TopicPartition> paused = new HashSet<>();
@@ -86,6 +91,37 @@ final class FakeRecordSource implements RecordSource {
         this.listener = newListener;
     }
 
+    /** As on a slow link: an answer takes so long, and starts anew when it was forgotten. */
+    void slowDownAnswers(Duration each) {
+        answerTime = each;
+    }
+
+    @Override
+    public void useMemory(ConsumerMemory consumers) {
+        memory = consumers;
+    }
+
+    @Override
+    public void forgetFetched() {
+        answerSinceNs = OptionalLong.empty();
+        memory.fetched(0);
+    }
+
+    private boolean isAnswerOnItsWay() {
+        if (answerTime.isZero() || positions.entrySet()
+                .stream()
+                .noneMatch(each -> !paused.contains(each.getKey()) && each.getValue() < kafka.end(each.getKey()))) {
+            return false;
+        }
+        answerSinceNs = OptionalLong.of(answerSinceNs.orElse(ticker.nanoTime()));
+        if (ticker.nanoTime() - answerSinceNs.getAsLong() >= answerTime.toNanos()) {
+            forgetFetched();
+            return false;
+        }
+        memory.fetched(1);
+        return true;
+    }
+
     @Override
     public List<MessageRun> poll(Duration timeout) {
         polls++;
@@ -94,8 +130,9 @@ final class FakeRecordSource implements RecordSource {
         }
         Map<TopicPartition, List<ConsumerRecord<ByteBuffer, ByteBuffer>>> records = new LinkedHashMap<>();
         Map<TopicPartition, OffsetAndMetadata> next = new HashMap<>();
+        boolean isWaiting = isAnswerOnItsWay();
         for (TopicPartition partition : List.copyOf(positions.keySet())) {
-            if (paused.contains(partition)) {
+            if (isWaiting || paused.contains(partition)) {
                 continue;
             }
             Long position = positions.get(partition);

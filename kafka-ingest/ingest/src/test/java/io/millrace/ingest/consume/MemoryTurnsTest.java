@@ -89,6 +89,29 @@ final class MemoryTurnsTest {
     }
 
     @Test
+    void aPausedTableGivesItsMemoryBackUnasked() {
+        LoopFixture table = tables(1).getFirst();
+        stepUntil(List.of(table), () -> budget.heldBytes() > 0);
+        table.source.slowDownAnswers(Duration.ofDays(1)); // so it holds an answer that it does not read
+        table.steps(2);
+        table.pauses.pauseAll(true);
+        stepUntil(List.of(table), () -> budget.heldBytes() == 0);
+        table.source.slowDownAnswers(Duration.ZERO);
+        table.pauses.pauseAll(false);
+        stepUntil(List.of(table), () -> rows(table) == MESSAGES);
+        table.world.store().assertOnce(MESSAGES);
+    }
+
+    @Test
+    void aTurnLastsUntilItsFirstAnswerHasCome() {
+        List<LoopFixture> tables = tables(24);
+        stepUntil(tables, () -> budget.waitingCount() > 0);
+        tables.forEach(table -> table.source.slowDownAnswers(Duration.ofSeconds(20)));
+        stepUntil(tables, () -> tables.stream().allMatch(table -> rows(table) == MESSAGES));
+        tables.forEach(table -> table.world.store().assertOnce(MESSAGES));
+    }
+
+    @Test
     void aBlockThatCannotBeCommittedIsDroppedWhenOthersWait() {
         LoopFixture stuck = tables(1).getFirst();
         stuck.produce(P0, MESSAGES);
