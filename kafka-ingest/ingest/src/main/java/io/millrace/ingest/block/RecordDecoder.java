@@ -8,6 +8,7 @@ import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.SchemaId;
+import io.millrace.values.text.UnknownSchemaException;
 import java.util.List;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -49,11 +50,33 @@ public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombsto
         if (length < 0) {
             return TOO_SHORT;
         }
+        if (!rows.readsSchemaIds()) {
+            return decodeValue(message, length, target);
+        }
+        byte[] schemaId = schemaIdOf(message);
+        rows.nextIsFrom(topic, schemaId);
+        try {
+            return decodeValue(message, length, target);
+        } catch (UserException byHeader) {
+            if (schemaId == null || length == 0 || message.valueBytes()[message.valueAt() + skipBytes] != 0) {
+                throw byHeader;
+            }
+            // A relay may have passed the header on to a message that starts with an id of its own.
+            rows.nextIsFrom(topic, null);
+            try {
+                return decodeValue(message, length, target);
+            } catch (UserException byOwnId) {
+                // A registry that lags is waited for, whichever of the two ids it lacks.
+                throw UnknownSchemaException.behind(byOwnId) != null && UnknownSchemaException.behind(byHeader) == null
+                        ? byOwnId
+                        : byHeader;
+            }
+        }
+    }
+
+    private int decodeValue(Message message, int length, BlockBuilder target) {
         int before = target.rowCount();
         try {
-            if (rows.readsSchemaIds()) {
-                rows.nextIsFrom(topic, schemaIdOf(message));
-            }
             return rows.decode(message.valueBytes(), message.valueAt() + skipBytes, length, target);
         } catch (UserException | DecoderUnavailableException e) {
             target.truncate(before);

@@ -170,6 +170,8 @@ final class KafkaPipelinesIT {
             ProducerRecord<String, byte[]> named = new ProducerRecord<>("lagging", new byte[] {10});
             named.headers().add("__value_schema_id", HexFormat.of().parseHex("01" + "00".repeat(15) + "07"));
             producer.send(named).get();
+            producer.send(new ProducerRecord<>("lagging", null, (String) null, new byte[] {0, 0, 0, 0, 1, 2, 'b'},
+                    named.headers())).get(); // a relay has passed the header on
             run("CREATE TABLE q (s String) ENGINE = Kafka(local, kafka_topic_list = 'lagging', kafka_format = 'AvroConfluent')"
                     + " SETTINGS kafka_skip_broken_messages = 100, format_avro_schema_registry_url = '" + registry.url()
                     + "'");
@@ -179,7 +181,7 @@ final class KafkaPipelinesIT {
                     + registry.url().replace("localhost", "127.0.0.1") + "'");
             registry.deny(6); // under its other name, nothing is cached
             run("CREATE MATERIALIZED VIEW v ENGINE = MergeTree ORDER BY s AS SELECT s FROM q");
-            await("SELECT s FROM v ORDER BY s", "5\na");
+            await("SELECT s FROM v ORDER BY s", "5\na\nb");
         }
     }
 
