@@ -180,7 +180,8 @@ final class TopicTimestamps {
                 return true;
             }
             Optional<TimestampWindow> next = window.narrowedAfter(new TimestampWindow(oldestMs, furthestAheadMs), now);
-            next.ifPresent(narrower -> guess = new Known(narrower, clock.millis()));
+            // If even the present was refused, timestamps were not the cause, and nothing was learnt about them.
+            guess = new Known(next.orElse(TimestampWindow.ANY), clock.millis());
             return next.isPresent();
         }
     }

@@ -91,6 +91,17 @@ final class TopicTimestampsTest {
     }
 
     @Test
+    void forgetsItsGuessWhenEvenThePresentIsRefused() {
+        TopicTimestamps.Delivery delivery;
+        do {
+            delivery = topic.begin();
+            delivery.fit(new OutgoingMessage(null, null, NOW_MS - HOUR_MS, List.of()));
+            delivery.onFailure(new InvalidRecordException("a compacted topic needs a key"));
+        } while (delivery.learnFromFailure());
+        assertThat(deliver(TimestampWindow.ANY, -HOUR_MS)).containsExactly(-HOUR_MS);
+    }
+
+    @Test
     void learnsNothingFromOtherFailures() {
         TopicTimestamps.Delivery delivery = topic.begin();
         delivery.fit(new OutgoingMessage(null, null, 1L, List.of()));
