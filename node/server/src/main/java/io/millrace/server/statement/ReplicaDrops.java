@@ -76,13 +76,30 @@ public final class ReplicaDrops {
         if (nodes.isEmpty() && !(withNode && knownNodes().contains(replica))) {
             throw unknown(replica, withNode);
         }
+        if (nodes.isEmpty()) {
+            dropNode(replica, tables, removal);
+            return;
+        }
         nodes.forEach(removal::requireStopped);
         if (withNode) {
             // The node first: only its replicas tell a repeated statement which node is meant.
-            (nodes.isEmpty() ? List.of(replica) : nodes).forEach(removal::remove);
+            nodes.forEach(removal::remove);
         }
         tables.forEach(table -> table.removeStopped(replica));
         LOG.info("Dropped replica {}; it belonged to {}", replica, nodes);
+    }
+
+    /** Its replicas may have another name than the node. They go first: only its fence tells a repeated statement that it was there. */
+    private static void dropNode(String node, List<ReplicaRegistry> tables, NodeRemoval removal) {
+        removal.requireStopped(node);
+        for (ReplicaRegistry table : tables) {
+            table.list()
+                    .stream()
+                    .filter(each -> each.state().node().equals(node))
+                    .forEach(each -> table.removeStopped(each.replica()));
+        }
+        removal.remove(node);
+        LOG.info("Dropped node {}", node);
     }
 
     private List<String> knownNodes() {

@@ -86,6 +86,26 @@ final class ShardsIT {
     }
 
     @Test
+    void anyReplicaTellsTheShardOfItsNodeAndGoesWithIt() throws Exception {
+        try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0);
+                TestNode a = start("a", "01", zooKeeper)) {
+            a.run("CREATE TABLE t (n UInt8) ENGINE = Log");
+            try (TestNode b = start("b", "02", zooKeeper);
+                    TestNode c = TestNode.member(dir.resolve("c"), "c", zooKeeper,
+                            "macros: {shard: '01', replica: r3}\n")) {
+                b.run("INSERT INTO t VALUES (1)");
+                c.run("INSERT INTO t VALUES (2)");
+            }
+            assertThat(a.ask("TRUNCATE TABLE t ON CLUSTER default")).contains("Code: 48", "[01, 02]");
+            String replicas = "SELECT name FROM system.zookeeper WHERE path = '/tables/"
+                    + a.ask("SELECT uuid FROM system.tables WHERE name = 't'") + "/01/replicas' ORDER BY name";
+            assertThat(a.ask(replicas)).isEqualTo("a\nr3");
+            a.run("SYSTEM DROP REPLICA 'c'");
+            assertThat(a.ask(replicas)).isEqualTo("a");
+        }
+    }
+
+    @Test
     void aStoppedReplicaCountsAsANodeAndNotAsAShard() throws Exception {
         try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0);
                 TestNode a = start("a", "01", zooKeeper)) {

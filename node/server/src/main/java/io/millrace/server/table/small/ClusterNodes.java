@@ -10,6 +10,7 @@ import io.millrace.coordination.znode.Znodes;
 import io.millrace.server.catalog.Catalog;
 import io.millrace.server.catalog.EngineArguments;
 import io.millrace.server.catalog.TableEntry;
+import io.millrace.server.catalog.TableKind;
 import io.millrace.server.table.definition.Macros;
 import io.millrace.server.table.mergetree.MergeTreeDefinition;
 import io.millrace.sql.settings.Settings;
@@ -19,6 +20,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -36,13 +39,14 @@ public final class ClusterNodes {
     private final Znodes znodes;
     private final Macros macros;
     private final Supplier<Catalog> catalog;
-    private volatile Search last = new Search(List.of(), -1, Map.of());
+    private volatile Search last = new Search(List.of(), -1, Set.of(), Map.of());
 
     /** @param shard empty for a stopped node that has no replica in any shard, and so no rows that could be missed */
     public record ClusterNode(String name, Optional<NodeInfo> live, Optional<String> shard) {}
 
-    /** A stopped node gains no replicas, so the result holds while the same nodes are stopped and the tables are the same. */
-    private record Search(List<KnownWriter> stopped, long ddlIndex, Map<String, String> shardByNode) {}
+    /** A stopped node gains no replicas, so no table is searched twice while the same nodes are stopped. */
+    private record Search(List<KnownWriter> stopped, long ddlIndex, Set<UUID> tables,
+            Map<String, String> shardByNode) {}
 
     /** A znode that a table's path, or its beginning, stands for on some node. */
     private record Place(String path, String shard) {}
@@ -80,12 +84,13 @@ public final class ClusterNodes {
 
     private Map<String, String> shardsOf(List<KnownWriter> stopped) {
         Catalog now = catalog.get();
-        Search earlier = last;
-        if (earlier.stopped().equals(stopped) && earlier.ddlIndex() == now.ddlIndex()) {
+        Search known = last;
+        Search earlier = known.stopped().equals(stopped) ? known : new Search(stopped, -1, Set.of(), Map.of());
+        if (earlier.ddlIndex() == now.ddlIndex()) {
             return earlier.shardByNode();
         }
-        Map<String, String> found = new HashMap<>();
-        for (TableEntry table : now.tables().toList()) {
+        Map<String, String> found = new HashMap<>(earlier.shardByNode());
+        for (TableEntry table : now.tables().filter(each -> !earlier.tables().contains(each.uuid())).toList()) {
             if (stopped.stream().allMatch(node -> found.containsKey(node.node()))) {
                 break;
             }
@@ -94,17 +99,21 @@ public final class ClusterNodes {
                         .forEach(replica -> found.putIfAbsent(replica.state().node(), place.shard()));
             }
         }
-        last = new Search(stopped, now.ddlIndex(), Map.copyOf(found));
+        last = new Search(stopped, now.ddlIndex(), now.tables().map(TableEntry::uuid).collect(Collectors.toSet()),
+                Map.copyOf(found));
         return found;
     }
 
     /** The table's path in each shard, this node's first; none if the path does not depend on the shard. */
     private List<Place> placesOf(TableEntry table) {
-        Optional<TablePath> own = MergeTreeDefinition.path(table, macros);
+        boolean isBacked = table.kind().has(TableKind.Feature.REPLICA) && table.kind() != TableKind.MERGE_TREE;
+        Optional<TablePath> own = isBacked ? Optional.of(TablePath.of(table.uuid(), macros.shard()))
+                : MergeTreeDefinition.path(table, macros);
         if (own.isEmpty()) {
             return List.of();
         }
-        List<Expression> arguments = EngineArguments.of(table.engine().orElseThrow()).replication();
+        List<Expression> arguments = isBacked ? List.of()
+                : EngineArguments.of(table.engine().orElseThrow()).replication();
         if (arguments.isEmpty()) {
             String parent = own.get().path().substring(0, own.get().path().lastIndexOf('/'));
             return withOwn(own.get(), znodes.children(parent)
