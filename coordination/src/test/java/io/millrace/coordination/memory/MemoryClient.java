@@ -253,7 +253,7 @@ final class MemoryClient {
             }
         }
         service.flushNotices();
-        if (isExpired) {
+        if (isExpired && isCurrent(used)) { // another thread may have connected anew
             disconnect();
         }
         if (request.state() == State.LOST) {
@@ -266,6 +266,12 @@ final class MemoryClient {
             }
         }
         return request;
+    }
+
+    private boolean isCurrent(MemoryConnection used) {
+        synchronized (service) {
+            return connection == used;
+        }
     }
 
     /** Waits for a connection as long as the {@link Transit} does. */

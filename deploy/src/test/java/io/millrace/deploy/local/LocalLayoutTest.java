@@ -53,7 +53,8 @@ class LocalLayoutTest {
     void aNodeRunsWithTheStartScriptsOptions() throws IOException {
         String script = Files.readString(Path.of("..", "millrace"));
         int from = script.indexOf("\nserver)\n");
-        String ofServers = script.substring(from, script.indexOf(";;", from));
+        String ofServers = script.substring(from, script.indexOf("\n    ;;", from))
+                .replaceAll("(?m)^ *\\*.*;;$", ""); // without the collectors that it looks for in MILLRACE_JAVA_OPTS
         List<String> expected = Pattern.compile("-XX:[\\w+:=]+")
                 .matcher(ofServers)
                 .results()

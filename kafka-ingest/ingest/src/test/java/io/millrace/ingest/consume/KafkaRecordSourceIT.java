@@ -310,6 +310,7 @@ final class KafkaRecordSourceIT extends RecordSourceContract {
             until(() -> another.read.size() == 1, another);
             another.source.close(TIMEOUT, Departure.LEAVE);
         }
+        closeConnections(); // each has a share of its own in the links
         until(() -> threads.containsAll(threads()));
     }
 

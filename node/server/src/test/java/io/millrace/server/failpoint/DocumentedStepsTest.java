@@ -77,6 +77,8 @@ final class DocumentedStepsTest {
     /** Packages with numbered steps that are not interrupted step by step, with the reason. */
     private static final Map<String, String> WHOLE = Map.ofEntries(
             Map.entry("coordination/ephemeral", "a round is a look and one write, and no decision rests on it"),
+            Map.entry("coordination/rescue", "it only reads, and its outcome is not stored"),
+            Map.entry("kafka-ingest/budget", "it only counts memory"),
             Map.entry("coordination/ledger", "its writes are consume.1 and commit.3"),
             Map.entry("coordination/ddl", "told from the node's side as ddl"),
             Map.entry("coordination/table", "a drop: one write, then deletions that are repeated"),
