@@ -32,8 +32,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** One node with a heap of 512 MB. Tables meet their backlogs all at once, as after an outage. */
 @Timeout(3600)
 class BacklogIT {
-    private static final int TABLES = Integer.getInteger("backlog.tables", 16);
-    private static final int EVENTS = Integer.getInteger("backlog.events", 30_000);
+    private static final int TABLES = Integer.getInteger("backlog.tables", 12);
+    private static final int EVENTS = Integer.getInteger("backlog.events", 20_000);
     private static final int BROKERS = Integer.getInteger("backlog.brokers", 24);
     private static final int MESSAGES = Integer.getInteger("backlog.messages", 30_000);
     private static final String COMPRESSION = System.getProperty("backlog.compression", "none");

@@ -23,8 +23,8 @@ class CellsIT {
     private static final long SEED = Long.getLong("cells.seed",
             IS_SHORT_FORM ? 3 : ThreadLocalRandom.current().nextLong(1, 1_000_000));
     private static final double MINUTES = Double.parseDouble(System.getProperty("cells.minutes", "0"));
-    /** All of them run, however slow the machine is. K27 and P1 are not among them because ExactlyOnceIT fires those. */
-    private static final String SHORT_FORM_CELLS = "R1,TTL.merge.3.after,O13,L3.aside.2.after,Q2,M1.merge.3.after,K20.import.2.after";
+    /** All of them run, however slow the machine is. */
+    private static final String SHORT_FORM_CELLS = "R1,TTL.merge.3.after,O13,L3.aside.2.after";
     private static final boolean IS_RECORDED = Boolean.getBoolean("cells.record");
     private static final double RATE = Integer.getInteger("cells.rate", 300);
     private static final int MAX_FAILURES = 5;

@@ -10,7 +10,6 @@ import io.millrace.clustertests.process.ClusterFixture;
 import io.millrace.clustertests.process.Node;
 import io.millrace.clustertests.sql.SqlClient;
 import io.millrace.mock.MockRegistry;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -184,11 +183,16 @@ class BadInputIT {
                     + registry.url() + "'");
             createView("avro");
             byte[] first = {0, 0, 0, 0, old, 2};
+            messages.send(0, first);
+            messages.flush();
+            sql.run("CREATE TABLE avro_peek (id UInt64) ENGINE = Kafka('" + cluster.bootstrap()
+                    + "', 'avro', 'avro-peek', 'AvroConfluent') SETTINGS format_avro_schema_registry_url = '"
+                    + registry.url() + "'");
             for (Node node : nodes) {
-                // Now each node knows the old schema, whichever topic partitions it gets.
-                node.sql()
-                        .insert("INSERT INTO avro (id) SETTINGS insert_deduplicate = 0, format_avro_schema_registry_url = '"
-                                + registry.url() + "' FORMAT AvroConfluent", new ByteArrayInputStream(first));
+                // Now each node knows what the old id means in this topic, whichever topic partitions it gets.
+                assertThat(node.sql()
+                        .rows("SELECT id FROM avro_peek LIMIT 1 SETTINGS stream_like_engine_allow_direct_select = 1"))
+                        .containsExactly(List.of("1"));
             }
 
             registry.failWith(MockRegistry.HANG_UP);
@@ -210,7 +214,7 @@ class BadInputIT {
                 messages.flush();
                 sent++;
                 awaitCounts("avro",
-                        List.of(List.of("0", "" + (nodes.size() + sent)), List.of("1", "1"), List.of("2", "" + sent)));
+                        List.of(List.of("0", "" + (1 + sent)), List.of("1", "1"), List.of("2", "" + sent)));
             } while (System.nanoTime() < endNs);
 
             registry.failWith(0);
