@@ -97,7 +97,8 @@ final class LostZooKeeperIT {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anEmptiedZooKeeperIsNoticedAndTheRightOneEndsTheMode(boolean isOfEarlierRelease) throws Exception {
-        run("a", CREATE, insert(1), insert(2), "CREATE TABLE empty (k UInt8) ORDER BY k");
+        run("a", CREATE, insert(1), insert(2), "CREATE TABLE empty (k UInt8) ORDER BY k",
+                "CREATE DICTIONARY keys (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(TABLE 't')) LAYOUT(HASHED()) LIFETIME(0)");
         if (isOfEarlierRelease) {
             forgetCluster("a");
         }
@@ -106,9 +107,11 @@ final class LostZooKeeperIT {
         try (TestNode a = start("a")) {
             assertRescueMode(a, "has no cluster", "[1,2]");
             assertThat(a.ask("SELECT count() FROM empty")).isEqualTo("0");
+            assertThat(a.ask("SELECT dictHas('keys', 2)")).isEqualTo("1");
         }
         // Now it is another cluster's, with a longer history.
-        run("new", CREATE, insert(7), insert(8), insert(9), "CREATE DATABASE d", "CREATE DATABASE e");
+        run("new", CREATE, insert(7), insert(8), insert(9), "CREATE DATABASE d", "CREATE DATABASE e",
+                "CREATE DATABASE f");
         try (TestNode a = start("a")) {
             assertRescueMode(a, "but this node belongs to", "[1,2]");
         }

@@ -21,7 +21,8 @@ public final class ReplicaCatchUp {
     private ReplicaCatchUp() {}
 
     /**
-     * Waits until this node shows all rows that were committed before the call. Does nothing for a table without a replica.
+     * Waits until this node shows all rows that were committed before the call. Does nothing for a table without a replica, or in
+     * rescue mode, where no more rows will come and nothing is stored.
      *
      * @throws RetriableException it does not yet
      */
@@ -30,7 +31,7 @@ public final class ReplicaCatchUp {
                 .definition();
         Optional<TableMerges> merges = services.merging().merges().find(table.uuid());
         TableStorage storage = services.replicas().find(table.uuid()).map(TableReplica::storage).orElse(null);
-        if (merges.isEmpty() || storage == null) {
+        if (merges.isEmpty() || storage == null || services.rescue().isOn()) {
             return;
         }
         long lastBlock = merges.get().sync(PATIENCE);
