@@ -11,7 +11,8 @@
  * sent meanwhile. The server compares the cluster's id and the DDL log, and each open replica its table's log.</li>
  * <li>A replica that is opened later compares its log before it registers.</li>
  * <li>A difference may be that of a server that lags. It is a finding only if it is still there after a request that went through
- * the leader ({@link io.millrace.coordination.znode.ConfirmedRead}).</li>
+ * the leader ({@link io.millrace.coordination.znode.ConfirmedRead}). That of a table stops the table at once, but is a finding only at
+ * the end of the DDL log, which may drop the table and create it again.</li>
  * <li>Two findings need no comparison: a commit gets a log index that the replica had applied before, and the fence disappears
  * within one session.</li>
  * <li>After a finding the session is closed, and every request fails as it does in an outage.</li>
