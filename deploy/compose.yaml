@@ -4,7 +4,7 @@
 #   curl 'http://localhost:8123/?user=default&password=default' --data-binary 'SELECT count() FROM user_events'
 #   docker compose -f deploy/compose.yaml down --volumes
 #
-# The first time, Millrace's image is built from these sources, which takes some minutes. See docs/deploy.md.
+# The first time, Millrace's image is built from these sources, which takes some minutes. See docs/operate/deploy.md.
 name: millrace
 
 x-image: &image

@@ -1,4 +1,4 @@
-# The Helm chart in deploy/helm/millrace, rendered for those without Helm; docs/deploy.md tells what to change. Do not edit it here:
+# The Helm chart in deploy/helm/millrace, rendered for those without Helm; docs/operate/deploy.md tells what to change. Do not edit it here:
 #   mvn -Pquick -pl deploy/packages -am test -Dtest=HelmChartTest -Dsurefire.failIfNoSpecifiedTests=false -Dkubernetes.write=true
 ---
 apiVersion: networking.k8s.io/v1

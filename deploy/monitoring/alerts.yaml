@@ -1,4 +1,4 @@
-# Alerts that need action. Each summary says what to do. See docs/monitoring.md.
+# Alerts that need action. Each summary says what to do. See docs/operate/monitoring.md.
 groups:
   - name: millrace
     rules:

@@ -2,7 +2,7 @@
 replicas: 3
 
 image:
-  # The image in your registry. See docs/deploy.md for how to build it.
+  # The image in your registry. See docs/operate/deploy.md for how to build it.
   repository: millrace
   # The chart's appVersion if empty.
   tag: ""
@@ -15,7 +15,7 @@ zookeeper:
   # - {host: zookeeper-0.zookeeper, port: 2181}
   nodes: []
 
-# Extra configuration (see docs/configuration.md). It overrides the chart's own. A value that is a secret is
+# Extra configuration (see docs/operate/configuration.md). It overrides the chart's own. A value that is a secret is
 # read from the Secret below:
 #   kafka:
 #     security_protocol: sasl_ssl

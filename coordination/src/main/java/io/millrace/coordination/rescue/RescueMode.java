@@ -14,7 +14,7 @@ public final class RescueMode {
     private static final String WAY_OUT = "It serves SELECT and FREEZE, but writes and consumes nothing."
             + " If the node was given the wrong ZooKeeper, zookeeper.root or shard, or ZooKeeper the wrong directory,"
             + " correct that and restart the node. Otherwise keep its data directory, and move the tables to a new"
-            + " cluster with ALTER TABLE ... FREEZE: see \"Rescue mode\" in docs/recovery.md";
+            + " cluster with ALTER TABLE ... FREEZE: see \"Rescue mode\" in docs/operate/recovery.md";
 
     private final CompletableFuture<String> message = new CompletableFuture<>();
 

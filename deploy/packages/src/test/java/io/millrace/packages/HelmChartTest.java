@@ -23,7 +23,7 @@ final class HelmChartTest {
     private static final String[] PLAIN = {"zookeeper.nodes[0].host=zookeeper", "secret.existing=millrace"};
     private static final Path PLAIN_FILE = Path.of("..", "kubernetes", "millrace.yaml");
     private static final String HEADER = """
-            # The Helm chart in deploy/helm/millrace, rendered for those without Helm; docs/deploy.md tells what to change. Do not edit it here:
+            # The Helm chart in deploy/helm/millrace, rendered for those without Helm; docs/operate/deploy.md tells what to change. Do not edit it here:
             #   mvn -Pquick -pl deploy/packages -am test -Dtest=HelmChartTest -Dsurefire.failIfNoSpecifiedTests=false -Dkubernetes.write=true
             """;
 

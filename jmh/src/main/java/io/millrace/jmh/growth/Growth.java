@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** ZooKeeper's work by the size of the cluster. See {@code docs/scaling.md}. */
+/** ZooKeeper's work by the size of the cluster. See {@code docs/operate/scaling.md}. */
 public final class Growth {
     private static final Set<String> VALUED = Set.of("nodes", "replicas", "topic-partitions", "log", "flush", "cycle",
             "seconds", "measure", "json", "distribution");

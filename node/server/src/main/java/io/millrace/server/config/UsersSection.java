@@ -146,7 +146,7 @@ final class UsersSection {
         int digits = kind == Password.Kind.SHA256_HEX ? 64 : 40;
         if (!hash.matches("[0-9a-f]{" + digits + "}")) {
             throw new ConfigException(path + node.name() + " is not a valid hash: expected exactly " + digits
-                    + " hexadecimal digits; docs/security.md shows how to create it");
+                    + " hexadecimal digits; docs/operate/security.md shows how to create it");
         }
         return new Password(kind, hash);
     }

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 final class NodeCertificates implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeCertificates.class);
     private static final Duration PAUSE = Duration.ofSeconds(10);
-    private static final String RECIPE = ". docs/security.md shows how to make certificates";
+    private static final String RECIPE = ". docs/operate/security.md shows how to make certificates";
 
     private final Optional<TlsFiles> server;
     private final Optional<TlsFiles> client;

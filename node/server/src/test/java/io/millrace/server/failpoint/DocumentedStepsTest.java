@@ -136,7 +136,7 @@ final class DocumentedStepsTest {
     @Test
     void everyStepOfTheCommitNamesPlacesBeforeAndAfterIt() {
         List<String> steps = new ArrayList<>();
-        for (String line : read(ROOT.resolve("docs/protocol.md")).lines().toList()) {
+        for (String line : read(ROOT.resolve("docs/internals/protocol.md")).lines().toList()) {
             Matcher row = MAIN_STEP.matcher(line);
             if (row.matches()) {
                 steps.add(row.group(1));
@@ -154,7 +154,7 @@ final class DocumentedStepsTest {
     @Test
     void theListInTheDocumentsIsTheListInTheCode() {
         Set<String> told = new TreeSet<>();
-        for (String line : read(ROOT.resolve("docs/failpoints.md")).lines().filter(l -> l.startsWith("| `")).toList()) {
+        for (String line : read(ROOT.resolve("docs/internals/failpoints.md")).lines().filter(l -> l.startsWith("| `")).toList()) {
             Matcher name = QUOTED.matcher(line);
             assertThat(name.find()).as(line).isTrue();
             assertThat(told.add(name.group(1))).as("told twice: %s", name.group(1)).isTrue();

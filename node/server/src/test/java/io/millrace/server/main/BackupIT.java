@@ -17,7 +17,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup is restored into a new cluster, as docs/partitions.md describes it. Also the system tables that show such work. */
+/** A backup is restored into a new cluster, as docs/sql/partitions.md describes it. Also the system tables that show such work. */
 final class BackupIT {
     private static final String ROWS = "SELECT count(), sum(cityHash64(k, renamed, again, made)) FROM t FINAL";
     private static final String ID = "SELECT uuid FROM system.tables WHERE name = 't'";

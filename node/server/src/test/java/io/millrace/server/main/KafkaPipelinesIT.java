@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node and a broker: the recipes of docs/cdc.md, named collections, and settings that need a topic to show their effect. */
+/** A node and a broker: the recipes of docs/kafka/change-data-capture.md, named collections, and settings that need a topic to show their effect. */
 final class KafkaPipelinesIT {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
     private static final String DIRECT = " SETTINGS stream_like_engine_allow_direct_select = 1";
@@ -196,7 +196,7 @@ final class KafkaPipelinesIT {
     }
 
     private static String[] statements(String section) throws IOException {
-        String page = Files.readString(Path.of("../../docs/cdc.md"));
+        String page = Files.readString(Path.of("../../docs/kafka/change-data-capture.md"));
         int from = page.indexOf("```sql", page.indexOf("## " + section)) + "```sql".length();
         return page.substring(from, page.indexOf(";\n```", from))
                 .replace("localhost:9092", broker.bootstrap())

@@ -180,7 +180,7 @@ final class LostZooKeeperIT {
         }
     }
 
-    /** The steps of docs/recovery.md. */
+    /** The steps of docs/operate/recovery.md. */
     @Test
     void aNodeWithAnotherRootHandsItsTablesToANewCluster() throws Exception {
         run("a", CREATE, insert(1), insert(2), "ALTER TABLE t ADD COLUMN v String DEFAULT 'x'", "OPTIMIZE TABLE t",

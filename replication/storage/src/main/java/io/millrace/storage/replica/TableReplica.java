@@ -343,7 +343,7 @@ public final class TableReplica {
                 .isPresent()) {
             giveUp("ZooKeeper has no such table at " + spec.path() + ", although this node has applied its log."
                     + " Unless the table is being dropped, the node's macros have changed, its data directory is"
-                    + " another shard's, or the znodes were deleted: see \"Rescue mode\" in docs/recovery.md");
+                    + " another shard's, or the znodes were deleted: see \"Rescue mode\" in docs/operate/recovery.md");
             return 1;
         }
         compareWithLog();
