@@ -31,7 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commits blocks: step 3 of an insert. One per process; for any thread, each call blocking its own. What it remembers
+ * Commits blocks: step 3 of the commit. One per process; for any thread, each call blocking its own. What it remembers
  * between calls (log heads, lower bounds of searches, commits whose outcome is unknown) may be lost without harm to
  * what is committed, except that a commit without ledger and without hash must not be repeated after a restart: by then
  * the log says whether it was applied.

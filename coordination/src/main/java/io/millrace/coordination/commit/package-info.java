@@ -13,11 +13,12 @@
  * and the ledgers, log heads, log entries, structure and schema of the packages of those names.
  *
  * <h2>Steps</h2>
- * The whole insert has five; this package does the third.
+ * All packages and documents cite the steps of the commit by these numbers. This package does step 3. Before its first block, a consumer
+ * takes ownership of the ledger, which is step 0.
  * <ol>
- * <li>The caller writes the parts' files.</li>
- * <li>The caller records the parts as prepared, durably.</li>
- * <li>One multi, in this order:
+ * <li>Write: the caller writes the parts' files and records them as prepared, durably.</li>
+ * <li>Produce: the caller sends the rows for Kafka tables that have no outbox.</li>
+ * <li>Commit: one multi, in this order:
  * <pre>
  * check   /writers/&lt;node&gt;          the fence
  * setData ledger                   for each topic partition: next state, expecting the version of the caller's last
@@ -26,10 +27,10 @@
  * create  &lt;table&gt;/log/&lt;g&gt;/log-     parts-added
  * check   &lt;table&gt;/blocks/&lt;hash&gt;    instead of these three, for a target that was found to have the block
  * </pre></li>
- * <li>The caller applies the entries and acknowledges.</li>
- * <li>The caller tells Kafka, for lag tools.</li>
+ * <li>Apply: the caller applies the entries and acknowledges.</li>
+ * <li>Copy the offset: the caller tells Kafka, for lag tools.</li>
  * </ol>
- * When an operation of 3 does not fit:
+ * When an operation of step 3 does not fit:
  * <ul>
  * <li>ledger: another owner has taken over: {@code Fenced}. Nothing is written. The caller drops the prepared parts
  * and stops the topic partition. No decision ever rests on a read, a lock held in memory, or a live session.</li>

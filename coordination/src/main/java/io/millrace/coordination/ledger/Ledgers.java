@@ -113,7 +113,7 @@ public final class Ledgers {
     }
 
     /**
-     * Makes {@code owner} the owner of the ledger, with the next epoch, whoever owns it now (step 1); creates it at
+     * Makes {@code owner} the owner of the ledger, with the next epoch, whoever owns it now (step 0 of the commit); creates it at
      * {@code initialOffset} if there is none. An existing ledger keeps its topic id and its offset: the caller compares.
      *
      * @param owner         unique to one consumer of one process

@@ -21,9 +21,9 @@
  * whatever becomes of the topic. A topic partition that has a ledger in its cluster's own path keeps it, whoever owns the names.
  *
  * <h2>Steps</h2>
- * 1. Take ownership: write owner = me, epoch + 1, expecting the version read. 2. Consume from the next offset. 3. Commit
- * blocks, each expecting the version of the write before (the commit package). A bad version anywhere: another owner
- * has taken it; stop.
+ * Two steps of the {@linkplain io.millrace.coordination.commit commit} write a ledger. Step 0 takes ownership: write owner = me, epoch + 1,
+ * expecting the version read; then consume from the next offset. Step 3 commits a block, expecting the version of the write before.
+ * A bad version in either: another owner has taken it; stop.
  *
  * <h2>Guarantees</h2>
  * consumed = inserted + filtered + skipped + deadLettered + gap in every state. The next offset moves only by a write

@@ -23,7 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Step 1 and every other move of a ledger outside a block's commit: taking it, following a reset of the group by Kafka's own
+ * Step 0 of the commit and every other move of a ledger outside a block's commit: taking it, following a reset of the group by Kafka's own
  * tools, passing a gap. Runs on the consumer's thread; each call is bounded by the timeouts of broker and ledger.
  */
 final class Acquisition {

@@ -26,7 +26,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
-/** Steps 3 and 4: moves polled records into the open block until it is full. Owned by the consumer's thread. */
+/** Moves polled records into the open block until it is full (consume.3 and consume.4). Owned by the consumer's thread. */
 final class BlockFiller {
     private static final int LEAST_EXPECTED_ROWS = 256;
     /** Each unknown schema id costs requests. After this long with them, the consumer's other work has its turn. */

@@ -24,8 +24,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes one block at a time through the sink on the executor's thread (steps 6 and 7). The consumer's thread submits, asks and
- * takes the result; the block in flight is all that the two threads share. What failed for a while is tried again for as long
+ * Takes one block at a time through the sink on the executor's thread (steps 1 to 4 of the commit). The consumer's thread submits, asks
+ * and takes the result; the block in flight is all that the two threads share. What failed for a while is tried again for as long
  * as the pipeline is open; the block stays in memory unless that is wanted back.
  */
 final class CommitPipeline {
@@ -208,7 +208,7 @@ final class CommitPipeline {
         PreparedInsert prepared = null;
         while (prepared == null) {
             try {
-                prepared = sink.prepare(flight.block.toSource(flight.views::require)); // step 6
+                prepared = sink.prepare(flight.block.toSource(flight.views::require)); // step 1
             } catch (RetriableException e) {
                 if (!pause("preparing a block", e, () -> flight.isMemoryWanted)) {
                     return new Result.Abandoned();
@@ -252,7 +252,7 @@ final class CommitPipeline {
             boolean isInDoubt = false;
             while (true) {
                 try {
-                    CommitOutcome outcome = prepared.commit(flight.block.advances()); // step 7
+                    CommitOutcome outcome = prepared.commit(flight.block.advances()); // steps 2 to 4
                     if (outcome instanceof CommitOutcome.Committed) {
                         log.visible(flight.block);
                     }

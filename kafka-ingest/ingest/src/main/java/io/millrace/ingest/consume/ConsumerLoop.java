@@ -195,7 +195,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         setup.failpoints().reach(ConsumerFailpoints.BEFORE_HAND_OVER);
         turns.handedOver(filler.open().sizeBytes());
         ClosedBlock closed = filler.cut();
-        pipeline.submit(closed, memory.newViewRoom(closed.block().sizeBytes())); // step 5
+        pipeline.submit(closed, memory.newViewRoom(closed.block().sizeBytes())); // consume.5
         steering.blockEnded();
         return true;
     }
@@ -258,7 +258,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         }
         log.committed(block.counts(), rows);
         if (!advisory.isEmpty() && !isClosing) {
-            source.commitAdvisory(advisory); // step 8
+            source.commitAdvisory(advisory); // step 5 of the commit
             setup.failpoints().reach(ConsumerFailpoints.AFTER_ADVISORY_COMMIT);
         }
     }

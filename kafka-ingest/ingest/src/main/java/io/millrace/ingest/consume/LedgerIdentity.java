@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Which ledger is a topic partition's, and which topic it counts for: the part of step 1 that deals with ids of clusters and topics.
+ * Which ledger is a topic partition's, and which topic it counts for: what step 0 of the commit does with ids of clusters and topics.
  * Owned by the consumer's thread.
  */
 final class LedgerIdentity {

@@ -11,23 +11,27 @@
  * A consumer that {@linkplain io.millrace.ingest.source.RecordSource#isResting rests} has neither: it waits on a light thread.
  *
  * <h2>Steps</h2>
+ * These number the consumer's loop, and are cited as {@code consume.N}, like their failpoints. A "step of the commit" has the number that
+ * {@link io.millrace.coordination.commit} gives it.
  * <pre>
  * 1 assigned      pause; find the ledger of our Kafka cluster; take it (owner = me, epoch + 1); seek to its next offset; resume
+ *                 (step 0 of the commit)
  * 2 poll          messages of a topic partition in order ({@link io.millrace.ingest.fetch}); an offset below the expected one is a duplicate and passed over
  * 3 decode        straight into the open block; a message gives all its rows or none
  * 4 cut           by rows, bytes, or age; at a message's end
  * 5 hand over     when the block in flight is done; otherwise pause and keep polling
- * 6 prepare       the sink runs views and writes parts
+ * 6 prepare       the sink runs views and writes parts (step 1 of the commit)
  * 7 commit        the sink's one multi: targets and ledgers, each ledger expecting the version of the write before
- * 8 tell Kafka    the group's committed offset, for lag tools; its metadata carries the ledger's epoch
+ *                 (steps 2 to 4 of the commit; the multi is step 3)
+ * 8 tell Kafka    the group's committed offset, for lag tools; its metadata carries the ledger's epoch (step 5 of the commit)
  * </pre>
  *
  * <h2>Steps of a revocation</h2>
  * 1. Commit what was read, if that takes no longer than a deadline, else drop it. 2. Forget the topic partition.
  *
  * <h2>Failpoints</h2>
- * {@link io.millrace.ingest.consume.ConsumerFailpoints}. Steps 3 and 4 change memory alone and have none, no more than the
- * second of a revocation; 6 is insert.1, and 7 is commit.3.
+ * {@link io.millrace.ingest.consume.ConsumerFailpoints}. Decoding and cutting change memory alone and have none, no more than the
+ * second step of a revocation. Inside consume.6 are those of insert.1, and inside consume.7 those of commit.3.
  *
  * <h2>Guarantees</h2>
  * Every message enters every target of the views exactly once, whatever fails: a block that is not committed is read again
@@ -38,14 +42,14 @@
  * <ul>
  * <li>A message cannot be parsed: what is before it commits, its topic partition waits at it, the others go on.</li>
  * <li>A view fails on a value: both blocks are dropped and read again at once, now with a copy of each message (a <i>trace</i>). The sink
- * finds the messages. Those that are skipped or become dead letters are counted so in 7. If one stops its view, the blocks are read once
- * more, and its topic partition waits at it. None of this is durable: the next owner finds the same messages.</li>
+ * finds the messages. Those that are skipped or become dead letters are counted so in the commit. If one stops its view, the blocks are
+ * read once more, and its topic partition waits at it. None of this is durable: the next owner finds the same messages.</li>
  * <li>A view fails otherwise: both blocks are dropped, all topic partitions are sought back to their ledgers and paused for a while;
  * the consumer stays in its group.</li>
  * <li>The commit cannot be sent: the block is kept and sent again.</li>
  * <li>Kafka does not say whether the topics are still those that the ledgers count for: the block is kept and asked again before
- * 7. A topic that was created again is read from its beginning; what was read last may be of either topic and is dropped. So it is
- * when the topic does not exist for a while, since nobody will ever know. The others are read again from their ledgers.</li>
+ * the commit. A topic that was created again is read from its beginning; what was read last may be of either topic and is dropped. So it
+ * is when the topic does not exist for a while, since nobody will ever know. The others are read again from their ledgers.</li>
  * <li>Nothing comes of a topic: its id is asked for from time to time, since a topic that was created again may have exactly as many
  * messages as were read of the one before.</li>
  * <li>Fenced: the block is dropped; the ledgers that were taken rest, and are taken again only after a pause if the group
@@ -55,7 +59,7 @@
  * </ul>
  *
  * <h2>After a crash</h2>
- * Step 1 finds the ledger where the last multi left it.
+ * Step 0 of the commit finds the ledger where the last multi left it.
  */
 @NullMarked
 package io.millrace.ingest.consume;

@@ -15,7 +15,7 @@
  * <ol>
  * <li>Check that enough replicas are alive. Raise the mark and take the turn, if needed. A consumer that has just taken a ledger checks that
  * the earlier blocks have their copies.</li>
- * <li>Commit, like any insert.</li>
+ * <li>Commit and apply, like any insert.</li>
  * <li>Ask the replicas until enough of them hold the block. Give the turn back, and acknowledge.</li>
  * </ol>
  *

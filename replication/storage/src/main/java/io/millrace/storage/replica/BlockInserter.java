@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Starts inserts of a node: step 1 here, the rest in {@link PreparedParts}. For any thread; each call blocks its own. */
+/** Starts inserts of a node: step 1 of the commit here, 3 and 4 in {@link PreparedParts}. For any thread; each call blocks its own. */
 public final class BlockInserter {
     private final ReplicaContext context;
     private final Duration visibleTimeout;

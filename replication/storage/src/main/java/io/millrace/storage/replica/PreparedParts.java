@@ -87,7 +87,7 @@ public final class PreparedParts implements AutoCloseable {
     private List<OfTarget> targets;
     private Fate fate = Fate.ABSENT;
     private Supplier<List<ZnodeOp>> others = List::of;
-    /** Once step 2 is done. */
+    /** Once step 3 of the commit is done. */
     private CommitOutcome.@Nullable Committed committed;
 
     PreparedParts(ReplicaContext context, Duration visibleTimeout, String token, List<OfTarget> targets) {
@@ -109,7 +109,7 @@ public final class PreparedParts implements AutoCloseable {
                 .toList();
     }
 
-    /** Whether step 2 is done, although {@link #commit} may have thrown after it. */
+    /** Whether step 3 is done, although {@link #commit} may have thrown after it. */
     public boolean isCommitted() {
         return committed != null;
     }
@@ -119,7 +119,7 @@ public final class PreparedParts implements AutoCloseable {
     }
 
     /**
-     * Steps 2 and 3. When it is known to be applied, the parts are visible on this node before this returns, unless the replica
+     * Steps 3 and 4. When it is known to be applied, the parts are visible on this node before this returns, unless the replica
      * lags; then they become visible as soon as it has caught up.
      *
      * @param ledgers advances that carry this insert's token; may be empty
@@ -149,7 +149,7 @@ public final class PreparedParts implements AutoCloseable {
         long startNs = context.ticker().nanoTime();
         fate = Fate.UNKNOWN; // also when an error, or a failure that nobody foresaw, comes out of the middle of it
         try {
-            outcome = context.committer().commit(commit, () -> requireRegistered(wanted)); // step 2
+            outcome = context.committer().commit(commit, () -> requireRegistered(wanted)); // step 3
         } catch (TruncatedOutcomeException e) {
             fate = Fate.LEFT_TO_STATE;
             judgeLater(wanted, e.decidedBy());
@@ -177,7 +177,7 @@ public final class PreparedParts implements AutoCloseable {
                 }
                 committed = c;
                 context.failpoints().reach(ReplicaFailpoints.BEFORE_VISIBLE);
-                awaitVisible(wanted, c.targets()); // step 3
+                awaitVisible(wanted, c.targets()); // step 4
                 if (!wanted.isEmpty()) {
                     context.meters().apply.record(context.ticker().nanoTime() - committedNs);
                 }

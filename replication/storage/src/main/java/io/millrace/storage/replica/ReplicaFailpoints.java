@@ -1,6 +1,6 @@
 package io.millrace.storage.replica;
 
-/** The failpoints of this package; the numbers are the steps'. */
+/** The failpoints of this package; the numbers are the steps', except that insert.3 encloses step 4 of the commit. */
 public final class ReplicaFailpoints {
     /** Before parts of an insert are written. */
     public static final String BEFORE_PREPARE = "insert.1.before";

@@ -14,12 +14,17 @@
  *
  * <h2>Steps of an insert</h2>
  *
+ * The numbers are those of the {@linkplain io.millrace.coordination.commit commit}. The inserting thread runs these:
+ *
  * <pre>
  * 1. Write every target's parts as files, synced; move them into the store; record them as prepared, synced.
- * 2. One multi: ledgers, block hashes, log entries of all targets (coordination's commit).
- * 3. Each target's replica applies its log up to the new entry: prepared parts become local, part set and applied index in one
- *    batch. Then the insert is acknowledged. If the replica lags, it is acknowledged once ZooKeeper has shown that it still has the entry.
+ * 2. The caller sends the rows for Kafka tables that have no outbox.
+ * 3. One multi: ledgers, block hashes, log entries of all targets.
  * </pre>
+ *
+ * Then it waits for step 4, which is the work of each target's replica. That applies its log up to the new entry: prepared parts become
+ * local, part set and applied index in one batch. Then the insert is acknowledged. If the replica lags, it is acknowledged once ZooKeeper
+ * has shown that it still has the entry.
  *
  * <h2>Steps of following</h2>
  *
@@ -38,7 +43,8 @@
  * 2. One synced batch of part set, applied index and state hash. Parts that were merged meanwhile stay as stand-ins.
  * </pre>
  *
- * <h2>Failpoints</h2> {@link io.millrace.storage.replica.ReplicaFailpoints}; step 2 of an insert is commit.3.
+ * <h2>Failpoints</h2> {@link io.millrace.storage.replica.ReplicaFailpoints}, and commit.3 for the multi. Those named
+ * insert.3 follow the multi: they enclose the wait for step 4.
  *
  * <h2>Guarantees</h2> Entries are applied strictly in order, each once. A part is visible only after its bytes were checked. A
  * part that the log names is on disk here, or known and being fetched, whatever crashed when. A part that is prepared goes when the
@@ -56,10 +62,10 @@
  * <h2>After a crash</h2>
  *
  * <ul>
- * <li>In 1 of an insert: files without a record go at the next start; prepared parts that the log does not name go once the
+ * <li>In step 1 of the commit: files without a record go at the next start; prepared parts that the log does not name go once the
  * log has been read to its end by a fenced reader, for then it never will name them.
- * <li>In 2: the outcome is in the log, and the same reading finds it.
- * <li>Between 2 and 3: the next start applies the entry, and the parts it names are prepared here.
+ * <li>In step 3: the outcome is in the log, and the same reading finds it.
+ * <li>Between steps 3 and 4: the next start applies the entry, and the parts it names are prepared here.
  * <li>In following: the batch is whole or absent; publishing is repeated. A half-received file is resumed or fetched anew.
  * <li>In a clone: one batch, so it happened or is done again.
  * </ul>

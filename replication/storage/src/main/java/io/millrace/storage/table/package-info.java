@@ -9,8 +9,9 @@
  * PARTITION BY, named by its id ({@link PartitionIds}).
  *
  * <h2>Steps of an insert</h2>
- * 1. {@link TableStorage#prepare}: split the rows by table partition, sort, write, take in, record as prepared.
- * 2. The caller writes the facts to the logs. 3. The thread that applies a table's log commits a {@link PartSetChange} that adds
+ * The numbers are those of the {@linkplain io.millrace.coordination.commit commit}.
+ * Step 1 is {@link TableStorage#prepare}: split the rows by table partition, sort, write, take in, record as prepared. In step 3 the caller
+ * writes the facts to the logs. In step 4 the thread that applies a table's log commits a {@link PartSetChange} that adds
  * the parts: prepared ones become local and visible, in one durable batch with the applied index.
  *
  * <h2>Guarantees</h2>
