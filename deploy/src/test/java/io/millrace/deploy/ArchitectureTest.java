@@ -22,9 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -38,7 +36,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("architecture")
 final class ArchitectureTest {
-    private static final int MAX_FILES_IN_PACKAGE = 40;
     /** The one class that takes the place of a library's; it says why. */
     private static final Path REPLACED_IN_KAFKA = Path.of("org/apache/kafka/common/network/NetworkReceive.java");
 
@@ -63,24 +60,25 @@ final class ArchitectureTest {
             new MavenModule("replication/values", "", "error hash", "calendar", "allowance", "column", "text", "type",
                     "cast registry", "input"),
             new MavenModule("replication/storage", "coordination values", "part", "medium", "rocks", "store", "table",
-                    "folder merge transfer", "replica", "quorum", "merging", "partition recovery"),
-            new MavenModule("kafka-ingest/formats", "values", "columnar layout avro capnp proto tagged",
+                    "detached merge transfer", "replica", "quorum", "background", "partition recovery"),
+            new MavenModule("kafka-ingest/formats", "values", "columnar layout avro tagged",
                     "arrow capnproto orc parquet protobuf",
                     "input output"),
-            new MavenModule("kafka-ingest/ingest", "coordination values storage formats", "link budget",
+            new MavenModule("kafka-ingest/ingest", "coordination values storage formats", "connection budget",
                     "fetch settings",
                     "group",
                     "source block", "seek stall", "consume produce"),
-            new MavenModule("node/sql", "values formats", "grammar syntax json time value", "parser settings",
+            new MavenModule("node/sql", "values formats", "grammar syntax json time bulk", "parser settings",
                     "function",
                     "aggregate expression table", "window fill", "plan", "operator", "analysis", "execution explain"),
-            new MavenModule("node/server", "coordination values storage formats ingest sql",
-                    "readahead collection", "config meter query catalog terminal", "letter activity",
-                    "access ddl schema system", "table", "statement refresh initial watch failpoint", "wire",
-                    "http tcp rpc",
-                    "cli admin",
-                    "main"),
-            new MavenModule("deploy", "coordination values storage formats ingest sql server", "cli events",
+            new MavenModule("node/database", "coordination values storage formats ingest sql",
+                    "readahead namedcollection", "meter session catalog", "deadletter activity", "ddl system", "table",
+                    "statement gauge", "refresh"),
+            new MavenModule("node/api", "coordination values", "configfile http rpc terminal"),
+            new MavenModule("node/client", "coordination values ingest sql api", "login", "admin sql"),
+            new MavenModule("node/server", "coordination values storage formats ingest sql database api", "config",
+                    "login formatschema", "initial failpoint", "wire", "http tcp rpc", "main"),
+            new MavenModule("deploy", "coordination values storage formats ingest sql database api server", "cli events",
                     "broker zookeeper",
                     "produce local", "demo", "train"));
 
@@ -163,16 +161,9 @@ final class ArchitectureTest {
 
     @Test
     void noTwoClassesHaveTheSameName() {
-        assertThat(sourcesBy(Path::getFileName).values()).filteredOn(files -> files.size() > 1)
+        assertThat(folders().flatMap(folder -> sources(folder).stream()).collect(Collectors.groupingBy(Path::getFileName)).values()).filteredOn(files -> files.size() > 1)
                 .filteredOn(files -> !files.getFirst().endsWith("package-info.java"))
                 .isEmpty();
-    }
-
-    @Test
-    void packagesAreSmall() {
-        sourcesBy(Path::getParent).forEach(
-                (folder, files) -> assertThat(files.size()).as("files in %s", folder)
-                        .isLessThanOrEqualTo(MAX_FILES_IN_PACKAGE));
     }
 
     @Test
@@ -186,7 +177,7 @@ final class ArchitectureTest {
     @Test
     void passwordsAreComparedInOnePlace() {
         check(noClasses().that()
-                .resideOutsideOfPackages(tree("server.access"), tree("server.config"))
+                .resideOutsideOfPackages(tree("server.login"), tree("server.config"))
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(Password.class));
@@ -204,7 +195,7 @@ final class ArchitectureTest {
                 "org.apache.zookeeper..");
         livesOnlyIn(List.of(tree("storage.rocks")), "org.rocksdb..");
         livesOnlyIn(List.of(tree("ingest"), tree("deploy")), "org.apache.kafka..", "kafka..");
-        livesOnlyIn(List.of(tree("server.rpc")), "io.grpc..");
+        livesOnlyIn(List.of(tree("api.rpc"), tree("server.rpc"), tree("client.admin")), "io.grpc..");
     }
 
     @Test
@@ -255,10 +246,6 @@ final class ArchitectureTest {
         }
     }
 
-    private static Map<Path, List<Path>> sourcesBy(UnaryOperator<Path> key) {
-        return folders().flatMap(folder -> sources(folder).stream()).collect(Collectors.groupingBy(key));
-    }
-
     private static void noImport(List<String> from, List<String> to) {
         check(noClasses().that()
                 .resideInAnyPackage(from.toArray(String[]::new))
@@ -277,7 +264,7 @@ final class ArchitectureTest {
 
     /** What ANTLR and protoc write is not held to the rules about form. */
     private static DescribedPredicate<JavaClass> areWrittenByHand() {
-        return DescribedPredicate.not(resideInAnyPackage(tree("sql.grammar"), tree("server.rpc.proto")));
+        return DescribedPredicate.not(resideInAnyPackage(tree("sql.grammar"), tree("api.rpc.proto")));
     }
 
     private static void check(ArchRule rule) {

@@ -1,11 +1,11 @@
 package io.millrace.jmh;
 
+import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.UsageException;
 import io.millrace.jmh.measure.Distribution;
 import io.millrace.jmh.measure.HeapSize;
 import io.millrace.jmh.workload.MessageFormat;
 import io.millrace.jmh.workload.Workload;
-import io.millrace.server.terminal.CommandLine;
-import io.millrace.server.terminal.UsageException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

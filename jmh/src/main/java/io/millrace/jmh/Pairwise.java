@@ -1,5 +1,6 @@
 package io.millrace.jmh;
 
+import io.millrace.api.terminal.TextTable;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.jmh.measure.Arrivals;
@@ -16,7 +17,6 @@ import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.measure.TopicReading;
 import io.millrace.jmh.workload.EncodedEvents;
 import io.millrace.jmh.workload.Workload;
-import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

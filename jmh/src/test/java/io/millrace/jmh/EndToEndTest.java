@@ -3,9 +3,9 @@ package io.millrace.jmh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.terminal.OptionParser;
+import io.millrace.api.terminal.UsageException;
 import io.millrace.jmh.measure.HeapSize;
-import io.millrace.server.terminal.OptionParser;
-import io.millrace.server.terminal.UsageException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

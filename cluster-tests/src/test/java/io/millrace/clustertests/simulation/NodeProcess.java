@@ -30,7 +30,7 @@ import io.millrace.ingest.settings.OutputSettings;
 import io.millrace.ingest.settings.PositionSettings;
 import io.millrace.ingest.settings.ReadSettings;
 import io.millrace.ingest.source.Departure;
-import io.millrace.storage.merging.Merges;
+import io.millrace.storage.background.Merges;
 import io.millrace.storage.quorum.Quorum;
 import io.millrace.storage.quorum.QuorumInsert;
 import io.millrace.storage.replica.BlockInserter;

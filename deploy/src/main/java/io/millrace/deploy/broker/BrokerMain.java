@@ -1,8 +1,8 @@
 package io.millrace.deploy.broker;
 
+import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.UsageException;
 import io.millrace.deploy.cli.Tool;
-import io.millrace.server.terminal.CommandLine;
-import io.millrace.server.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

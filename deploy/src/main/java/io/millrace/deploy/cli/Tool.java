@@ -1,8 +1,8 @@
 package io.millrace.deploy.cli;
 
-import io.millrace.server.terminal.CommandLine;
-import io.millrace.server.terminal.OptionParser;
-import io.millrace.server.terminal.UsageException;
+import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.OptionParser;
+import io.millrace.api.terminal.UsageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -1,5 +1,6 @@
 package io.millrace.deploy.demo;
 
+import io.millrace.api.terminal.TextTable;
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.events.GithubEvents;
 import io.millrace.deploy.local.LocalCluster;
@@ -7,7 +8,6 @@ import io.millrace.deploy.local.LocalNode;
 import io.millrace.deploy.local.LocalProcess;
 import io.millrace.deploy.produce.EventProducer;
 import io.millrace.deploy.produce.Topics;
-import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.millrace.deploy.demo;
 
+import io.millrace.api.terminal.CommandLine;
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.deploy.local.LocalNode;
-import io.millrace.server.terminal.CommandLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

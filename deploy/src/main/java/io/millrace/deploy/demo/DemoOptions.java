@@ -1,7 +1,7 @@
 package io.millrace.deploy.demo;
 
-import io.millrace.server.terminal.CommandLine;
-import io.millrace.server.terminal.UsageException;
+import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.millrace.deploy.produce;
 
+import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.UsageException;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.events.EventSource;
 import io.millrace.deploy.events.GithubEvents;
 import io.millrace.deploy.events.UserEvents;
-import io.millrace.server.terminal.CommandLine;
-import io.millrace.server.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;

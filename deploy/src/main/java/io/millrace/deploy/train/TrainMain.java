@@ -1,11 +1,11 @@
 package io.millrace.deploy.train;
 
+import io.millrace.api.terminal.CommandLine;
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.AotCache;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.deploy.local.LocalNode;
-import io.millrace.server.terminal.CommandLine;
 import io.millrace.storage.rocks.NativeLibrary;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

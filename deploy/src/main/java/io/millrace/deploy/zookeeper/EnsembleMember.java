@@ -1,7 +1,7 @@
 package io.millrace.deploy.zookeeper;
 
+import io.millrace.api.terminal.UsageException;
 import io.millrace.deploy.cli.CommandException;
-import io.millrace.server.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

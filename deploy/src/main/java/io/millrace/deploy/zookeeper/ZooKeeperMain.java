@@ -1,9 +1,9 @@
 package io.millrace.deploy.zookeeper;
 
+import io.millrace.api.terminal.CommandLine;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.cli.Tool;
-import io.millrace.server.terminal.CommandLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.millrace.deploy.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.server.terminal.CommandLine;
-import io.millrace.server.terminal.OptionParser;
-import io.millrace.server.terminal.UsageException;
+import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.OptionParser;
+import io.millrace.api.terminal.UsageException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

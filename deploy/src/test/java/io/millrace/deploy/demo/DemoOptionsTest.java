@@ -3,8 +3,8 @@ package io.millrace.deploy.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.server.terminal.OptionParser;
-import io.millrace.server.terminal.UsageException;
+import io.millrace.api.terminal.OptionParser;
+import io.millrace.api.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

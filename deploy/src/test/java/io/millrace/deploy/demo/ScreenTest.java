@@ -2,7 +2,7 @@ package io.millrace.deploy.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.terminal.TextTable;
+import io.millrace.api.terminal.TextTable;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

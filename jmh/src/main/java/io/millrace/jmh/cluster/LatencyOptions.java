@@ -1,10 +1,10 @@
 package io.millrace.jmh.cluster;
 
+import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.UsageException;
 import io.millrace.jmh.measure.Distribution;
 import io.millrace.jmh.measure.HeapSize;
 import io.millrace.jmh.workload.Workload;
-import io.millrace.server.terminal.CommandLine;
-import io.millrace.server.terminal.UsageException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;

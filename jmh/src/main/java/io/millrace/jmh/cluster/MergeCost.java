@@ -1,5 +1,7 @@
 package io.millrace.jmh.cluster;
 
+import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.TextTable;
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
@@ -15,8 +17,6 @@ import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.measure.ThreadUsage;
 import io.millrace.jmh.measure.TopicReading;
 import io.millrace.jmh.workload.Workload;
-import io.millrace.server.terminal.CommandLine;
-import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

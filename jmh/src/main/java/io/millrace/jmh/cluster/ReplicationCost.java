@@ -1,5 +1,8 @@
 package io.millrace.jmh.cluster;
 
+import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.TextTable;
+import io.millrace.api.terminal.UsageException;
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
@@ -17,9 +20,6 @@ import io.millrace.jmh.measure.Spread;
 import io.millrace.jmh.measure.Teardown;
 import io.millrace.jmh.measure.ThreadUsage;
 import io.millrace.jmh.workload.Workload;
-import io.millrace.server.terminal.CommandLine;
-import io.millrace.server.terminal.TextTable;
-import io.millrace.server.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

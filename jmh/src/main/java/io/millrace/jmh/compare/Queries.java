@@ -1,5 +1,7 @@
 package io.millrace.jmh.compare;
 
+import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.TextTable;
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.jmh.measure.Distribution;
@@ -10,8 +12,6 @@ import io.millrace.jmh.measure.NodeSql;
 import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
-import io.millrace.server.terminal.CommandLine;
-import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,11 @@
 package io.millrace.jmh.growth;
 
+import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.TextTable;
+import io.millrace.api.terminal.UsageException;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.jmh.measure.Distribution;
 import io.millrace.jmh.measure.JsonObject;
-import io.millrace.server.terminal.CommandLine;
-import io.millrace.server.terminal.TextTable;
-import io.millrace.server.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.millrace.jmh.growth;
 
+import io.millrace.api.terminal.TextTable;
 import io.millrace.jmh.measure.JsonObject;
 import io.millrace.jmh.measure.Numbers;
-import io.millrace.server.terminal.TextTable;
 import java.util.List;
 
 /**

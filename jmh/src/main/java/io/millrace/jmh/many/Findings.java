@@ -1,7 +1,7 @@
 package io.millrace.jmh.many;
 
+import io.millrace.api.terminal.TextTable;
 import io.millrace.jmh.measure.Numbers;
-import io.millrace.server.terminal.TextTable;
 import java.util.List;
 import java.util.Locale;
 

@@ -1,9 +1,9 @@
 package io.millrace.jmh.many;
 
+import io.millrace.api.terminal.CommandLine;
 import io.millrace.jmh.measure.Distribution;
 import io.millrace.jmh.measure.FreshNode;
 import io.millrace.jmh.measure.HeapSize;
-import io.millrace.server.terminal.CommandLine;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;

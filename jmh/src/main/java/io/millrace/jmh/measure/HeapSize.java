@@ -1,7 +1,7 @@
 package io.millrace.jmh.measure;
 
-import io.millrace.server.terminal.CommandLine;
-import io.millrace.server.terminal.UsageException;
+import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.UsageException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

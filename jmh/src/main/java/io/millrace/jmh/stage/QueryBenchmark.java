@@ -1,10 +1,10 @@
 package io.millrace.jmh.stage;
 
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogMachine;
+import io.millrace.database.catalog.Completion;
+import io.millrace.database.table.insert.TableWriter;
 import io.millrace.jmh.workload.Workload;
-import io.millrace.server.catalog.Catalog;
-import io.millrace.server.catalog.CatalogMachine;
-import io.millrace.server.catalog.Completion;
-import io.millrace.server.table.insert.TableWriter;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.parser.SqlParser;

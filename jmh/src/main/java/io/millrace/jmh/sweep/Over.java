@@ -1,6 +1,6 @@
 package io.millrace.jmh.sweep;
 
-import io.millrace.server.terminal.UsageException;
+import io.millrace.api.terminal.UsageException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;

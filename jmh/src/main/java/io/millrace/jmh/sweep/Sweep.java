@@ -1,5 +1,7 @@
 package io.millrace.jmh.sweep;
 
+import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.TextTable;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.jmh.measure.JsonObject;
@@ -7,8 +9,6 @@ import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Spread;
 import io.millrace.jmh.measure.Teardown;
-import io.millrace.server.terminal.CommandLine;
-import io.millrace.server.terminal.TextTable;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.DoubleFunction;

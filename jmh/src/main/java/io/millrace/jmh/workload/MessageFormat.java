@@ -1,9 +1,9 @@
 package io.millrace.jmh.workload;
 
+import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.UsageException;
 import io.millrace.formats.protobuf.ProtobufFraming;
 import io.millrace.formats.protobuf.RowMessage;
-import io.millrace.server.terminal.CommandLine;
-import io.millrace.server.terminal.UsageException;
 import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.FormatSettings;
 import java.io.IOException;

@@ -3,9 +3,9 @@ package io.millrace.jmh.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.terminal.OptionParser;
+import io.millrace.api.terminal.UsageException;
 import io.millrace.jmh.workload.Workload;
-import io.millrace.server.terminal.OptionParser;
-import io.millrace.server.terminal.UsageException;
 import org.junit.jupiter.api.Test;
 
 final class CompareOptionsTest {

@@ -3,8 +3,8 @@ package io.millrace.jmh.sweep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.server.terminal.OptionParser;
-import io.millrace.server.terminal.UsageException;
+import io.millrace.api.terminal.OptionParser;
+import io.millrace.api.terminal.UsageException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;

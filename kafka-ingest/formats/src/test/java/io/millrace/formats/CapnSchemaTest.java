@@ -3,10 +3,10 @@ package io.millrace.formats;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.formats.capnp.CapnField;
-import io.millrace.formats.capnp.CapnSchema;
-import io.millrace.formats.capnp.CapnStruct;
-import io.millrace.formats.capnp.CapnType;
+import io.millrace.formats.capnproto.schema.CapnField;
+import io.millrace.formats.capnproto.schema.CapnSchema;
+import io.millrace.formats.capnproto.schema.CapnStruct;
+import io.millrace.formats.capnproto.schema.CapnType;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.millrace.formats.capnproto;
 
-import io.millrace.formats.capnp.CapnField;
+import io.millrace.formats.capnproto.schema.CapnField;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.input.TypedInput;

@@ -1,9 +1,9 @@
 package io.millrace.formats.capnproto;
 
-import io.millrace.formats.capnp.CapnField;
-import io.millrace.formats.capnp.CapnSchema;
-import io.millrace.formats.capnp.CapnStruct;
-import io.millrace.formats.capnp.GeneratedCapn;
+import io.millrace.formats.capnproto.schema.CapnField;
+import io.millrace.formats.capnproto.schema.CapnSchema;
+import io.millrace.formats.capnproto.schema.CapnStruct;
+import io.millrace.formats.capnproto.schema.GeneratedCapn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;

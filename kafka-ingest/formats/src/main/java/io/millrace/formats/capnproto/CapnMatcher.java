@@ -1,8 +1,8 @@
 package io.millrace.formats.capnproto;
 
-import io.millrace.formats.capnp.CapnField;
-import io.millrace.formats.capnp.CapnStruct;
-import io.millrace.formats.capnp.CapnType;
+import io.millrace.formats.capnproto.schema.CapnField;
+import io.millrace.formats.capnproto.schema.CapnStruct;
+import io.millrace.formats.capnproto.schema.CapnType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;

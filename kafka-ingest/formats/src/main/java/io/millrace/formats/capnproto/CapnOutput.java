@@ -1,7 +1,7 @@
 package io.millrace.formats.capnproto;
 
-import io.millrace.formats.capnp.CapnStruct;
-import io.millrace.formats.capnp.CapnType;
+import io.millrace.formats.capnproto.schema.CapnStruct;
+import io.millrace.formats.capnproto.schema.CapnType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;

@@ -1,7 +1,7 @@
 package io.millrace.formats.capnproto;
 
-import io.millrace.formats.capnp.CapnField;
-import io.millrace.formats.capnp.CapnStruct;
+import io.millrace.formats.capnproto.schema.CapnField;
+import io.millrace.formats.capnproto.schema.CapnStruct;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;

@@ -1,6 +1,6 @@
 package io.millrace.formats.protobuf;
 
-import io.millrace.formats.proto.ProtoField;
+import io.millrace.formats.protobuf.schema.ProtoField;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package io.millrace.formats.protobuf;
 
-import io.millrace.formats.proto.ProtoField;
-import io.millrace.formats.proto.ProtoKind;
-import io.millrace.formats.proto.ProtoMessage;
+import io.millrace.formats.protobuf.schema.ProtoField;
+import io.millrace.formats.protobuf.schema.ProtoKind;
+import io.millrace.formats.protobuf.schema.ProtoMessage;
 import io.millrace.values.column.Shape;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

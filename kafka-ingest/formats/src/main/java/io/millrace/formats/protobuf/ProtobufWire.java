@@ -1,6 +1,6 @@
 package io.millrace.formats.protobuf;
 
-import io.millrace.formats.proto.ProtoField;
+import io.millrace.formats.protobuf.schema.ProtoField;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.ParseFailure;

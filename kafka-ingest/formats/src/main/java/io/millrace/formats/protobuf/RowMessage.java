@@ -1,7 +1,7 @@
 package io.millrace.formats.protobuf;
 
-import io.millrace.formats.proto.ProtoMessage;
-import io.millrace.formats.proto.ProtoSchema;
+import io.millrace.formats.protobuf.schema.ProtoMessage;
+import io.millrace.formats.protobuf.schema.ProtoSchema;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSetting;

@@ -1,6 +1,6 @@
 package io.millrace.formats.protobuf;
 
-import io.millrace.formats.proto.ProtoKind;
+import io.millrace.formats.protobuf.schema.ProtoKind;
 import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.NullableColumnBuilder;

@@ -1,7 +1,7 @@
 package io.millrace.formats.protobuf;
 
-import io.millrace.formats.proto.ProtoField;
-import io.millrace.formats.proto.ProtoKind;
+import io.millrace.formats.protobuf.schema.ProtoField;
+import io.millrace.formats.protobuf.schema.ProtoKind;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DoubleColumn;

@@ -1,7 +1,7 @@
 package io.millrace.ingest.fetch;
 
 import io.millrace.ingest.budget.ConsumerMemory;
-import io.millrace.ingest.link.AnswerLimit;
+import io.millrace.ingest.connection.AnswerLimit;
 import java.nio.ByteBuffer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.common.KafkaException;

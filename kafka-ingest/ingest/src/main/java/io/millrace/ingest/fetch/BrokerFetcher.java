@@ -1,7 +1,7 @@
 package io.millrace.ingest.fetch;
 
 import io.millrace.ingest.budget.ConsumerMemory;
-import io.millrace.ingest.link.RefusedAnswers;
+import io.millrace.ingest.connection.RefusedAnswers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

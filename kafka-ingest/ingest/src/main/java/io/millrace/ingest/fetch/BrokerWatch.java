@@ -1,7 +1,7 @@
 package io.millrace.ingest.fetch;
 
-import io.millrace.ingest.link.BrokerLink;
-import io.millrace.ingest.link.Lane;
+import io.millrace.ingest.connection.BrokerLink;
+import io.millrace.ingest.connection.Lane;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

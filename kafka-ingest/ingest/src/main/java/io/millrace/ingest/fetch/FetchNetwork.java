@@ -1,6 +1,6 @@
 package io.millrace.ingest.fetch;
 
-import io.millrace.ingest.link.AnswerLimit;
+import io.millrace.ingest.connection.AnswerLimit;
 import java.util.Map;
 import org.apache.kafka.clients.ApiVersions;
 import org.apache.kafka.clients.ClientUtils;

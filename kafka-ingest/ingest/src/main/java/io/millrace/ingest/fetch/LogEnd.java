@@ -1,6 +1,6 @@
 package io.millrace.ingest.fetch;
 
-import io.millrace.ingest.link.PartitionLeader;
+import io.millrace.ingest.connection.PartitionLeader;
 import java.util.Optional;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;

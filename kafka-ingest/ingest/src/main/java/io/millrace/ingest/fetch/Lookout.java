@@ -1,7 +1,7 @@
 package io.millrace.ingest.fetch;
 
 import io.millrace.coordination.thread.Threads;
-import io.millrace.ingest.link.BrokerLink;
+import io.millrace.ingest.connection.BrokerLink;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

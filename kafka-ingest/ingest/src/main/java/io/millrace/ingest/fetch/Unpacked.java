@@ -1,6 +1,6 @@
 package io.millrace.ingest.fetch;
 
-import io.millrace.ingest.link.AnswerLimit;
+import io.millrace.ingest.connection.AnswerLimit;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -5,7 +5,7 @@ import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.ingest.link.KnownBrokers;
+import io.millrace.ingest.connection.KnownBrokers;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;

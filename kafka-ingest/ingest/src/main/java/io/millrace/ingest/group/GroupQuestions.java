@@ -1,6 +1,6 @@
 package io.millrace.ingest.group;
 
-import io.millrace.ingest.link.KnownBrokers;
+import io.millrace.ingest.connection.KnownBrokers;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;

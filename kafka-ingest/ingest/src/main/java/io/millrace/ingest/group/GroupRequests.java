@@ -1,8 +1,8 @@
 package io.millrace.ingest.group;
 
+import io.millrace.ingest.connection.KnownBrokers;
+import io.millrace.ingest.connection.Lane;
 import io.millrace.ingest.fetch.Lookout;
-import io.millrace.ingest.link.KnownBrokers;
-import io.millrace.ingest.link.Lane;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.millrace.ingest.produce;
 
-import io.millrace.ingest.link.RefusedAnswers;
+import io.millrace.ingest.connection.RefusedAnswers;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

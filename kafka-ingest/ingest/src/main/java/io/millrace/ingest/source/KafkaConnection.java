@@ -1,9 +1,9 @@
 package io.millrace.ingest.source;
 
+import io.millrace.ingest.connection.KnownBrokers;
 import io.millrace.ingest.fetch.BrokerFetcher;
 import io.millrace.ingest.fetch.SideChannel;
 import io.millrace.ingest.group.GroupQuestions;
-import io.millrace.ingest.link.KnownBrokers;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.values.error.ErrorCode;

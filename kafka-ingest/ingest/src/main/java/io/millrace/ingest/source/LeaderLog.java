@@ -1,10 +1,10 @@
 package io.millrace.ingest.source;
 
+import io.millrace.ingest.connection.Canvass;
+import io.millrace.ingest.connection.KnownBrokers;
+import io.millrace.ingest.connection.Opinions;
+import io.millrace.ingest.connection.PartitionLeader;
 import io.millrace.ingest.fetch.LogBounds;
-import io.millrace.ingest.link.Canvass;
-import io.millrace.ingest.link.KnownBrokers;
-import io.millrace.ingest.link.Opinions;
-import io.millrace.ingest.link.PartitionLeader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

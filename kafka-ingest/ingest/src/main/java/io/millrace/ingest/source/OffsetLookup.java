@@ -1,7 +1,7 @@
 package io.millrace.ingest.source;
 
-import io.millrace.ingest.link.KnownBrokers;
-import io.millrace.ingest.link.Lane;
+import io.millrace.ingest.connection.KnownBrokers;
+import io.millrace.ingest.connection.Lane;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

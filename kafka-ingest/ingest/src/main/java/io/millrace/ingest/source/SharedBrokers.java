@@ -1,12 +1,12 @@
 package io.millrace.ingest.source;
 
 import io.millrace.coordination.thread.Threads;
+import io.millrace.ingest.connection.KnownBrokers;
+import io.millrace.ingest.connection.PartitionLeader;
+import io.millrace.ingest.connection.PooledLink;
 import io.millrace.ingest.fetch.FetchSessions;
 import io.millrace.ingest.fetch.Lookout;
 import io.millrace.ingest.fetch.SideChannel;
-import io.millrace.ingest.link.KnownBrokers;
-import io.millrace.ingest.link.PartitionLeader;
-import io.millrace.ingest.link.PooledLink;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.millrace.ingest.fetch;
 
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.millrace.ingest.link.PartitionLeader;
+import io.millrace.ingest.connection.PartitionLeader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.millrace.ingest.fetch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.ingest.link.PartitionLeader;
+import io.millrace.ingest.connection.PartitionLeader;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.Node;

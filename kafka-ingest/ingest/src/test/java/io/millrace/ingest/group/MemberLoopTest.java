@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.time.Ticker;
-import io.millrace.ingest.link.KnownBrokers;
+import io.millrace.ingest.connection.KnownBrokers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

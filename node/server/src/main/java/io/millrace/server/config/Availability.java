@@ -1,5 +1,6 @@
 package io.millrace.server.config;
 
+import io.millrace.api.configfile.ConfigNode;
 import java.time.Duration;
 
 /**

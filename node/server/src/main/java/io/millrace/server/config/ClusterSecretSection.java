@@ -1,5 +1,7 @@
 package io.millrace.server.config;
 
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigNode;
 import io.millrace.storage.transfer.ClusterSecret;
 import io.millrace.storage.transfer.ClusterSecret.Credentials;
 import java.util.ArrayList;

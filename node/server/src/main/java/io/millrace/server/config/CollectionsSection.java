@@ -1,6 +1,7 @@
 package io.millrace.server.config;
 
-import io.millrace.server.collection.NamedCollection;
+import io.millrace.api.configfile.ConfigNode;
+import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Literal;
 import java.util.ArrayList;

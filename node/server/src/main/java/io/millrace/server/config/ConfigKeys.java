@@ -1,5 +1,7 @@
 package io.millrace.server.config;
 
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigNode;
 import io.millrace.values.error.NearestNames;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,9 @@
 package io.millrace.server.config;
 
-import io.millrace.server.config.ConfigNode.Laying;
+import io.millrace.api.configfile.ConfigFiles;
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigNode;
+import io.millrace.api.configfile.ConfigNode.Laying;
 import io.millrace.values.error.NearestNames;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -171,7 +174,7 @@ final class EnvironmentKeys {
     private String content(String name) {
         Path file = Path.of(variables.getOrDefault(name, ""));
         try {
-            String text = Attributes.textOf(file);
+            String text = ConfigFiles.textOf(file);
             if (!text.isEmpty()) {
                 return text;
             }

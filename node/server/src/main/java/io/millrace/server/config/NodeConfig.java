@@ -1,6 +1,8 @@
 package io.millrace.server.config;
 
-import io.millrace.server.collection.NamedCollection;
+import io.millrace.database.session.DatabaseConfig;
+import io.millrace.api.configfile.ConfigNode;
+import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.storage.replica.ChoreLimits;
 import io.millrace.storage.transfer.ClusterSecret;
@@ -178,5 +180,10 @@ public record NodeConfig(
                 + macros + ", profile=" + SecretText.shown(profile) + ", users="
                 + users.keySet()
                 + ", zone=" + zone + ", logger=" + logger + (test.equals(Test.NONE) ? "" : ", test=" + test) + "]";
+    }
+
+    public DatabaseConfig database() {
+        return new DatabaseConfig(nodeName, zone, macros, ddlTimeout, profile,
+                users.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, user -> user.getValue().settings())));
     }
 }

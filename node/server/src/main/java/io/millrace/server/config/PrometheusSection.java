@@ -1,5 +1,7 @@
 package io.millrace.server.config;
 
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigNode;
 import java.util.Optional;
 import java.util.Set;
 

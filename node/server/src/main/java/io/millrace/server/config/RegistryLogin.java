@@ -1,5 +1,7 @@
 package io.millrace.server.config;
 
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigNode;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;

@@ -1,5 +1,7 @@
 package io.millrace.server.config;
 
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigNode;
 import io.millrace.coordination.tls.TlsSettings;
 import io.millrace.coordination.tls.TlsSettings.Check;
 import io.millrace.coordination.tls.TlsSettings.Names;

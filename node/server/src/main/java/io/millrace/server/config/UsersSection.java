@@ -1,5 +1,7 @@
 package io.millrace.server.config;
 
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigNode;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.values.error.UserException;
 import java.util.LinkedHashMap;

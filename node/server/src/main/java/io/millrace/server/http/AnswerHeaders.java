@@ -1,6 +1,6 @@
 package io.millrace.server.http;
 
-import io.millrace.server.query.QueryProgress;
+import io.millrace.database.session.QueryProgress;
 import io.millrace.server.wire.ErrorReport;
 import io.millrace.server.wire.NativeFrames;
 import io.millrace.values.text.ByteSink;

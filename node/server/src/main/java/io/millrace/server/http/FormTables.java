@@ -1,10 +1,10 @@
 package io.millrace.server.http;
 
+import io.millrace.database.session.QueryService;
+import io.millrace.database.session.TemporaryTable;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.input.InputFormats;
-import io.millrace.server.query.QueryService;
-import io.millrace.server.query.TemporaryTable;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -1,11 +1,11 @@
 package io.millrace.server.http;
 
+import io.millrace.database.session.EffectiveSettings;
 import io.millrace.formats.output.BlockEncoder;
 import io.millrace.formats.output.NativeEncoder;
 import io.millrace.formats.output.OutputFormats;
 import io.millrace.formats.output.OutputStatistics;
-import io.millrace.server.query.EffectiveSettings;
-import io.millrace.server.schema.ReadOnlySchemas;
+import io.millrace.server.formatschema.ReadOnlySchemas;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.FormatSettings;

@@ -1,9 +1,9 @@
 package io.millrace.server.http;
 
-import io.millrace.server.config.ConfigException;
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.database.meter.MeterList;
+import io.millrace.database.session.QueryService;
 import io.millrace.server.http.RequestTarget.Route;
-import io.millrace.server.meter.MeterList;
-import io.millrace.server.query.QueryService;
 import io.millrace.server.wire.Admission;
 import io.millrace.server.wire.ClientGoneException;
 import io.millrace.server.wire.ErrorReport;

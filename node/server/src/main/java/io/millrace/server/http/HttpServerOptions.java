@@ -1,9 +1,9 @@
 package io.millrace.server.http;
 
-import io.millrace.server.access.Authentication;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.HttpLimits;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.login.Authentication;
 import java.nio.file.Path;
 import java.time.ZoneId;
 

@@ -1,11 +1,11 @@
 package io.millrace.server.http;
 
-import io.millrace.server.config.ConfigException;
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.database.meter.ClickHouseNames;
+import io.millrace.database.meter.MeterFamily;
+import io.millrace.database.meter.MeterList;
+import io.millrace.database.meter.PrometheusText;
 import io.millrace.server.config.PrometheusSection;
-import io.millrace.server.meter.ClickHouseNames;
-import io.millrace.server.meter.MeterFamily;
-import io.millrace.server.meter.MeterList;
-import io.millrace.server.meter.PrometheusText;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

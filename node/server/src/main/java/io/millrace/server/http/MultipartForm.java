@@ -1,5 +1,6 @@
 package io.millrace.server.http;
 
+import static io.millrace.api.http.FormLimit.MAX_BYTES;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.netty.buffer.Unpooled;
@@ -21,8 +22,6 @@ import java.util.Locale;
 
 /** A statement sent as a form: fields {@code query}, {@code param_x} and settings, as in a URL, and files. */
 public final class MultipartForm {
-    public static final int MAX_BYTES = 16 << 20;
-
     record Content(List<UrlEncoding.Pair> fields, List<UrlEncoding.Pair> files) {}
 
     private MultipartForm() {}

@@ -1,6 +1,6 @@
 package io.millrace.server.http;
 
-import io.millrace.server.access.Credentials;
+import io.millrace.api.http.Credentials;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.netty.handler.codec.http.HttpHeaderNames;

@@ -1,6 +1,6 @@
 package io.millrace.server.http;
 
-import io.millrace.server.query.EffectiveSettings;
+import io.millrace.database.session.EffectiveSettings;
 import io.millrace.values.type.Schema;
 
 /** All output formats, by name. Thread-safe. */

@@ -1,6 +1,6 @@
 package io.millrace.server.http;
 
-import io.millrace.server.query.QueryProgress;
+import io.millrace.database.session.QueryProgress;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.QueryUsage;
 import java.util.concurrent.Future;

@@ -1,6 +1,6 @@
 package io.millrace.server.http;
 
-import io.millrace.server.query.Session;
+import io.millrace.database.session.Session;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;

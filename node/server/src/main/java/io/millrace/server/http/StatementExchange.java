@@ -1,16 +1,17 @@
 package io.millrace.server.http;
 
+import io.millrace.api.http.ResponseCompression;
+import io.millrace.database.session.ClientFacts;
+import io.millrace.database.session.ClientLink;
+import io.millrace.database.session.EffectiveSettings;
+import io.millrace.database.session.QueryProgress;
+import io.millrace.database.session.QueryRequest;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.session.QueryService;
+import io.millrace.database.session.TemporaryTable;
 import io.millrace.formats.output.OutputStatistics;
-import io.millrace.server.access.Authentication;
-import io.millrace.server.access.Verdict;
-import io.millrace.server.query.ClientFacts;
-import io.millrace.server.query.ClientLink;
-import io.millrace.server.query.EffectiveSettings;
-import io.millrace.server.query.QueryProgress;
-import io.millrace.server.query.QueryRequest;
-import io.millrace.server.query.QueryResult;
-import io.millrace.server.query.QueryService;
-import io.millrace.server.query.TemporaryTable;
+import io.millrace.server.login.Authentication;
+import io.millrace.server.login.Verdict;
 import io.millrace.server.wire.Admission;
 import io.millrace.server.wire.ClientGoneException;
 import io.millrace.server.wire.ErrorReport;

@@ -1,8 +1,8 @@
 package io.millrace.server.http;
 
+import io.millrace.database.meter.MeterList;
+import io.millrace.database.meter.PrometheusText;
 import io.millrace.server.http.RequestTarget.Route;
-import io.millrace.server.meter.MeterList;
-import io.millrace.server.meter.PrometheusText;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;

@@ -1,5 +1,6 @@
 package io.millrace.server.initial;
 
+import io.millrace.api.configfile.ConfigException;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ephemeral.Hold;
 import io.millrace.coordination.ephemeral.HoldState;
@@ -7,12 +8,11 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.lease.Leases;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.Znodes;
-import io.millrace.server.catalog.Catalog;
-import io.millrace.server.config.ConfigException;
-import io.millrace.server.query.QueryRequest;
-import io.millrace.server.query.QueryResult;
-import io.millrace.server.query.QueryService;
-import io.millrace.server.query.Session;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.session.QueryRequest;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.session.QueryService;
+import io.millrace.database.session.Session;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.values.error.ErrorCode;

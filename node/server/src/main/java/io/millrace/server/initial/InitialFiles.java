@@ -1,6 +1,6 @@
 package io.millrace.server.initial;
 
-import io.millrace.server.config.ConfigException;
+import io.millrace.api.configfile.ConfigException;
 import io.millrace.sql.parser.SqlScript;
 import io.millrace.sql.syntax.SqlText;
 import java.io.IOException;

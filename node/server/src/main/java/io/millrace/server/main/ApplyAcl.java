@@ -1,8 +1,8 @@
 package io.millrace.server.main;
 
+import io.millrace.api.configfile.ConfigException;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
-import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.ZooKeeperSection;
 import java.io.PrintStream;

@@ -1,8 +1,8 @@
 package io.millrace.server.main;
 
-import io.millrace.server.query.QueryRequest;
-import io.millrace.server.query.QueryResult;
-import io.millrace.server.query.QueryService;
+import io.millrace.database.session.QueryRequest;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.session.QueryService;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -1,6 +1,6 @@
 package io.millrace.server.main;
 
-import io.millrace.server.config.ConfigException;
+import io.millrace.api.configfile.ConfigException;
 import io.millrace.server.config.ConfigInForce;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandleProxies;

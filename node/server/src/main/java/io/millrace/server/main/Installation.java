@@ -1,6 +1,6 @@
 package io.millrace.server.main;
 
-import io.millrace.server.config.ConfigException;
+import io.millrace.api.configfile.ConfigException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.millrace.server.main;
 
+import io.millrace.api.configfile.ConfigNode;
 import io.millrace.ingest.settings.KafkaSection;
-import io.millrace.server.config.ConfigNode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.millrace.server.main;
 
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.rpc.CurrentSslContext;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.tls.TlsException;
@@ -7,13 +9,11 @@ import io.millrace.coordination.tls.TlsFiles;
 import io.millrace.coordination.tls.TlsRenewal;
 import io.millrace.coordination.tls.TlsSettings;
 import io.millrace.coordination.tls.TlsSettings.Check;
-import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.SecurePorts;
 import io.millrace.server.config.TcpPorts;
 import io.millrace.server.http.HttpsPort;
-import io.millrace.server.rpc.CurrentSslContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

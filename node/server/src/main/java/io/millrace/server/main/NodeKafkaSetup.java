@@ -1,14 +1,13 @@
 package io.millrace.server.main;
 
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.database.table.definition.KafkaSetup;
 import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.settings.KafkaSection;
-import io.millrace.server.catalog.Catalog;
-import io.millrace.server.catalog.TableEntry;
-import io.millrace.server.collection.NamedCollection;
 import io.millrace.server.config.CollectionsSection;
 import io.millrace.server.config.NodeConfig;
-import io.millrace.server.table.definition.KafkaSetup;
-
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

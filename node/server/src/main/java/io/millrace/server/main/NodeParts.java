@@ -1,5 +1,6 @@
 package io.millrace.server.main;
 
+import io.millrace.api.configfile.ConfigException;
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.ddl.DdlLog;
@@ -24,55 +25,54 @@ import io.millrace.coordination.znode.Znodes;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
 import io.millrace.coordination.zookeeper.ZooKeeperInspector;
+import io.millrace.database.activity.Activity;
+import io.millrace.database.activity.MeterHistory;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.database.ddl.CatalogSnapshot;
+import io.millrace.database.ddl.CurrentCatalog;
+import io.millrace.database.ddl.DdlApplier;
+import io.millrace.database.ddl.DdlService;
+import io.millrace.database.ddl.FirstCatalog;
+import io.millrace.database.gauge.KafkaGauges;
+import io.millrace.database.gauge.MergeMeters;
+import io.millrace.database.gauge.TableGauges;
+import io.millrace.database.meter.MeterList;
+import io.millrace.database.readahead.SpareThreads;
+import io.millrace.database.refresh.Refreshes;
+import io.millrace.database.statement.MergeStatements;
+import io.millrace.database.statement.PartitionStatements;
+import io.millrace.database.statement.ReplicaDrops;
+import io.millrace.database.statement.RetentionStatements;
+import io.millrace.database.statement.StatementRunner;
+import io.millrace.database.system.ShardWarnings;
+import io.millrace.database.system.StorageFacts;
+import io.millrace.database.system.SystemTables;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.asyncinsert.AsyncInserts;
+import io.millrace.database.table.definition.KafkaSetup;
+import io.millrace.database.table.definition.Macros;
+import io.millrace.database.table.definition.MergeServices;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.distributed.ShardCheck;
+import io.millrace.database.table.ttl.Retention;
 import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.settings.KafkaTableSettings;
-import io.millrace.server.access.Authentication;
-import io.millrace.server.activity.Activity;
-import io.millrace.server.activity.MeterHistory;
-import io.millrace.server.catalog.Catalog;
-import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.NodeConfig;
-import io.millrace.server.ddl.CatalogHolder;
-import io.millrace.server.ddl.CatalogSnapshot;
-import io.millrace.server.ddl.CurrentCatalog;
-import io.millrace.server.ddl.DdlApplier;
-import io.millrace.server.ddl.DdlService;
-import io.millrace.server.ddl.FirstCatalog;
 import io.millrace.server.failpoint.ArmedFailpoints;
 import io.millrace.server.failpoint.StartFailpoints;
+import io.millrace.server.formatschema.NodeSchemas;
 import io.millrace.server.initial.FirstStart;
 import io.millrace.server.initial.InitialStatement;
-import io.millrace.server.meter.MeterList;
-import io.millrace.server.readahead.SpareThreads;
-import io.millrace.server.refresh.Refreshes;
+import io.millrace.server.login.Authentication;
 import io.millrace.server.rpc.AdminServer;
-import io.millrace.server.schema.NodeSchemas;
-import io.millrace.server.statement.MergeStatements;
-import io.millrace.server.statement.PartitionStatements;
-import io.millrace.server.statement.ReplicaDrops;
-import io.millrace.server.statement.RetentionStatements;
-import io.millrace.server.statement.StatementRunner;
-import io.millrace.server.system.ShardWarnings;
-import io.millrace.server.system.StorageFacts;
-import io.millrace.server.system.SystemTables;
-import io.millrace.server.table.LiveTables;
-import io.millrace.server.table.async.AsyncInserts;
-import io.millrace.server.table.definition.KafkaSetup;
-import io.millrace.server.table.definition.Macros;
-import io.millrace.server.table.definition.MergeServices;
-import io.millrace.server.table.definition.TableServices;
-import io.millrace.server.table.retention.Retention;
-import io.millrace.server.table.small.ShardCheck;
-import io.millrace.server.watch.KafkaGauges;
-import io.millrace.server.watch.MergeMeters;
-import io.millrace.server.watch.TableGauges;
 import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.ServerVersion;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.SizeLimit;
-import io.millrace.storage.merging.MergeLimits;
-import io.millrace.storage.merging.Merges;
+import io.millrace.storage.background.MergeLimits;
+import io.millrace.storage.background.Merges;
 import io.millrace.storage.partition.Partitions;
 import io.millrace.storage.recovery.Recovery;
 import io.millrace.storage.replica.BlockInserter;
@@ -248,7 +248,7 @@ final class NodeParts {
             shards.wake();
         });
         RunningNode running = new RunningNode(inForce, catalog, tables, replicas, members, refreshes);
-        Activity activity = Activity.of(inForce);
+        Activity activity = Activity.of(() -> inForce.get().database());
         MeterHistory history = new MeterHistory(meters);
         tables.systemTables(new SystemTables(running, meters,
                 new StorageFacts(store, merges.history(), inspector, serverContexts()), ticker, tables::collections,
@@ -319,7 +319,7 @@ final class NodeParts {
         MergeStatements mergeStatements = new MergeStatements(catalog, tables, merges);
         RetentionStatements retentionStatements = new RetentionStatements(tables, merges, retention,
                 new PartitionStatements(tables, merges, new Partitions(context), serverContexts()), ticker);
-        StatementRunner statements = new StatementRunner(inForce, catalog, ddlService, tables,
+        StatementRunner statements = new StatementRunner(() -> inForce.get().database(), catalog, ddlService, tables,
                 new NodeCommands(inForce, schemas, catalog, replicas, mergeStatements, retentionStatements,
                         new ReplicaDrops(catalog::catalog, replicas, new Macros(config.macros()), znodes), tables,
                         refreshes.commands(), ticker),

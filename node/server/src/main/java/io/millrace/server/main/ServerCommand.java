@@ -1,18 +1,18 @@
 package io.millrace.server.main;
 
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigFiles;
+import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.OptionParser;
+import io.millrace.api.terminal.UsageException;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.server.config.ConfigException;
-import io.millrace.server.config.ConfigFiles;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.ConfigKeys;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.SecurePorts;
 import io.millrace.server.initial.InitialFiles;
 import io.millrace.server.initial.InitialStatement;
-import io.millrace.server.terminal.CommandLine;
-import io.millrace.server.terminal.OptionParser;
-import io.millrace.server.terminal.UsageException;
 import io.millrace.storage.rocks.DiskException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,12 +2,12 @@ package io.millrace.server.main;
 
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.server.catalog.Catalog;
-import io.millrace.server.catalog.CatalogCodec;
-import io.millrace.server.catalog.DroppedTable;
-import io.millrace.server.catalog.TableEntry;
-import io.millrace.server.ddl.CatalogRecords;
-import io.millrace.server.ddl.CatalogStore;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogCodec;
+import io.millrace.database.catalog.DroppedTable;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.ddl.CatalogRecords;
+import io.millrace.database.ddl.CatalogStore;
 import io.millrace.storage.store.MetaSpace;
 import java.util.List;
 import java.util.Optional;

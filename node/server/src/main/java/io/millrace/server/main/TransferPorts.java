@@ -1,7 +1,7 @@
 package io.millrace.server.main;
 
+import io.millrace.api.configfile.ConfigException;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.storage.transfer.ClientGuard;

@@ -1,10 +1,10 @@
 package io.millrace.server.main;
 
+import io.millrace.api.configfile.ConfigException;
 import io.millrace.coordination.tls.KeyStoreFiles;
 import io.millrace.coordination.tls.TlsException;
 import io.millrace.coordination.zookeeper.ZooKeeperAccess;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
-import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.ZooKeeperSection;
 import java.time.Duration;

@@ -1,23 +1,23 @@
 package io.millrace.server.rpc;
 
 import com.google.protobuf.Timestamp;
+import io.millrace.api.rpc.proto.Assignment;
+import io.millrace.api.rpc.proto.Consumer;
+import io.millrace.api.rpc.proto.ConsumerException;
+import io.millrace.api.rpc.proto.ConsumerTotals;
+import io.millrace.api.rpc.proto.Member;
+import io.millrace.api.rpc.proto.MessageCounters;
+import io.millrace.api.rpc.proto.Part;
+import io.millrace.api.rpc.proto.PartState;
+import io.millrace.api.rpc.proto.QueueEntry;
+import io.millrace.api.rpc.proto.Replica;
+import io.millrace.api.rpc.proto.ReplicaDetail;
+import io.millrace.api.rpc.proto.SourceRange;
+import io.millrace.api.rpc.proto.Table;
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.server.rpc.AdminSource.TableView;
-import io.millrace.server.rpc.proto.Assignment;
-import io.millrace.server.rpc.proto.Consumer;
-import io.millrace.server.rpc.proto.ConsumerException;
-import io.millrace.server.rpc.proto.ConsumerTotals;
-import io.millrace.server.rpc.proto.Member;
-import io.millrace.server.rpc.proto.MessageCounters;
-import io.millrace.server.rpc.proto.Part;
-import io.millrace.server.rpc.proto.PartState;
-import io.millrace.server.rpc.proto.QueueEntry;
-import io.millrace.server.rpc.proto.Replica;
-import io.millrace.server.rpc.proto.ReplicaDetail;
-import io.millrace.server.rpc.proto.SourceRange;
-import io.millrace.server.rpc.proto.Table;
 import java.time.Instant;
 
 /** The node's records as messages. Stateless. */

@@ -3,6 +3,7 @@ package io.millrace.server.rpc;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.millrace.api.rpc.ErrorTrailers;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;

@@ -1,15 +1,15 @@
 package io.millrace.server.rpc;
 
 import io.grpc.stub.StreamObserver;
+import io.millrace.api.rpc.proto.ArmFailpointRequest;
+import io.millrace.api.rpc.proto.DisarmFailpointRequest;
+import io.millrace.api.rpc.proto.Failpoint;
+import io.millrace.api.rpc.proto.FailpointControlGrpc;
+import io.millrace.api.rpc.proto.ListFailpointsRequest;
+import io.millrace.api.rpc.proto.ListFailpointsResponse;
 import io.millrace.server.failpoint.ArmedFailpoints;
 import io.millrace.server.failpoint.FailpointRule;
 import io.millrace.server.failpoint.FailpointState;
-import io.millrace.server.rpc.proto.ArmFailpointRequest;
-import io.millrace.server.rpc.proto.DisarmFailpointRequest;
-import io.millrace.server.rpc.proto.Failpoint;
-import io.millrace.server.rpc.proto.FailpointControlGrpc;
-import io.millrace.server.rpc.proto.ListFailpointsRequest;
-import io.millrace.server.rpc.proto.ListFailpointsResponse;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 

@@ -1,11 +1,11 @@
 package io.millrace.server.rpc;
 
+import io.millrace.api.rpc.proto.MovedPartition;
+import io.millrace.api.rpc.proto.SeekConsumptionRequest;
+import io.millrace.api.rpc.proto.SeekConsumptionResponse;
+import io.millrace.api.rpc.proto.TopicPartition;
 import io.millrace.ingest.seek.SeekTarget;
 import io.millrace.ingest.seek.TableSeek;
-import io.millrace.server.rpc.proto.MovedPartition;
-import io.millrace.server.rpc.proto.SeekConsumptionRequest;
-import io.millrace.server.rpc.proto.SeekConsumptionResponse;
-import io.millrace.server.rpc.proto.TopicPartition;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Instant;

@@ -1,7 +1,7 @@
 package io.millrace.server.tcp;
 
+import io.millrace.database.session.EffectiveSettings;
 import io.millrace.formats.output.NativeEncoder;
-import io.millrace.server.query.EffectiveSettings;
 import io.millrace.server.wire.NativeFrames;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;

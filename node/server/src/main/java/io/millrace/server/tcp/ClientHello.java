@@ -1,7 +1,7 @@
 package io.millrace.server.tcp;
 
-import io.millrace.server.access.Credentials;
-import io.millrace.server.catalog.Catalog;
+import io.millrace.api.http.Credentials;
+import io.millrace.database.catalog.Catalog;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Optional;

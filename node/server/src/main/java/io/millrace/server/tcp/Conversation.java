@@ -1,9 +1,9 @@
 package io.millrace.server.tcp;
 
-import io.millrace.server.access.Verdict;
-import io.millrace.server.catalog.Catalog;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.session.Session;
 import io.millrace.server.config.NodeConfig;
-import io.millrace.server.query.Session;
+import io.millrace.server.login.Verdict;
 import io.millrace.server.wire.ClientGoneException;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -1,9 +1,9 @@
 package io.millrace.server.tcp;
 
+import io.millrace.database.session.QueryProgress;
+import io.millrace.database.session.UserErrors;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.InputFormats;
-import io.millrace.server.query.QueryProgress;
-import io.millrace.server.query.UserErrors;
 import io.millrace.sql.settings.ServerVersion;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.ColumnDefinition;

@@ -1,6 +1,6 @@
 package io.millrace.server.tcp;
 
-import io.millrace.server.query.QueryService;
+import io.millrace.database.session.QueryService;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

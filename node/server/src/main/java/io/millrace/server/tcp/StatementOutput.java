@@ -1,6 +1,6 @@
 package io.millrace.server.tcp;
 
-import io.millrace.server.query.QueryProgress;
+import io.millrace.database.session.QueryProgress;
 import io.millrace.values.text.ByteSink;
 import java.util.concurrent.locks.ReentrantLock;
 

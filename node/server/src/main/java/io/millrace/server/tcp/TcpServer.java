@@ -1,10 +1,10 @@
 package io.millrace.server.tcp;
 
+import io.millrace.api.configfile.ConfigException;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.tls.TlsFiles;
-import io.millrace.server.config.ConfigException;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.TcpPorts;
 import io.millrace.server.wire.ListenPort;

@@ -1,8 +1,8 @@
 package io.millrace.server.tcp;
 
-import io.millrace.server.access.Authentication;
+import io.millrace.database.session.QueryService;
 import io.millrace.server.config.NodeConfig;
-import io.millrace.server.query.QueryService;
+import io.millrace.server.login.Authentication;
 import io.millrace.server.wire.Admission;
 import java.util.function.Supplier;
 

@@ -1,14 +1,14 @@
 package io.millrace.server.tcp;
 
-import io.millrace.server.access.Verdict;
-import io.millrace.server.query.ClientFacts;
-import io.millrace.server.query.ClientLink;
-import io.millrace.server.query.EffectiveSettings;
-import io.millrace.server.query.QueryProgress;
-import io.millrace.server.query.QueryRequest;
-import io.millrace.server.query.QueryResult;
-import io.millrace.server.query.Session;
-import io.millrace.server.query.TemporaryTable;
+import io.millrace.database.session.ClientFacts;
+import io.millrace.database.session.ClientLink;
+import io.millrace.database.session.EffectiveSettings;
+import io.millrace.database.session.QueryProgress;
+import io.millrace.database.session.QueryRequest;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.session.Session;
+import io.millrace.database.session.TemporaryTable;
+import io.millrace.server.login.Verdict;
 import io.millrace.server.wire.Admission;
 import io.millrace.server.wire.ClientGoneException;
 import io.millrace.server.wire.ErrorReport;

@@ -2,7 +2,7 @@ package io.millrace.server.wire;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
-import io.millrace.server.query.UserErrors;
+import io.millrace.database.session.UserErrors;
 import io.millrace.sql.settings.ServerVersion;
 import io.millrace.values.error.UserException;
 import java.io.PrintWriter;

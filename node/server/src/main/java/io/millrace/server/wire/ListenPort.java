@@ -1,6 +1,6 @@
 package io.millrace.server.wire;
 
-import io.millrace.server.config.ConfigException;
+import io.millrace.api.configfile.ConfigException;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

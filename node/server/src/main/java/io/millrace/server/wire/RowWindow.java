@@ -1,6 +1,6 @@
 package io.millrace.server.wire;
 
-import io.millrace.server.query.EffectiveSettings;
+import io.millrace.database.session.EffectiveSettings;
 import io.millrace.sql.settings.SettingType;
 import io.millrace.values.type.Block;
 import java.util.function.Supplier;

@@ -2,6 +2,8 @@ package io.millrace.server.config;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package io.millrace.server.config;
 
+import io.millrace.api.configfile.ConfigFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.configfile.ConfigException;
 import io.millrace.server.config.ConfigInForce.Reloaded;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class ConfigInForceTest {
@@ -20,8 +20,7 @@ final class ConfigInForceTest {
             users: {bob: {password: one}}
             profiles: {default: {http_send_timeout: 30, stream_flush_interval_ms: 500, max_threads: 2}}
             """;
-    private final ConfigInForce config = new ConfigInForce(() -> YamlText.read(text, "clickhouse",
-            new Attributes(Path.of("config.yaml"), name -> Optional.empty())));
+    private final ConfigInForce config = new ConfigInForce(() -> ConfigFiles.ofYaml(text));
 
     private Reloaded reload(String from, String to) {
         assertThat(text).contains(from);

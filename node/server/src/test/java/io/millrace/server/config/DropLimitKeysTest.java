@@ -2,6 +2,7 @@ package io.millrace.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.configfile.ConfigNode;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,10 @@
 package io.millrace.server.config;
 
+import io.millrace.api.configfile.ConfigFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.configfile.ConfigException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +12,6 @@ import java.time.ZoneId;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,8 +28,7 @@ final class EnvironmentKeysTest {
         for (int i = 0; i < namesAndValues.length; i += 2) {
             environment.put(namesAndValues[i], namesAndValues[i + 1]);
         }
-        return new ConfigInForce(() -> YamlText.read(FILE, "clickhouse",
-                new Attributes(Path.of("config.yaml"), name -> Optional.empty())), environment).get();
+        return new ConfigInForce(() -> ConfigFiles.ofYaml(FILE), environment).get();
     }
 
     private static void refused(String name, String value, String... parts) {

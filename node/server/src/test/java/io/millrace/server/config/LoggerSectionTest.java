@@ -1,20 +1,20 @@
 package io.millrace.server.config;
 
+import io.millrace.api.configfile.ConfigFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.configfile.ConfigException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class LoggerSectionTest {
     private static NodeConfig.Logger parse(String yaml) {
-        return LoggerSection.parse(YamlText.read("logger: {" + yaml + "}", "clickhouse",
-                new Attributes(Path.of("config.yaml"), name -> Optional.empty())));
+        return LoggerSection.parse(ConfigFiles.ofYaml("logger: {" + yaml + "}"));
     }
 
     @Test

@@ -2,11 +2,12 @@ package io.millrace.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.catalog.Catalogs;
-import io.millrace.server.catalog.TableEntry;
-import io.millrace.server.table.mergetree.MergeTreeRecipe;
+import io.millrace.api.configfile.ConfigNode;
+import io.millrace.database.catalog.Catalogs;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.mergetree.MergeTreeRecipe;
+import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.merge.MergeSettings;
-import io.millrace.storage.merging.MergeLimits;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

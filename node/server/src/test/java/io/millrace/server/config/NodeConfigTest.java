@@ -3,6 +3,9 @@ package io.millrace.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigFiles;
+import io.millrace.api.configfile.ConfigNode;
 import io.millrace.storage.replica.ChoreLimits;
 import java.net.InetAddress;
 import java.nio.file.Path;

@@ -1,9 +1,10 @@
 package io.millrace.server.config;
 
+import io.millrace.api.configfile.ConfigFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.file.Path;
+import io.millrace.api.configfile.ConfigException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,8 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class PrometheusSectionTest {
     private static Optional<PrometheusSection> parse(String yaml) {
         return PrometheusSection
-                .parse(YamlText.read(yaml, "clickhouse",
-                        new Attributes(Path.of("config.yaml"), name -> Optional.empty())));
+                .parse(ConfigFiles.ofYaml(yaml));
     }
 
     @Test

@@ -1,13 +1,14 @@
 package io.millrace.server.config;
 
+import io.millrace.api.configfile.ConfigFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigNode;
 import io.millrace.storage.transfer.ClusterSecret;
 import io.millrace.storage.transfer.ClusterSecret.Credentials;
-import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class SecurePortsTest {
     private static NodeConfig parse(String yaml) {
         return NodeConfigParser.parse(
-                YamlText.read(yaml, "clickhouse", new Attributes(Path.of("config.yaml"), name -> Optional.empty())));
+                ConfigFiles.ofYaml(yaml));
     }
 
     @ParameterizedTest

@@ -1,18 +1,19 @@
 package io.millrace.server.config;
 
+import io.millrace.api.configfile.ConfigFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigNode;
 import io.millrace.coordination.tls.TlsSettings.Check;
-import java.nio.file.Path;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class TlsSectionTest {
     private static ConfigNode root(String yaml) {
-        return YamlText.read(yaml, "clickhouse", new Attributes(Path.of("config.yaml"), name -> Optional.empty()));
+        return ConfigFiles.ofYaml(yaml);
     }
 
     private static TlsSection parse(String yaml) {

@@ -3,6 +3,7 @@ package io.millrace.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.configfile.ConfigException;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;

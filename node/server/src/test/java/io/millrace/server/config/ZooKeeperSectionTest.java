@@ -1,18 +1,17 @@
 package io.millrace.server.config;
 
+import io.millrace.api.configfile.ConfigFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.file.Path;
-import java.util.Optional;
+import io.millrace.api.configfile.ConfigException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class ZooKeeperSectionTest {
     private static ZooKeeperSection parse(String yaml) {
-        return ZooKeeperSection.parse(YamlText.read("zookeeper: " + yaml, "clickhouse",
-                new Attributes(Path.of("config.yaml"), name -> Optional.empty()))).orElseThrow();
+        return ZooKeeperSection.parse(ConfigFiles.ofYaml("zookeeper: " + yaml)).orElseThrow();
     }
 
     @Test

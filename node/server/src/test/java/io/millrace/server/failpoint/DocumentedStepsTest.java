@@ -37,9 +37,9 @@ final class DocumentedStepsTest {
             new Protocol("follow", "replication/storage/src/main/java/io/millrace/storage/replica",
                     "Steps of following"),
             new Protocol("clone", "replication/storage/src/main/java/io/millrace/storage/replica", "Steps of cloning"),
-            new Protocol("merge", "replication/storage/src/main/java/io/millrace/storage/merging", "Steps of a merge"),
-            new Protocol("drop", "replication/storage/src/main/java/io/millrace/storage/merging", "Steps of a drop"),
-            new Protocol("mutate", "replication/storage/src/main/java/io/millrace/storage/merging",
+            new Protocol("merge", "replication/storage/src/main/java/io/millrace/storage/background", "Steps of a merge"),
+            new Protocol("drop", "replication/storage/src/main/java/io/millrace/storage/background", "Steps of a drop"),
+            new Protocol("mutate", "replication/storage/src/main/java/io/millrace/storage/background",
                     "Steps of a mutation"),
             new Protocol("recover", "replication/storage/src/main/java/io/millrace/storage/recovery", "Steps"),
             new Protocol("quorum", "replication/storage/src/main/java/io/millrace/storage/quorum",
@@ -56,11 +56,11 @@ final class DocumentedStepsTest {
             new Protocol("aside", "replication/storage/src/main/java/io/millrace/storage/store",
                     "Steps of putting a part aside"),
             new Protocol("open", "replication/storage/src/main/java/io/millrace/storage/store", "Steps of opening"),
-            new Protocol("outbox", "node/server/src/main/java/io/millrace/server/table/outbox", "Steps"),
-            new Protocol("refresh", "node/server/src/main/java/io/millrace/server/refresh", "Steps of a refresh"),
+            new Protocol("outbox", "node/database/src/main/java/io/millrace/database/table/outbox", "Steps"),
+            new Protocol("refresh", "node/database/src/main/java/io/millrace/database/refresh", "Steps of a refresh"),
             new Protocol("fence", "coordination/src/main/java/io/millrace/coordination/fence", "Steps"),
             new Protocol("commit", "coordination/src/main/java/io/millrace/coordination/commit", "Steps"),
-            new Protocol("ddl", "node/server/src/main/java/io/millrace/server/catalog", "Steps of a statement"),
+            new Protocol("ddl", "node/database/src/main/java/io/millrace/database/catalog", "Steps of a statement"),
             new Protocol("start", "node/server/src/main/java/io/millrace/server/main", "Start"));
 
     /** Steps that are another protocol's. */
@@ -166,7 +166,7 @@ final class DocumentedStepsTest {
     void everyProtocolIsHere() throws IOException {
         List<String> known = PROTOCOLS.stream().map(Protocol::packageInfo).toList();
         List<String> forgotten = new ArrayList<>();
-        for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/server")) {
+        for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/database", "node/server")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
                 for (Path file : files.filter(f -> f.endsWith("package-info.java")).toList()) {
                     String text = read(file);
@@ -188,7 +188,7 @@ final class DocumentedStepsTest {
     @Test
     void everyClassOfNamesIsListed() throws IOException {
         Set<String> found = new TreeSet<>();
-        for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/server")) {
+        for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/database", "node/server")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
                 files.filter(f -> f.getFileName().toString().matches("\\w+Failpoints\\.java"))
                         .filter(f -> !f.endsWith("ArmedFailpoints.java"))

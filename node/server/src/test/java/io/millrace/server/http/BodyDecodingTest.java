@@ -3,6 +3,7 @@ package io.millrace.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.api.http.ResponseCompression;
 import io.millrace.server.wire.NativeFrames;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

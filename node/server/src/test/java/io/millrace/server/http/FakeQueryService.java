@@ -1,10 +1,10 @@
 package io.millrace.server.http;
 
-import io.millrace.server.query.EffectiveSettings;
-import io.millrace.server.query.QueryProgress;
-import io.millrace.server.query.QueryRequest;
-import io.millrace.server.query.QueryResult;
-import io.millrace.server.query.QueryService;
+import io.millrace.database.session.EffectiveSettings;
+import io.millrace.database.session.QueryProgress;
+import io.millrace.database.session.QueryRequest;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.session.QueryService;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;

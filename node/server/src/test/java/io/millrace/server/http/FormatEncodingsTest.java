@@ -3,8 +3,8 @@ package io.millrace.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.database.session.EffectiveSettings;
 import io.millrace.formats.output.OutputStatistics;
-import io.millrace.server.query.EffectiveSettings;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ExternalSchemas;

@@ -3,7 +3,7 @@ package io.millrace.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.server.config.ConfigException;
+import io.millrace.api.configfile.ConfigException;
 import io.millrace.server.http.RawClient.Answer;
 import io.millrace.server.wire.RequestBody;
 import io.millrace.values.error.ErrorCode;

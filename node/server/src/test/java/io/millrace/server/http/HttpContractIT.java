@@ -2,8 +2,8 @@ package io.millrace.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.database.session.QueryRequest;
 import io.millrace.server.http.RawClient.Answer;
-import io.millrace.server.query.QueryRequest;
 import io.millrace.server.wire.NativeFrames;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -2,11 +2,11 @@ package io.millrace.server.http;
 
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.server.access.Authentication;
+import io.millrace.database.meter.MeterList;
 import io.millrace.server.config.HttpLimits;
 import io.millrace.server.config.Password;
 import io.millrace.server.config.User;
-import io.millrace.server.meter.MeterList;
+import io.millrace.server.login.Authentication;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;

@@ -2,6 +2,7 @@ package io.millrace.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.http.ResponseCompression;
 import io.millrace.server.http.RawClient.Answer;
 import io.millrace.server.wire.NativeFrames;
 import io.millrace.values.error.ErrorCode;

@@ -3,9 +3,9 @@ package io.millrace.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.server.config.ConfigException;
+import io.millrace.api.configfile.ConfigException;
+import io.millrace.database.meter.MeterList;
 import io.millrace.server.config.PrometheusSection;
-import io.millrace.server.meter.MeterList;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

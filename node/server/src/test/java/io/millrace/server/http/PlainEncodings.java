@@ -1,7 +1,7 @@
 package io.millrace.server.http;
 
+import io.millrace.database.session.EffectiveSettings;
 import io.millrace.formats.output.OutputStatistics;
-import io.millrace.server.query.EffectiveSettings;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

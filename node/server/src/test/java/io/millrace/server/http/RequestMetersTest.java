@@ -2,8 +2,8 @@ package io.millrace.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.meter.MeterList;
-import io.millrace.server.meter.PrometheusText;
+import io.millrace.database.meter.MeterList;
+import io.millrace.database.meter.PrometheusText;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpResponse;

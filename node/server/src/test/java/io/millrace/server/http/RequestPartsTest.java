@@ -3,7 +3,8 @@ package io.millrace.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.server.access.Credentials;
+import io.millrace.api.http.Credentials;
+import io.millrace.api.http.ResponseCompression;
 import io.millrace.server.http.RequestTarget.Route;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

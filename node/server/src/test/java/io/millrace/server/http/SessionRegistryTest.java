@@ -3,8 +3,8 @@ package io.millrace.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.database.session.TemporaryTable;
 import io.millrace.server.http.SessionRegistry.Held;
-import io.millrace.server.query.TemporaryTable;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.error.ErrorCode;

@@ -2,7 +2,7 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.cli.SqlClient;
+import io.millrace.client.sql.SqlClient;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,6 +2,9 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.configfile.ConfigFiles;
+import io.millrace.client.admin.AdminCli;
+import io.millrace.client.sql.SqlClient;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.member.Members;
@@ -13,9 +16,6 @@ import io.millrace.coordination.tls.TlsSettings.Check;
 import io.millrace.coordination.tls.TlsSettings.Names;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
-import io.millrace.server.admin.AdminCli;
-import io.millrace.server.cli.SqlClient;
-import io.millrace.server.config.ConfigFiles;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.tcp.WireClient;
 import io.millrace.storage.transfer.ClientGuard;

@@ -2,9 +2,9 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.configfile.ConfigFiles;
+import io.millrace.api.configfile.ConfigNode;
 import io.millrace.ingest.settings.KafkaSection;
-import io.millrace.server.config.ConfigFiles;
-import io.millrace.server.config.ConfigNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,16 +2,16 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.server.access.Authentication;
-import io.millrace.server.config.ConfigFiles;
 import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.NodeConfigParser;
 import io.millrace.server.http.FakeQueryService;
+import io.millrace.server.login.Authentication;
 import io.millrace.server.tcp.TcpServer;
 import io.millrace.server.tcp.TcpServices;
 import io.millrace.server.tcp.WireClient;

@@ -2,18 +2,18 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.configfile.ConfigFiles;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.Catalogs;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.KafkaSetup;
+import io.millrace.database.table.definition.Macros;
+import io.millrace.database.table.kafka.KafkaDefinition;
 import io.millrace.ingest.budget.IngestBudget;
 import io.millrace.ingest.settings.KafkaClientConfig;
 import io.millrace.ingest.settings.KafkaTableSettings;
-import io.millrace.server.catalog.Catalog;
-import io.millrace.server.catalog.Catalogs;
-import io.millrace.server.catalog.TableEntry;
-import io.millrace.server.config.ConfigFiles;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.NodeConfigParser;
-import io.millrace.server.table.definition.KafkaSetup;
-import io.millrace.server.table.definition.Macros;
-import io.millrace.server.table.kafka.KafkaDefinition;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

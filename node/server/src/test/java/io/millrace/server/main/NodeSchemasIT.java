@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
+import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.coordination.tls.TlsFiles;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.mock.MockRegistry;
-import io.millrace.server.config.ConfigFiles;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.NodeConfigParser;
-import io.millrace.server.schema.NodeSchemas;
+import io.millrace.server.formatschema.NodeSchemas;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.ExternalSchemas.Registry;

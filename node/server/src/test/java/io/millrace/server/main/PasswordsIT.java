@@ -2,10 +2,10 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.http.Credentials;
+import io.millrace.client.admin.AdminCli;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.mock.MockRegistry;
-import io.millrace.server.access.Credentials;
-import io.millrace.server.admin.AdminCli;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -2,14 +2,14 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.rpc.CurrentSslContext;
+import io.millrace.client.admin.AdminCli;
 import io.millrace.coordination.tls.TlsFiles;
 import io.millrace.coordination.tls.TlsSettings;
 import io.millrace.coordination.tls.TlsSettings.Check;
 import io.millrace.coordination.tls.TlsSettings.Names;
-import io.millrace.server.access.Authentication;
-import io.millrace.server.admin.AdminCli;
+import io.millrace.server.login.Authentication;
 import io.millrace.server.rpc.AdminServer;
-import io.millrace.server.rpc.CurrentSslContext;
 import io.millrace.server.rpc.FakeAdminSource;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

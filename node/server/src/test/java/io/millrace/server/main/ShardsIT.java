@@ -2,12 +2,12 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.client.admin.AdminCli;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
-import io.millrace.server.admin.AdminCli;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -3,7 +3,7 @@ package io.millrace.server.main;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.server.config.ConfigException;
+import io.millrace.api.configfile.ConfigException;
 import io.millrace.server.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

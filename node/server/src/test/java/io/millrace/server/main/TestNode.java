@@ -2,10 +2,10 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.server.config.ConfigFiles;
 import io.millrace.server.config.ConfigInForce;
 import java.io.IOException;
 import java.net.URI;

@@ -2,7 +2,7 @@ package io.millrace.server.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.query.EffectiveSettings;
+import io.millrace.database.session.EffectiveSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.millrace.sql.execution;
 
-import io.millrace.sql.value.FloatCells;
+import io.millrace.sql.bulk.FloatCells;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.type.Block;

@@ -1,10 +1,10 @@
 package io.millrace.sql.execution;
 
+import io.millrace.sql.bulk.ClockChanges;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
-import io.millrace.sql.value.ClockChanges;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;
 import io.millrace.values.column.IntColumn;

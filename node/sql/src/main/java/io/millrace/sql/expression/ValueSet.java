@@ -1,6 +1,6 @@
 package io.millrace.sql.expression;
 
-import io.millrace.sql.value.KeyIndex;
+import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.DataType;
 import java.util.List;

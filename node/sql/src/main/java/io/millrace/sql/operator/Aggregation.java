@@ -1,13 +1,13 @@
 package io.millrace.sql.operator;
 
 import io.millrace.sql.aggregate.Accumulator;
+import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.plan.AggregateCall;
 import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.table.SizeLimit;
-import io.millrace.sql.value.KeyIndex;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.type.ColumnShapes;

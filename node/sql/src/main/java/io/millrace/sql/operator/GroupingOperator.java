@@ -1,12 +1,12 @@
 package io.millrace.sql.operator;
 
 import io.millrace.sql.aggregate.Accumulator;
+import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.plan.GroupingNode;
-import io.millrace.sql.value.KeyIndex;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;

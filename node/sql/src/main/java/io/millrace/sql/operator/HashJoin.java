@@ -1,12 +1,12 @@
 package io.millrace.sql.operator;
 
+import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.table.SizeLimit;
-import io.millrace.sql.value.KeyIndex;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.type.Columns;

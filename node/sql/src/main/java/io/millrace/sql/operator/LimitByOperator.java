@@ -1,10 +1,10 @@
 package io.millrace.sql.operator;
 
+import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.plan.LimitByNode;
 import io.millrace.sql.table.SizeLimit;
-import io.millrace.sql.value.KeyIndex;
 import io.millrace.values.column.Column;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.millrace.sql.operator;
 
+import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.plan.SetFilterNode;
-import io.millrace.sql.value.KeyIndex;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.millrace.sql.table;
 
-import io.millrace.sql.value.KeyIndex;
+import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;

@@ -1,6 +1,6 @@
 package io.millrace.sql.window;
 
-import io.millrace.sql.value.FloatCells;
+import io.millrace.sql.bulk.FloatCells;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.Shape;

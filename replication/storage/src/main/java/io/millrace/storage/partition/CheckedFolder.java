@@ -1,8 +1,8 @@
 package io.millrace.storage.partition;
 
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.folder.PartFolder;
-import io.millrace.storage.folder.PartLabel;
+import io.millrace.storage.detached.PartFolder;
+import io.millrace.storage.detached.PartLabel;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

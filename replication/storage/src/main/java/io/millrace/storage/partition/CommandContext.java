@@ -7,7 +7,7 @@ import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
-import io.millrace.storage.folder.DetachedParts;
+import io.millrace.storage.detached.DetachedParts;
 import io.millrace.storage.medium.LooseFiles;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.table.PartSnapshot;

@@ -5,7 +5,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.storage.folder.PartFolder;
+import io.millrace.storage.detached.PartFolder;
 import io.millrace.storage.medium.LooseFiles;
 import io.millrace.storage.medium.PartInput;
 import io.millrace.storage.merge.KeyedBlock;

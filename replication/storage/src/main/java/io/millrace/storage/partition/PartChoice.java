@@ -1,7 +1,7 @@
 package io.millrace.storage.partition;
 
 import io.millrace.coordination.log.PartFact;
-import io.millrace.storage.folder.PartFolder;
+import io.millrace.storage.detached.PartFolder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.Optional;

@@ -6,7 +6,7 @@
  * in that table's layout. An <i>overwrite</i> is a parts-replaced entry whose result has other rows than its sources.
  *
  * <h2>Layout</h2>
- * {@code <table>/receipts/<node>} has the token of the node's last handover in the table. {@code storage.folder} has the folders.
+ * {@code <table>/receipts/<node>} has the token of the node's last handover in the table. {@code storage.detached} has the folders.
  *
  * <h2>Steps of a handover</h2>
  * <ol>

@@ -8,7 +8,7 @@ import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.Tables;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.thread.Threads;
-import io.millrace.storage.folder.DetachedParts;
+import io.millrace.storage.detached.DetachedParts;
 import io.millrace.storage.medium.PartFile;
 import io.millrace.storage.store.DiskRoom;
 import io.millrace.storage.store.MetaSpace;

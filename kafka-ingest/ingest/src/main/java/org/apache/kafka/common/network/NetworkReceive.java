@@ -1,7 +1,7 @@
 package org.apache.kafka.common.network;
 
-import io.millrace.ingest.link.AnswerLimit;
-import io.millrace.ingest.link.RefusedAnswers;
+import io.millrace.ingest.connection.AnswerLimit;
+import io.millrace.ingest.connection.RefusedAnswers;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.millrace.sql.aggregate.collecting;
 
 import io.millrace.sql.aggregate.SlidingState;
-import io.millrace.sql.value.KeyIndex;
+import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Append;
 import io.millrace.values.column.Column;

@@ -1,13 +1,13 @@
 package io.millrace.sql.analysis.from;
 
 import io.millrace.sql.analysis.binding.CallBinder;
+import io.millrace.sql.bulk.ClockChanges;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.expression.Layout;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.table.ScanPredicate;
-import io.millrace.sql.value.ClockChanges;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;

@@ -5,6 +5,7 @@ import static io.millrace.sql.function.Takes.ARRAY;
 import static io.millrace.sql.function.Takes.INTEGER;
 import static io.millrace.sql.function.Takes.takes;
 
+import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.Composition;
 import io.millrace.sql.function.FunctionContext;
@@ -14,7 +15,6 @@ import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
-import io.millrace.sql.value.KeyIndex;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Append;
 import io.millrace.values.column.ArrayColumn;

@@ -1,5 +1,6 @@
 package io.millrace.sql.function.array;
 
+import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionFamily;
@@ -8,7 +9,6 @@ import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
-import io.millrace.sql.value.KeyIndex;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.cast.Supertype;
 import io.millrace.values.column.ArrayColumn;

@@ -1,5 +1,6 @@
 package io.millrace.sql.function.map;
 
+import io.millrace.sql.bulk.KeyIndex;
 import io.millrace.sql.function.Argument;
 import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.function.FunctionBinder;
@@ -10,7 +11,6 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.array.ArrayFunctions;
-import io.millrace.sql.value.KeyIndex;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.cast.Supertype;

@@ -1,0 +1,114 @@
+package io.millrace.api.configfile;
+
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+
+/**
+ * Configuration written in YAML: a list stands for several elements of one name, a value is its text as written. Of a key given
+ * twice the last counts. As ClickHouse has it, a key {@code "@name"} is an attribute of the element it stands in, and
+ * {@code "#text"} that element's text. Owned by one call.
+ */
+final class YamlText {
+    private static final String ATTRIBUTE = "@";
+
+    /** What encloses the node that is read; one that encloses itself, through an alias, has no end. */
+    private final IdentityHashMap<Node, Boolean> enclosing = new IdentityHashMap<>();
+
+    private final Attributes attributes;
+
+    private YamlText(Attributes attributes) {
+        this.attributes = attributes;
+    }
+
+    /** @throws YAMLException when it is none; says where */
+    static ConfigNode read(String text, String rootName, Attributes attributes) {
+        Node root = new Yaml(new SafeConstructor(new LoaderOptions())).compose(new StringReader(text));
+        if (root == null || root.getTag().equals(Tag.NULL)) {
+            return ConfigNode.empty(rootName);
+        }
+        if (!(root instanceof MappingNode mapping)) {
+            throw new YAMLException("it must consist of keys and their values, such as 'http_port: 8123', and not be a "
+                    + (root instanceof SequenceNode ? "list" : "single value"));
+        }
+        return new YamlText(attributes).element(rootName, fields(mapping));
+    }
+
+    private List<ConfigNode> elements(String name, Node node) {
+        if (enclosing.put(node, true) != null) {
+            throw new YAMLException("the value of " + name + " contains itself" + place(node));
+        }
+        List<ConfigNode> elements = new ArrayList<>();
+        switch (node) {
+            case ScalarNode scalar -> elements
+                    .add(new ConfigNode(name, scalar.getTag().equals(Tag.NULL) ? "" : scalar.getValue(), List.of()));
+            case SequenceNode sequence -> sequence.getValue().forEach(each -> elements.addAll(elements(name, each)));
+            case MappingNode mapping -> {
+                Map<String, Node> fields = fields(mapping);
+                boolean isBare = fields.entrySet().stream().allMatch(YamlText::isAttribute);
+                if (!isBare || !attributes.isLeftOut(name, attributesOf(fields))) {
+                    elements.add(element(name, fields));
+                }
+            }
+            default -> throw new YAMLException("the value of " + name + " is of no known kind" + place(node));
+        }
+        enclosing.remove(node);
+        return elements;
+    }
+
+    private ConfigNode element(String name, Map<String, Node> fields) {
+        List<ConfigNode> children = new ArrayList<>();
+        String text = "";
+        for (Map.Entry<String, Node> field : fields.entrySet()) {
+            if (field.getKey().equals("#text") && field.getValue() instanceof ScalarNode scalar) {
+                text = scalar.getValue();
+            } else if (!isAttribute(field)) {
+                children.addAll(elements(field.getKey(), field.getValue()));
+            }
+        }
+        return attributes.apply(name, attributesOf(fields), text, children);
+    }
+
+    private static boolean isAttribute(Map.Entry<String, Node> field) {
+        return field.getKey().startsWith(ATTRIBUTE) && field.getValue() instanceof ScalarNode;
+    }
+
+    private static Map<String, String> attributesOf(Map<String, Node> fields) {
+        Map<String, String> found = new LinkedHashMap<>();
+        for (Map.Entry<String, Node> field : fields.entrySet()) {
+            if (isAttribute(field) && field.getValue() instanceof ScalarNode scalar) {
+                found.put(field.getKey().substring(ATTRIBUTE.length()), scalar.getValue());
+            }
+        }
+        return found;
+    }
+
+    /** Without the line itself, as a mark would tell it: it may hold a password. */
+    private static String place(Node node) {
+        return ", in line " + (node.getStartMark().getLine() + 1);
+    }
+
+    private static Map<String, Node> fields(MappingNode mapping) {
+        Map<String, Node> fields = new LinkedHashMap<>();
+        for (NodeTuple field : mapping.getValue()) {
+            if (!(field.getKeyNode() instanceof ScalarNode key)) {
+                throw new YAMLException("a key must be a word" + place(field.getKeyNode()));
+            }
+            fields.put(key.getValue(), field.getValueNode());
+        }
+        return fields;
+    }
+}

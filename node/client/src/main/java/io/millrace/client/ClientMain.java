@@ -1,0 +1,19 @@
+package io.millrace.client;
+
+import io.millrace.client.admin.AdminCli;
+import io.millrace.client.sql.SqlClient;
+import java.util.Arrays;
+
+/** Entry of {@code millrace sql} and {@code millrace admin}. The start script passes the command's name first. */
+public final class ClientMain {
+    private ClientMain() {}
+
+    public static void main(String[] args) {
+        String[] rest = Arrays.copyOfRange(args, 1, args.length);
+        System.exit(switch (args[0]) {
+            case "sql" -> SqlClient.run(rest, System.in, System.out, System.err);
+            case "admin" -> AdminCli.run(rest, System.out, System.err);
+            default -> throw new IllegalArgumentException("no client is called " + args[0]);
+        });
+    }
+}

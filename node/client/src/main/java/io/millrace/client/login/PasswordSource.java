@@ -1,0 +1,69 @@
+package io.millrace.client.login;
+
+import java.io.Console;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a command line says that the password is: in itself, for all to see who list processes; in a file; with whoever sits at
+ * the terminal. If it says nothing, in the environment.
+ */
+public record PasswordSource(Optional<String> text, Optional<String> file, boolean isAsked) {
+    /** In the environment, the first that is set. */
+    private static final List<String> VARIABLES = List.of("MILLRACE_PASSWORD", "CLICKHOUSE_PASSWORD");
+
+    /** @throws IllegalArgumentException with a sentence for the user, when there are two */
+    public PasswordSource {
+        if (file.isPresent() && (text.isPresent() || isAsked)) {
+            throw new IllegalArgumentException(
+                    "--password-file and --password cannot be used together");
+        }
+    }
+
+    /**
+     * The password, empty if nobody says one.
+     *
+     * @param console null where there is no terminal
+     * @throws IllegalArgumentException with a sentence for the user, when it cannot be had
+     */
+    public String read(String user, Map<String, String> environment, @Nullable Console console) {
+        if (isAsked) {
+            if (console == null) {
+                throw new IllegalArgumentException("the password prompt needs a terminal; use --password-file or "
+                        + VARIABLES.getFirst() + " in the environment");
+            }
+            char[] typed = console.readPassword("Password for user %s: ", user);
+            return typed == null ? "" : new String(typed);
+        }
+        return file.map(PasswordSource::content)
+                .or(() -> text)
+                .or(() -> VARIABLES.stream().filter(environment::containsKey).findFirst().map(environment::get))
+                .orElse("");
+    }
+
+    /** Without the end of its last line, which editors and {@code echo} add. */
+    private static String content(String file) {
+        try {
+            return Files.readString(Path.of(file)).replaceFirst("\\R$", "");
+        } catch (IOException e) {
+            throw new IllegalArgumentException("--password-file " + file + " cannot be read: " + e, e);
+        }
+    }
+
+    /** The terminal, if standard input and output are one. */
+    @SuppressWarnings("SystemConsoleNull") // Since JDK 25 it is null again when one of them is redirected.
+    public static @Nullable Console terminal() {
+        Console console = System.console();
+        return console == null || !console.isTerminal() ? null : console;
+    }
+
+    @Override
+    public String toString() {
+        return "PasswordSource[file=" + file + ", isAsked=" + isAsked + "]";
+    }
+}

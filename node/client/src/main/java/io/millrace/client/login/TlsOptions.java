@@ -1,0 +1,103 @@
+package io.millrace.client.login;
+
+import io.millrace.coordination.tls.TlsException;
+import io.millrace.coordination.tls.TlsFiles;
+import io.millrace.coordination.tls.TlsSettings;
+import io.millrace.coordination.tls.TlsSettings.Check;
+import io.millrace.coordination.tls.TlsSettings.Names;
+import java.io.EOFException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a command line speaks to a node: {@code --secure} and what belongs to it.
+ *
+ * @param authorities file or directory of those whose certificates are believed; empty for the ones that this Java believes
+ */
+public record TlsOptions(boolean isSecure, Optional<String> authorities, boolean acceptsAny) {
+    /** Without TLS. */
+    public static final TlsOptions PLAIN = new TlsOptions(false, Optional.empty(), false);
+
+    /** @throws IllegalArgumentException with a sentence for the user, when they contradict each other */
+    public TlsOptions {
+        if (!isSecure && (authorities.isPresent() || acceptsAny)) {
+            throw new IllegalArgumentException((acceptsAny ? "--accept-invalid-certificate" : "--ca-certificate")
+                    + " needs --secure");
+        }
+        if (authorities.isPresent() && acceptsAny) {
+            throw new IllegalArgumentException(
+                    "--accept-invalid-certificate and --ca-certificate cannot be used together");
+        }
+    }
+
+    /**
+     * What to connect with, or empty for plain connections.
+     *
+     * @throws IllegalArgumentException with a sentence for the user, when the file cannot be used
+     */
+    public Optional<TlsFiles> load() {
+        if (!isSecure) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(TlsFiles.load(new TlsSettings(new Names("", "", "--ca-certificate"), null, null, null,
+                    authorities.orElse(null), acceptsAny ? Check.NONE : Check.STRICT, List.of()),
+                    InstantSource.system()));
+        } catch (TlsException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    /** Why TLS with a server has failed and what to do, if that is why a connection has. */
+    public static Optional<String> explain(@Nullable Throwable failure) {
+        boolean isTls = false;
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            switch (cause) {
+                case CertificateExpiredException expired -> {
+                    return Optional.of("its certificate has expired. Replace the file in"
+                            + " openSSL.server.certificateFile; the node needs no restart");
+                }
+                case CertPathValidatorException unknown when unknown
+                        .getReason() != CertPathValidatorException.BasicReason.EXPIRED -> {
+                    return Optional.of(ofUnknownAuthority());
+                }
+                case SSLException ssl -> isTls = true;
+                default -> {}
+            }
+            if (cause.getCause() == null && isTls) {
+                return Optional.of(explainLast(cause));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static String explainLast(Throwable last) {
+        String text = String.valueOf(last.getMessage());
+        if (text.contains("certification path")) {
+            return ofUnknownAuthority();
+        }
+        if (last instanceof CertificateException) {
+            return "its certificate is not valid for this host name (" + text
+                    + "). Pass a name from the certificate to --host";
+        }
+        if (text.contains("certificate_required") || text.contains("bad_certificate")) {
+            return "it requires a client certificate (openSSL.server.verificationMode), which"
+                    + " this command cannot send. Set that key to relaxed on the node";
+        }
+        if (last instanceof EOFException || text.contains("SSL/TLS record") || text.contains("SSL message")) {
+            return "that port does not speak TLS. Leave --secure out, or name the port that does";
+        }
+        return "TLS failed: " + text;
+    }
+
+    private static String ofUnknownAuthority() {
+        return "its certificate is not signed by a trusted authority. Pass the"
+                + " authority's certificate: --secure --ca-certificate FILE";
+    }
+}

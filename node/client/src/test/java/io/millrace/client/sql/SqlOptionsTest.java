@@ -1,0 +1,105 @@
+package io.millrace.client.sql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.api.terminal.UsageException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class SqlOptionsTest {
+
+    @Test
+    void hasTheDefaultsOfALocalNode() {
+        SqlOptions options = SqlOptions.parse(List.of());
+        assertThat(options.host()).isEqualTo("127.0.0.1");
+        assertThat(options.port()).isEqualTo(8123);
+        assertThat(options.user()).isEqualTo("default");
+        assertThat(options.statements()).isEmpty();
+    }
+
+    @Test
+    void takesBothSpellingsOfAnOption() {
+        SqlOptions options = SqlOptions
+                .parse(List.of("-h", "n1", "--port=9", "-u", "me", "--format", "CSV", "-q", "SELECT 1", "-n"));
+        assertThat(options.host()).isEqualTo("n1");
+        assertThat(options.port()).isEqualTo(9);
+        assertThat(options.user()).isEqualTo("me");
+        assertThat(options.format()).isEqualTo("CSV");
+        assertThat(options.statements()).containsExactly("SELECT 1");
+    }
+
+    @Test
+    void takesTheFlagsOfClickHouseClient() {
+        SqlOptions options = SqlOptions.parse(List.of("-mn", "--progress", "-s", "-E", "-A", "--echo=0", "--stacktrace",
+                "--queries-file=a", "--file", "b"));
+        assertThat(options.port()).isEqualTo(8443);
+        assertThat(options.format()).isEqualTo("Vertical");
+        assertThat(options.files()).containsExactly("a", "b");
+        assertThat(options.parameters()).isEqualTo(Map.of("stacktrace", "1"));
+        assertThat(options.switches().progress()).hasValue(true);
+        assertThat(options.switches().completes()).isFalse();
+        assertThat(options.switches().echoes()).isFalse();
+    }
+
+    @Test
+    void settingsHaveTheirCanonicalValue() {
+        assertThat(SqlOptions.parse(List.of("--wait_end_of_query=true", "--param_a=1")).parameters())
+                .isEqualTo(Map.of("wait_end_of_query", "1", "param_a", "1"));
+    }
+
+    @Test
+    void refusesWhatItCannotObey() {
+        refused("--port needs a value", "--port");
+        refused("--port is 'x', but must be from 1 to 65535", "--port", "x");
+        refused("--port is '65536'", "--port=65536");
+        refused("Unknown option --max_blok_size; did you mean --max_block_size", "--max_blok_size=1");
+        refused("--progress is 'maybe'", "--progress=maybe");
+        refused("--secure contradicts --no-secure", "-s", "--no-secure");
+        refused("Unknown option -x", "-x");
+        refused("--name must follow --external", "--name=n");
+        refused("--external must be followed", "--external", "--file=a");
+        refused("Standard input can be", "--external", "--file=-", "--types=UInt8");
+        refused("with one host", "clickhouse://a,b");
+        refused("percent-encoding", "clickhouse://u:100%@h");
+        refused("There are 2 statements", "SELECT", "1");
+        refused("a statement and a --file", "SELECT 1", "--file=a");
+        refused("Option --max_block_size: ", "--max_block_size=many");
+    }
+
+    @Test
+    void neverPrintsThePassword() {
+        assertThat(SqlOptions.parse(List.of("--password=s3cret")).toString()).doesNotContain("s3cret");
+        for (String left : List.of("--password", "--password --user bob", "--password -d db", "--ask-password")) {
+            assertThat(SqlOptions.parse(List.of(left.split(" "))).password().isAsked()).as(left).isTrue();
+        }
+        assertThat(SqlOptions.parse(List.of("--password", "-x")).password().text()).hasValue("-x");
+    }
+
+    @Test
+    void optionsWinOverAConnectionStringAFileAndTheEnvironment(@TempDir Path dir) throws IOException {
+        Map<String, String> environment = Map.of("CLICKHOUSE_HOST", "e", "CLICKHOUSE_USER", "eve");
+        Path file = Files.writeString(dir.resolve("c.xml"),
+                "<config><host>f</host><secure>true</secure><max_threads>3</max_threads></config>");
+        List<String> all = List.of("--config-file=" + file, "clickhouse://ann:a+%40@[::1]:9/db", "--host=o");
+        assertThat(IntStream.rangeClosed(0, 3)
+                .mapToObj(count -> SqlOptions.parse(all.subList(0, count), environment))
+                .map(o -> o.user() + "@" + o.host() + ":" + o.port()))
+                .containsExactly("eve@e:8123", "eve@f:8443", "ann@::1:9", "ann@o:9");
+        assertThat(SqlOptions.parse(all).password().text()).hasValue("a+@");
+        assertThat(SqlOptions.parse(all).parameters()).containsEntry("max_threads", "3");
+        assertThat(SqlOptions.parse(List.of(all.getFirst(), "--no-secure")).tls().isSecure()).isFalse();
+        refused("The key hots", "-C", Files.writeString(dir.resolve("c.yaml"), "hots: a").toString());
+    }
+
+    private static void refused(String message, String... arguments) {
+        assertThatThrownBy(() -> SqlOptions.parse(List.of(arguments))).isInstanceOf(UsageException.class)
+                .hasMessageContaining(message);
+    }
+}

@@ -1,0 +1,107 @@
+package io.millrace.database.activity;
+
+import io.millrace.database.session.DatabaseConfig;
+import io.millrace.database.session.QueryRequest;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/** The statements that run on this node, those that ran lately, and their errors. Thread-safe. */
+public final class Activity {
+    private final Predicate<String> seesAll;
+    private final Map<String, RunningQuery> running = new ConcurrentHashMap<>();
+    private final NewestItems<QueryEvent> log;
+    private final AsyncInsertLog asyncInserts;
+    private final Map<ErrorCode, ErrorCount> errors = new ConcurrentHashMap<>();
+
+    /** A statement between its start and its end. */
+    public record RunningQuery(QueryFacts facts, QueryContext context) {}
+
+    /** How often statements have failed with a code. The rest is about the last of them. */
+    public record ErrorCount(ErrorCode code, long count, Instant time, String message, String queryId, String user) {}
+
+    /** @param seesAll whether a user may see the statements of other users */
+    public Activity(Predicate<String> seesAll, long maxLogBytes) {
+        this.seesAll = seesAll;
+        this.log = new NewestItems<>(maxLogBytes, QueryEvent::sizeBytes);
+        this.asyncInserts = new AsyncInsertLog(this::maySee, maxLogBytes / 4);
+    }
+
+    /** With a log that fits the heap. Users whose profile is read-only see only their own statements. */
+    public static Activity of(Supplier<DatabaseConfig> config) {
+        return new Activity(
+                name -> Optional.ofNullable(config.get().userProfiles().get(name))
+                        .filter(profile -> profile.getOrDefault("readonly", "0").equals("0")
+                                && config.get().profile().getOrDefault("readonly", "0").equals("0"))
+                        .isPresent(),
+                Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 64));
+    }
+
+    /** The caller must {@linkplain TrackedQuery#end end} it. */
+    public TrackedQuery track(QueryRequest request) {
+        return new TrackedQuery(this, request);
+    }
+
+    public AsyncInsertLog asyncInserts() {
+        return asyncInserts;
+    }
+
+    public int runningCount() {
+        return running.size();
+    }
+
+    /** Of any user. */
+    public Optional<RunningQuery> find(String queryId) {
+        return Optional.ofNullable(running.get(queryId));
+    }
+
+    public List<RunningQuery> running(String viewer) {
+        return running.values().stream().filter(query -> maySee(viewer, query.facts().user())).toList();
+    }
+
+    /** The oldest first. */
+    public List<QueryEvent> log(String viewer) {
+        return log.copy().stream().filter(event -> maySee(viewer, event.query().user())).toList();
+    }
+
+    /** In order of code. Everybody sees the counts. */
+    public List<ErrorCount> errors(String viewer) {
+        return errors.values()
+                .stream()
+                .sorted(Comparator.comparingInt(error -> error.code().number()))
+                .map(e -> maySee(viewer, e.user()) ? e : new ErrorCount(e.code(), e.count(), e.time(), "", "", ""))
+                .toList();
+    }
+
+    private boolean maySee(String viewer, String owner) {
+        return viewer.equals(owner) || seesAll.test(viewer);
+    }
+
+    void add(RunningQuery query) {
+        if (running.putIfAbsent(query.facts().id(), query) != null) {
+            throw new UserException(ErrorCode.QUERY_WITH_SAME_ID_IS_ALREADY_RUNNING,
+                    "Query with id = " + query.facts().id() + " is already running");
+        }
+    }
+
+    void remove(RunningQuery query) {
+        running.remove(query.facts().id(), query);
+    }
+
+    void append(QueryEvent event) {
+        log.add(event);
+    }
+
+    void count(ErrorCode code, String message, QueryFacts query) {
+        errors.compute(code, (_, last) -> new ErrorCount(code, last == null ? 1 : last.count() + 1, Instant.now(),
+                message, query.id(), query.user()));
+    }
+}

@@ -1,0 +1,39 @@
+package io.millrace.database.activity;
+
+import io.millrace.database.session.QueryProgress;
+import io.millrace.sql.syntax.QualifiedName;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * One row of {@code system.query_log}.
+ *
+ * @param errorCode 0 without an error
+ */
+public record QueryEvent(Stage stage, Instant time, QueryFacts query, QueryProgress progress,
+        List<QualifiedName> tables, int errorCode, String error) {
+    public QueryEvent {
+        tables = List.copyOf(tables);
+    }
+
+    /** Named as in the setting {@code log_queries_min_type}. */
+    public enum Stage {
+        QUERY_START(1), QUERY_FINISH(2), EXCEPTION_BEFORE_START(3), EXCEPTION_WHILE_PROCESSING(4);
+
+        private final int number;
+
+        Stage(int number) {
+            this.number = number;
+        }
+
+        /** As in the column {@code type}. */
+        public int number() {
+            return number;
+        }
+    }
+
+    /** An upper estimate of its memory. */
+    long sizeBytes() {
+        return query.sizeBytes() + 160L * (1 + tables.size()) + 2L * error.length();
+    }
+}

@@ -1,0 +1,157 @@
+package io.millrace.database.activity;
+
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.session.QueryProgress;
+import io.millrace.database.session.QueryRequest;
+import io.millrace.database.session.UserErrors;
+import io.millrace.sql.parser.InlineData;
+import io.millrace.sql.parser.SqlWords;
+import io.millrace.sql.settings.SettingType;
+import io.millrace.sql.syntax.ParsedStatement;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SecretText;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.QueryUsage;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reports one statement to {@link Activity}. Owned by the thread that runs the statement. */
+public final class TrackedQuery {
+    private static final int MAX_MESSAGE_CHARS = 4096;
+    private static final Duration PAUSE = Duration.ofMillis(10);
+
+    private final Activity activity;
+    private final QueryRequest request;
+    private final Instant startedAt = Instant.now();
+    /** Drawn once, so that the log has both events of a statement or none. */
+    private final double lot = ThreadLocalRandom.current().nextDouble();
+    private Map<String, String> settings = Map.of();
+    private byte[] sent = new byte[0];
+    private @Nullable ParsedStatement parsed;
+    private Activity.@Nullable RunningQuery running;
+    private boolean hasStarted;
+
+    TrackedQuery(Activity activity, QueryRequest request) {
+        this.activity = activity;
+        this.request = request;
+    }
+
+    /**
+     * @param text the statement, and perhaps data after it
+     * @param checkedSettings may change until {@link #begin}
+     */
+    public void received(byte[] text, Map<String, String> checkedSettings) {
+        sent = text;
+        settings = checkedSettings;
+    }
+
+    public void parsed(ParsedStatement statement) {
+        parsed = statement;
+    }
+
+    /** Lists it as running. @throws UserException QUERY_WITH_SAME_ID_IS_ALREADY_RUNNING (216) */
+    public void begin(QueryContext context) {
+        Activity.RunningQuery query = new Activity.RunningQuery(facts(), context);
+        if (query.facts().setting("replace_running_query").equals("1")) {
+            activity.find(request.queryId())
+                    .filter(older -> older.facts().user().equals(request.user()))
+                    .ifPresent(older -> replace(older, query));
+        }
+        activity.add(query);
+        running = query;
+    }
+
+    private void replace(Activity.RunningQuery older, Activity.RunningQuery newer) {
+        older.context().cancel();
+        double waitMs = Double.parseDouble(newer.facts().setting("replace_running_query_max_wait_ms"));
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofMillis((int) waitMs));
+        while (activity.find(request.queryId()).filter(older::equals).isPresent() && !deadline.isPassed()
+                && deadline.sleep(PAUSE)) {
+            newer.context().checkRunning();
+        }
+    }
+
+    /** The statement was accepted. An error after this is one "while processing". Idempotent. */
+    public void started() {
+        if (!hasStarted && running != null) {
+            hasStarted = true;
+            append(new QueryEvent(QueryEvent.Stage.QUERY_START, startedAt, running.facts(), QueryProgress.NONE,
+                    running.context().usage().tables(), 0, ""));
+        }
+    }
+
+    /** Called once, also if it never began. */
+    public void end(QueryProgress result, @Nullable Throwable failure) {
+        Activity.RunningQuery query = running;
+        if (query == null) {
+            report(facts(), result, List.of(), failure);
+            return;
+        }
+        try {
+            QueryContext context = query.context();
+            QueryUsage usage = context.usage();
+            if (failure == null || context.readRows() > 0 || usage.writtenRows() > 0) {
+                started();
+            }
+            report(query.facts(),
+                    new QueryProgress(context.readRows(), context.readBytes(),
+                            Math.max(result.writtenRows(), usage.writtenRows()),
+                            Math.max(result.writtenBytes(), usage.writtenBytes()), result.resultRows(),
+                            result.resultBytes(), context.elapsedNs(), context.allowance().peakBytes()),
+                    usage.tables(), failure);
+        } finally {
+            activity.remove(query); // last: whoever waits for the end finds it in the log
+        }
+    }
+
+    private void report(QueryFacts facts, QueryProgress progress, List<QualifiedName> tables,
+            @Nullable Throwable failure) {
+        if (failure == null) {
+            append(new QueryEvent(QueryEvent.Stage.QUERY_FINISH, Instant.now(), facts, progress, tables, 0,
+                    ""));
+            return;
+        }
+        UserException error = UserErrors.of(failure);
+        String whole = String.valueOf(error.getMessage());
+        String message = facts.text().hasSecret() || SqlWords.beforeSecret(whole).isPresent() ? LoggedText.HIDDEN
+                : whole.substring(0, Math.min(whole.length(), MAX_MESSAGE_CHARS));
+        activity.count(error.code(), message, facts);
+        append(new QueryEvent(
+                hasStarted ? QueryEvent.Stage.EXCEPTION_WHILE_PROCESSING : QueryEvent.Stage.EXCEPTION_BEFORE_START,
+                Instant.now(), facts, progress, tables,
+                error.code().number(), new UserException(error.code(), message).describe()));
+    }
+
+    private void append(QueryEvent event) {
+        QueryFacts facts = event.query();
+        String leastType = facts.setting("log_queries_min_type");
+        // Any word is accepted for this setting; an unknown one leaves nothing out.
+        boolean isBelow = Stream.of(QueryEvent.Stage.values())
+                .anyMatch(stage -> stage.name().equalsIgnoreCase(leastType) && event.stage().number() < stage.number());
+        if (facts.setting("log_queries").equals("1") && !isBelow
+                && lot < Double.parseDouble(facts.setting("log_queries_probability"))
+                && event.progress().elapsedNs() / 1_000_000 >= SettingType.Whole
+                        .toLong(facts.setting("log_queries_min_query_duration_ms"))) {
+            activity.append(event);
+        }
+    }
+
+    private QueryFacts facts() {
+        int dataOffset = parsed == null
+                ? InlineData.offset(Arrays.copyOf(sent, Math.min(sent.length, LoggedText.MAX_BYTES)))
+                : parsed.dataOffset();
+        LoggedText text = LoggedText.of(sent, dataOffset < 0 ? sent.length : dataOffset,
+                SettingType.Whole.toLong(settings.getOrDefault("log_queries_cut_to_length", "0")));
+        return new QueryFacts(request.queryId(), request.user(), request.session().client(),
+                request.session().database(), startedAt, text,
+                parsed == null ? "" : QueryFacts.kindOf(parsed.statement()), SecretText.shown(settings));
+    }
+}

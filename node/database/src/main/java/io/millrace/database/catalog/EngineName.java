@@ -1,0 +1,76 @@
+package io.millrace.database.catalog;
+
+import io.millrace.sql.syntax.DictionaryClauses;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What may follow {@code ENGINE =}. */
+public enum EngineName {
+    MERGE_TREE("MergeTree", TableKind.MERGE_TREE),
+    REPLICATED_MERGE_TREE("ReplicatedMergeTree", TableKind.MERGE_TREE),
+    REPLACING("ReplacingMergeTree", MergeVariant.REPLACING),
+    REPLICATED_REPLACING("ReplicatedReplacingMergeTree", MergeVariant.REPLACING),
+    SUMMING("SummingMergeTree", MergeVariant.SUMMING),
+    REPLICATED_SUMMING("ReplicatedSummingMergeTree", MergeVariant.SUMMING),
+    AGGREGATING("AggregatingMergeTree", MergeVariant.AGGREGATING),
+    REPLICATED_AGGREGATING("ReplicatedAggregatingMergeTree", MergeVariant.AGGREGATING),
+    COLLAPSING("CollapsingMergeTree", MergeVariant.COLLAPSING),
+    REPLICATED_COLLAPSING("ReplicatedCollapsingMergeTree", MergeVariant.COLLAPSING),
+    VERSIONED_COLLAPSING("VersionedCollapsingMergeTree", MergeVariant.VERSIONED_COLLAPSING),
+    REPLICATED_VERSIONED_COLLAPSING("ReplicatedVersionedCollapsingMergeTree", MergeVariant.VERSIONED_COLLAPSING),
+    KAFKA("Kafka", TableKind.KAFKA),
+    NULL("Null", TableKind.NULL),
+    MEMORY("Memory", TableKind.MEMORY),
+    LOG("Log", TableKind.LOG),
+    TINY_LOG("TinyLog", TableKind.LOG),
+    STRIPE_LOG("StripeLog", TableKind.LOG),
+    SET("Set", TableKind.SET),
+    JOIN("Join", TableKind.JOIN),
+    EMBEDDED_ROCKSDB("EmbeddedRocksDB", TableKind.KEY_VALUE),
+    KEEPER_MAP("KeeperMap", TableKind.KEEPER_MAP),
+    REDIS("Redis", TableKind.REDIS),
+    DICTIONARY(DictionaryClauses.ENGINE, TableKind.DICTIONARY),
+    BUFFER("Buffer", TableKind.BUFFER),
+    DISTRIBUTED("Distributed", TableKind.DISTRIBUTED);
+
+    private final String text;
+    private final TableKind kind;
+    private final MergeVariant variant;
+
+    EngineName(String text, TableKind kind) {
+        this.text = text;
+        this.kind = kind;
+        this.variant = kind == TableKind.JOIN ? MergeVariant.FIRST_ROW : MergeVariant.PLAIN;
+    }
+
+    EngineName(String text, MergeVariant variant) {
+        this.text = text;
+        this.kind = TableKind.MERGE_TREE;
+        this.variant = variant;
+    }
+
+    MergeVariant variant() {
+        return variant;
+    }
+
+    public String text() {
+        return text;
+    }
+
+    public TableKind kind() {
+        return kind;
+    }
+
+    static Optional<EngineName> find(String text) {
+        return Stream.of(values()).filter(name -> name.text.equals(text)).findFirst();
+    }
+
+    /** @throws UserException UNKNOWN_STORAGE (56) */
+    static EngineName require(String text) {
+        return find(text).orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_STORAGE, "Unknown table engine " + text
+                + ". Engines here are " + Stream.of(values()).map(EngineName::text).collect(Collectors.joining(", "))));
+    }
+}

@@ -1,0 +1,122 @@
+package io.millrace.database.catalog;
+
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.QualifiedName;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** Arguments of engines and functions that name another table. Pure. */
+public final class TableArguments {
+    private TableArguments() {}
+
+    /** The table behind a Buffer or Distributed table. Empty for other engines, and for a Buffer without one. */
+    public static Optional<QualifiedName> destination(TableEntry table) {
+        return destination(table.storage());
+    }
+
+    private static Optional<QualifiedName> destination(DdlStatement.Storage storage) {
+        int at = databasePosition(storage);
+        if (at < 0) {
+            return Optional.empty();
+        }
+        List<Expression> arguments = Objects.requireNonNull(storage.engine()).argumentList();
+        return arguments.get(at) instanceof Literal.StringLiteral database
+                && arguments.get(at + 1) instanceof Literal.StringLiteral name
+                && !name.value().isEmpty() ? Optional.of(QualifiedName.of(database.value(), name.value()))
+                        : Optional.empty();
+    }
+
+    /** Writes the names in the arguments of Buffer and Distributed as strings, with the session's database filled in. */
+    public static DdlStatement qualify(DdlStatement statement, String database) {
+        return switch (statement) {
+            case DdlStatement.CreateTable s -> {
+                DdlStatement.Storage storage = qualify(s.storage(), database);
+                // Without columns, they take those of their destination.
+                DdlStatement.CreateSource as = s.as() == null && s.definition().isEmpty()
+                        ? destination(storage).map(DdlStatement.CreateSource.OfTable::new).orElse(null)
+                        : s.as();
+                yield new DdlStatement.CreateTable(s.mode(), s.temporary(), s.ifNotExists(), s.name(), s.uuid(),
+                        s.cluster(), s.definition(), storage, as, s.comment());
+            }
+            case DdlStatement.CreateMaterializedView s ->
+                new DdlStatement.CreateMaterializedView(s.ifNotExists(), s.name(), s.uuid(), s.cluster(), s.target(),
+                        s.definition(), qualify(s.storage(), database), s.populate(), s.refresh(), s.query(),
+                        s.comment());
+            default -> statement;
+        };
+    }
+
+    private static DdlStatement.Storage qualify(DdlStatement.Storage s, String database) {
+        int at = databasePosition(s);
+        if (at < 0) {
+            return s;
+        }
+        DdlStatement.Engine engine = Objects.requireNonNull(s.engine());
+        List<Expression> arguments = new ArrayList<>(engine.argumentList());
+        arguments.set(at, database(arguments.get(at), database));
+        for (int i = 0; i <= at + 1; i++) {
+            if (arguments.get(i) instanceof Expression.Identifier name) {
+                arguments.set(i, new Literal.StringLiteral(name.joined()));
+            }
+        }
+        return new DdlStatement.Storage(new DdlStatement.Engine(engine.name(), arguments), s.partitionBy(),
+                s.primaryKey(), s.orderBy(),
+                s.sampleBy(), s.ttl(), s.settings());
+    }
+
+    /**
+     * Fills the session's database into the table that a function names.
+     *
+     * @param aliases names that mean an expression
+     */
+    static Expression.FunctionCall qualify(Expression.FunctionCall call, String database, Set<String> aliases) {
+        List<Expression> arguments = new ArrayList<>(call.arguments());
+        if (arguments.size() > 1 && call.name().matches("cluster(AllReplicas)?")) {
+            arguments.set(1, arguments.size() == 2 ? table(arguments.get(1), database, aliases)
+                    : database(arguments.get(1), database));
+        } else if (!arguments.isEmpty() && call.name().equals("merge")) {
+            arguments.addFirst(arguments.size() == 1 ? new Literal.StringLiteral(database)
+                    : database(arguments.removeFirst(), database));
+        } else if (!arguments.isEmpty() && call.name().matches("joinGet.*|dictGet.*|dictHas|dictionary")) {
+            arguments.set(0, table(arguments.getFirst(), database, aliases));
+        }
+        return new Expression.FunctionCall(call.name(), call.parameters(), arguments);
+    }
+
+    private static Expression table(Expression written, String database, Set<String> aliases) {
+        return switch (written) {
+            case Literal.StringLiteral name when !name.value().contains(".") ->
+                new Literal.StringLiteral(database + "." + name.value());
+            case Expression.Identifier name when name.parts().size() == 1 && !aliases.contains(name.joined()) ->
+                Expression.Identifier.of(database, name.joined());
+            case Expression.FunctionCall call when call.name().equals("concat") ->
+                new Expression.FunctionCall(call.name(), call.parameters(),
+                        call.arguments()
+                                .stream()
+                                .map(each -> each instanceof Literal ? each : database(each, database))
+                                .toList());
+            default -> written;
+        };
+    }
+
+    private static Expression database(Expression written, String current) {
+        boolean isCurrent = (written instanceof Expression.FunctionCall call && call.name().equals("currentDatabase"))
+                || (written instanceof Literal.StringLiteral name && name.value().isEmpty());
+        return isCurrent ? new Literal.StringLiteral(current) : written;
+    }
+
+    /** The table's name follows the database. -1 if the engine has no such arguments. */
+    private static int databasePosition(DdlStatement.Storage storage) {
+        DdlStatement.Engine engine = storage.engine();
+        if (engine == null) {
+            return -1;
+        }
+        int at = List.of(EngineName.BUFFER.text(), EngineName.DISTRIBUTED.text()).indexOf(engine.name());
+        return at + 1 < engine.argumentList().size() ? at : -1;
+    }
+}

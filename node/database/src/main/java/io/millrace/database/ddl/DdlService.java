@@ -1,0 +1,312 @@
+package io.millrace.database.ddl;
+
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.ddl.DdlResult;
+import io.millrace.coordination.ddl.LoggedStatement;
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.failure.FaultHandler;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.member.Members;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogMachine;
+import io.millrace.database.catalog.CatalogStep;
+import io.millrace.database.catalog.ColumnTypes;
+import io.millrace.database.catalog.Completion;
+import io.millrace.database.catalog.DroppedTable;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableNames;
+import io.millrace.database.deadletter.DeadLetterTables;
+import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.sql.analysis.scope.CompositeSyntax;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.TypeName;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Steps 1, 2 and 4 of DDL, for the node that got the statement. Any thread; a call blocks until all live nodes have answered. */
+public final class DdlService {
+    private static final Logger LOG = LoggerFactory.getLogger(DdlService.class);
+    /** How often it is looked whether the nodes that have not answered are still there. */
+    private static final Duration RECHECK = Duration.ofSeconds(1);
+    private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
+    /** Of an ALTER that others keep overtaking. */
+    private static final int MAX_TRIES = 10;
+    private static final Duration KEEP_DROPPED = Duration.ofMinutes(8);
+    private static final Duration FREE_TIMEOUT = Duration.ofSeconds(10);
+
+    private final String node;
+    private final DdlLog log;
+    private final Members members;
+    private final LevelCheck level;
+    private final CatalogHolder holder;
+    private final TableHost host;
+    private final DdlApplier applier;
+    private final Ticker ticker;
+    private final FaultHandler faults;
+    private final Failpoints failpoints;
+
+    public DdlService(String node, DdlLog log, Members members, ClusterLevel level, CatalogHolder holder,
+            TableHost host,
+            DdlApplier applier,
+            Ticker ticker, FaultHandler faults, Failpoints failpoints) {
+        this.node = node;
+        this.log = log;
+        this.members = members;
+        this.level = new LevelCheck(level);
+        this.holder = holder;
+        this.host = host;
+        this.applier = applier;
+        this.ticker = ticker;
+        this.faults = faults;
+        this.failpoints = failpoints;
+    }
+
+    /**
+     * Runs a statement on every node.
+     *
+     * @param database the session's
+     * @param columnsOf the columns a query answers, for CREATE … AS SELECT
+     * @return the statement as it was logged
+     * @throws UserException refused, or failed on some node; TIMEOUT_EXCEEDED (159) when a live node did not answer in time,
+     *         though it will apply the statement
+     */
+    public DdlStatement execute(DdlStatement statement, String database, Duration timeout,
+            Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf) {
+        if (NamedCollection.isDoneByConfiguration(statement, host.collections())) {
+            return statement;
+        }
+        for (int tries = 1;; tries++) {
+            try {
+                return executeOnce(statement, database, timeout, columnsOf);
+            } catch (UserException e) {
+                if (e.code() != ErrorCode.CANNOT_ASSIGN_ALTER || tries == MAX_TRIES) {
+                    throw e;
+                }
+                LOG.debug("The statement is checked again: {}", e.getMessage());
+            }
+        }
+    }
+
+    private DdlStatement executeOnce(DdlStatement statement, String database, Duration timeout,
+            Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf) {
+        Catalog catalog = holder.catalog();
+        // step 1
+        DdlStatement complete = new Completion(catalog, database, UUID::randomUUID, types(columnsOf))
+                .complete(statement);
+        CatalogStep step = CatalogMachine.propose(catalog, complete);
+        Set<CompositeSyntax> syntax = CompositeSyntax.usedDuring(() -> host.check(catalog, step));
+        int formatLevel = Math.max(level.require(complete, types(columnsOf), syntax), level.require(step));
+        StatementTerms terms = formatLevel >= FormatLevel.FOURTH ? StatementTerms.of(catalog, complete)
+                : optionalTerms(catalog, complete, step);
+        if (!DeadLetterTables.areIn(catalog) && host.needsDeadLetters(step)) {
+            DeadLetterTables.statements().forEach(create -> execute(create, database, timeout, columnsOf));
+        }
+        // step 2
+        Deadline deadline = Deadline.after(ticker, timeout);
+        if (!(complete instanceof DdlStatement.Undrop)) {
+            free(dropped -> step.effects()
+                    .stream()
+                    .anyMatch(effect -> effect instanceof CatalogStep.Effect.Appeared(TableEntry table)
+                            && host.sharePlace(table, dropped.table())),
+                    deadline);
+        }
+        long index = append(SqlText.format(complete), terms,
+                terms.attributes().isEmpty() ? formatLevel : Math.max(formatLevel, FormatLevel.FOURTH), deadline);
+        failpoints.reach(DdlFailpoints.AFTER_APPEND);
+        applier.wake();
+        // step 5
+        awaitResults(index, deadline, timeout);
+        return complete;
+    }
+
+    /** DROP and RENAME go without these while a node of an older release is left. */
+    private StatementTerms optionalTerms(Catalog catalog, DdlStatement statement, CatalogStep step) {
+        StatementTerms wanted = switch (statement) {
+            case DdlStatement.Drop drop when !drop.sync() && drop.kind() != DdlStatement.EntityKind.DATABASE
+                    && !step.effects().isEmpty() ->
+                StatementTerms.keepingUntil(Instant.now().plus(KEEP_DROPPED).toEpochMilli());
+            case DdlStatement.Rename rename when !TableNames.withFixedPaths(catalog, rename).equals(catalog) ->
+                StatementTerms.FIXING_PATHS;
+            default -> StatementTerms.NONE;
+        };
+        return !wanted.attributes().isEmpty() && hasLevel(FormatLevel.FOURTH) ? wanted : StatementTerms.NONE;
+    }
+
+    /**
+     * For expressions and types that every node has to read, although they are not in the DDL log.
+     *
+     * @param syntax what the analysis of the expressions has found
+     * @throws UserException SUPPORT_IS_DISABLED (344) naming the nodes that are behind
+     */
+    public void requireLevelOf(List<Expression> expressions, List<TypeName> types, Set<CompositeSyntax> syntax) {
+        level.require(expressions, types, syntax);
+    }
+
+    /** Whether all nodes have a format level. */
+    public boolean hasLevel(int formatLevel) {
+        return level.behind(formatLevel).isEmpty();
+    }
+
+    /** Has every node delete the dropped tables whose time is over. Does not wait for them; harmless to repeat. */
+    public void freeExpired(Instant now) {
+        try {
+            free(dropped -> dropped.keptUntilMs() <= now.toEpochMilli(), Deadline.after(ticker, FREE_TIMEOUT));
+        } catch (UserException e) {
+            LOG.info("Deleting dropped tables is postponed: {}", e.getMessage());
+        }
+    }
+
+    private void free(Predicate<DroppedTable> isChosen, Deadline deadline) {
+        List<TableEntry> tables = holder.catalog()
+                .dropped()
+                .stream()
+                .filter(isChosen)
+                .map(DroppedTable::table)
+                .toList();
+        if (!tables.isEmpty()) {
+            DdlStatement drop = new DdlStatement.Drop(DdlStatement.EntityKind.TABLE, false, true,
+                    tables.stream().map(TableEntry::name).toList(), null, true);
+            append(SqlText.format(drop), StatementTerms.freeing(tables), FormatLevel.FOURTH, deadline);
+        }
+    }
+
+    private ColumnTypes types(Function<Query, List<DdlStatement.ColumnDefinition>> columnsOf) {
+        return new ColumnTypes() {
+            @Override
+            public List<DdlStatement.ColumnDefinition> ofQuery(Query query) {
+                return columnsOf.apply(query);
+            }
+
+            @Override
+            public TypeName ofExpression(Expression expression, List<DdlStatement.ColumnDefinition> columns) {
+                return host.typeOf(expression, columns);
+            }
+        };
+    }
+
+    /**
+     * Waits for this node and for all that were live at first and are the same instance now: one that is gone applies the
+     * statement when it starts again.
+     */
+    private void awaitResults(long index, Deadline deadline, Duration timeout) {
+        Optional<Map<String, String>> first = Optional.empty();
+        Set<String> awaited = new TreeSet<>(Set.of(node));
+        Map<String, DdlResult> results = new TreeMap<>();
+        while (true) {
+            Optional<Map<String, String>> live = instances();
+            if (first.isEmpty()) {
+                first = live;
+                live.ifPresent(now -> awaited.addAll(now.keySet()));
+            } else if (live.isPresent()) {
+                Map<String, String> then = first.get();
+                Map<String, String> now = live.get();
+                awaited.removeIf(name -> !name.equals(node) && !results.containsKey(name)
+                        && !Objects.equals(then.get(name), now.get(name)));
+            }
+            Duration slice = Duration.ofNanos(Math.max(0, Math.min(RECHECK.toNanos(), deadline.remainingNs())));
+            results.putAll(log.awaitResults(index, awaited, Deadline.after(ticker, slice)));
+            boolean isComplete = first.isPresent() && results.keySet().containsAll(awaited);
+            if (isComplete || deadline.isPassed() || !(first.isPresent() || deadline.sleep(RETRY_PAUSE))
+                    || Thread.currentThread().isInterrupted()) {
+                judge(awaited, results, timeout);
+                if (first.isEmpty()) {
+                    throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
+                            "The statement is logged and every node will run it, but"
+                                    + " ZooKeeper did not list the nodes within " + timeout.toSeconds()
+                                    + " s");
+                }
+                return;
+            }
+        }
+    }
+
+    /** The live nodes' instance ids, by name; empty while they cannot be read. */
+    private Optional<Map<String, String>> instances() {
+        try {
+            return Optional.of(members.live()
+                    .stream()
+                    .collect(Collectors.toMap(NodeInfo::name, NodeInfo::instanceId)));
+        } catch (RetriableException e) {
+            LOG.info("The live nodes cannot be listed now: {}", e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private long append(String text, StatementTerms terms, int formatLevel, Deadline deadline) {
+        try {
+            failpoints.reach(DdlFailpoints.BEFORE_APPEND);
+            return log.append(
+                    LoggedStatement.of(UUID.randomUUID().toString(), node, text, terms.attributes())
+                            .withFormatLevel(formatLevel),
+                    deadline);
+        } catch (SupersededException e) {
+            faults.fault("logging a statement", e);
+            throw new UserException(ErrorCode.ABORTED, "This node is stopping: " + e.getMessage(), e);
+        } catch (RetriableException e) {
+            throw new UserException(ErrorCode.KEEPER_EXCEPTION,
+                    "ZooKeeper cannot be reached, so the statement was not run on any"
+                            + " node. It may be sent again. Cause: " + e.getMessage(),
+                    e);
+        } catch (UnknownOutcomeException e) {
+            throw new UserException(ErrorCode.KEEPER_EXCEPTION,
+                    "The connection to ZooKeeper broke while the statement was being"
+                            + " logged: it may or may not run. Look with SHOW CREATE or EXISTS before sending it again. Cause: "
+                            + e.getMessage(),
+                    e);
+        }
+    }
+
+    private void judge(Set<String> nodes, Map<String, DdlResult> results, Duration timeout) {
+        Optional<Map.Entry<String, DdlResult>> failure = Stream
+                .concat(Optional.ofNullable(results.get(node)).map(own -> Map.entry(node, own)).stream(),
+                        results.entrySet().stream())
+                .filter(r -> !r.getValue().isOk())
+                .findFirst();
+        if (failure.isPresent()) {
+            DdlResult result = failure.get().getValue();
+            String where = failure.get().getKey().equals(node) ? "" : ". (on node " + failure.get().getKey() + ")";
+            throw new UserException(codeOf(result.errorCode()), result.message() + where);
+        }
+        Set<String> silent = new TreeSet<>(nodes);
+        silent.removeAll(results.keySet());
+        if (!silent.isEmpty()) {
+            throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
+                    "The statement is logged and every node will run it, but "
+                            + String.join(", ", silent) + " did not report within " + timeout.toSeconds()
+                            + " s (setting distributed_ddl_task_timeout)");
+        }
+    }
+
+    private static ErrorCode codeOf(int number) {
+        return Stream.of(ErrorCode.values())
+                .filter(code -> code.number() == number)
+                .findFirst()
+                .orElse(ErrorCode.UNKNOWN_EXCEPTION);
+    }
+}

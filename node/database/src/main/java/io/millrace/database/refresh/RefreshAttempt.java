@@ -1,0 +1,167 @@
+package io.millrace.database.refresh;
+
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.failure.RequestTooLargeException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.log.TableGoneException;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.statement.BackgroundInsert;
+import io.millrace.database.system.RefreshStatus;
+import io.millrace.database.table.insert.InsertPlan;
+import io.millrace.database.table.insert.StagedInsert;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.replica.ReplicaChanges;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.store.PartRecord;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Steps 2 to 4 of one refresh. One thread runs it; any thread may cancel it or read its counts. */
+final class RefreshAttempt {
+    private static final Logger LOG = LoggerFactory.getLogger(RefreshAttempt.class);
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final long FETCH_TIME_MS = 10_000;
+
+    /** Sends the transaction of step 3 with these operations. Returns false if the claim has ended. */
+    @FunctionalInterface
+    interface Commit {
+        boolean send(Supplier<List<ZnodeOp>> ops);
+    }
+
+    private final RefreshServices shared;
+    private final TableEntry view;
+    private final long lastSuccessMs;
+    private final Query query;
+    private final QueryContext context;
+    private final AtomicLong writtenRows = new AtomicLong();
+    private final AtomicLong writtenBytes = new AtomicLong();
+
+    RefreshAttempt(RefreshServices shared, TableEntry view, long lastSuccessMs) {
+        this.lastSuccessMs = lastSuccessMs;
+        this.shared = shared;
+        this.view = view;
+        this.query = view.query().orElseThrow();
+        this.context = BackgroundInsert.context(query, shared.services(), view.database(), shared.memory());
+    }
+
+    void cancel() {
+        context.cancel();
+    }
+
+    boolean isCancelled() {
+        return context.allowance().isCancelled();
+    }
+
+    RefreshStatus.Counts counts() {
+        return new RefreshStatus.Counts(context.readRows(), context.readBytes(), writtenRows.get(), writtenBytes.get());
+    }
+
+    /** Returns whether it was committed. */
+    boolean run(Commit commit) {
+        try (Allowance allowance = context.allowance()) {
+            return allowance.during(() -> refresh(commit));
+        }
+    }
+
+    private boolean refresh(Commit commit) {
+        Failpoints failpoints = shared.services().failpoints();
+        failpoints.reach(RefreshFailpoints.AFTER_CLAIM);
+        InsertPlan plan = shared.tables().planner().planRefresh(view);
+        TableEntry target = plan.table().entry();
+        boolean isSwap = !view.refresh().orElseThrow().isAppend();
+        Optional<TableMerges> merges = shared.services().merging().merges().find(target.uuid());
+        try (StagedInsert insert = new StagedInsert(plan, isSwap, BackgroundInsert.options(query, context),
+                shared.services(), context.allowance())) {
+            BackgroundInsert.read(query, context, new CaughtUpTables(shared.tables()), block -> { // step 2
+                insert.write(block);
+                writtenRows.addAndGet(block.rowCount());
+                writtenBytes.addAndGet(block.sizeBytes());
+            });
+            failpoints.reach(RefreshFailpoints.AFTER_QUERY);
+            if (isSwap) {
+                shared.services().replicas().find(target.uuid()).ifPresent(this::awaitPeers);
+            }
+            long lastOldIndex = merges.map(table -> table.sync(PATIENCE)).orElse(0L);
+            if (!send(commit, insert, target)) { // step 3
+                return false;
+            }
+            try {
+                failpoints.reach(RefreshFailpoints.AFTER_COMMIT);
+                insert.committed(deadline()); // step 4
+                if (isSwap) {
+                    merges.ifPresent(table -> table.drops()
+                            .forgetPartition(Optional.empty(), lastOldIndex, List.of(), PATIENCE));
+                }
+                failpoints.reach(RefreshFailpoints.AFTER_APPLY);
+            } catch (RetriableException | TableGoneException | UserException e) {
+                LOG.info("The refresh of {} is committed, but this node may not show it yet: {}", view.name(),
+                        e.getMessage());
+            }
+            return true;
+        } catch (RequestTooLargeException e) {
+            throw new UserException(ErrorCode.LIMIT_EXCEEDED,
+                    "The refresh does not fit in one ZooKeeper transaction. Use fewer partitions in " + target.name(),
+                    e);
+        }
+    }
+
+    /** If swaps came faster than a replica fetches them, it would show its old rows for ever. */
+    private void awaitPeers(TableReplica table) {
+        long leftMs = Math.clamp(lastSuccessMs + FETCH_TIME_MS - shared.nowMs(), 0, FETCH_TIME_MS);
+        Deadline deadline = Deadline.after(shared.services().ticker(), Duration.ofMillis(leftMs));
+        Retry retry = Retry.doubling(Duration.ofMillis(10), Duration.ofMillis(200));
+        while (leftMs > 0 && !isFetched(table) && retry.pause(deadline)) {
+            context.checkRunning();
+        }
+    }
+
+    private static boolean isFetched(TableReplica table) {
+        List<PartId> parts = table.storage().partSet().stream().map(PartRecord::partId).toList();
+        ReplicaChanges changes = table.changes();
+        return changes.livePeers().stream().allMatch(peer -> changes.localPartsOf(peer).containsAll(parts));
+    }
+
+    private boolean send(Commit commit, StagedInsert insert, TableEntry target) {
+        return Retry.doubling(Duration.ofMillis(5), Duration.ofMillis(500))
+                .call(deadline(), List.of(RetriableException.class), () -> {
+                    context.checkRunning();
+                    requireTarget(shared.catalog().require(), target);
+                    insert.beforeCommit();
+                    return commit.send(() -> {
+                        List<ZnodeOp> ops = insert.ops();
+                        shared.services().failpoints().reach(RefreshFailpoints.BEFORE_COMMIT);
+                        return ops;
+                    });
+                }, (last, _) -> last);
+    }
+
+    private void requireTarget(Catalog current, TableEntry target) {
+        boolean isSame = current.tables()
+                .filter(table -> table.uuid().equals(view.uuid()) && !table.isDetached())
+                .flatMap(table -> table.target().flatMap(current::attached).stream())
+                .anyMatch(table -> table.uuid().equals(target.uuid()));
+        if (!isSame) {
+            throw new UserException(ErrorCode.ABORTED,
+                    "View " + view.name() + " no longer writes to the table that was " + target.name());
+        }
+    }
+
+    private Deadline deadline() {
+        return Deadline.after(shared.services().ticker(), PATIENCE);
+    }
+}

@@ -1,0 +1,139 @@
+package io.millrace.database.refresh;
+
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The SYSTEM statements for refreshable views. Any thread. */
+public final class RefreshCommands {
+    private static final Pattern COMMAND = Pattern
+            .compile("(STOP|START|PAUSE|CANCEL|REFRESH|WAIT)(| VIEW| VIEWS| REPLICATED VIEW| ALL BACKGROUND)");
+    /** ClickHouse lets these pass for any name. */
+    private static final Set<String> LENIENT = Set.of("STOP VIEW", "START VIEW", "PAUSE VIEW");
+    /** A refresh may take hours. {@code max_execution_time} and KILL QUERY end the wait sooner. */
+    private static final Duration LONGEST_WAIT = Duration.ofDays(1);
+
+    private final RefreshServices shared;
+    private final Supplier<List<RefreshTask>> tasks;
+
+    RefreshCommands(RefreshServices shared, Supplier<List<RefreshTask>> tasks) {
+        this.shared = shared;
+        this.tasks = tasks;
+    }
+
+    /** Does what the command means for views. Returns false if it is, or is also, for something else. */
+    public boolean run(Statement.SystemCommand command, QueryContext context) {
+        Matcher words = COMMAND.matcher(command.command());
+        if (!words.matches()) {
+            return false;
+        }
+        String object = words.group(2).strip();
+        boolean isForViews = object.contains("VIEW");
+        QualifiedName name = command.target() == null ? null : command.target().inDatabase(context.currentDatabase());
+        boolean isForAll = object.equals("VIEWS") || object.equals("ALL BACKGROUND");
+        if (isForAll != (name == null) || command.cluster() != null || command.argument() != null
+                || !command.modifiers().isEmpty()) {
+            if (isForViews) {
+                throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: SYSTEM " + command.command()
+                        + (isForAll ? " takes nothing more" : " takes the name of a view and nothing else"));
+            }
+            return false;
+        }
+        List<RefreshTask> chosen = tasks.get()
+                .stream()
+                .filter(task -> isForAll || task.entry().name().equals(name))
+                .toList();
+        if (chosen.isEmpty() && isForViews && !isForAll && !LENIENT.contains(command.command())) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Refreshable view " + name + " does not exist");
+        }
+        for (RefreshTask task : chosen) {
+            if (object.equals("REPLICATED VIEW")) {
+                setStoppedEverywhere(task, words.group(1).equals("STOP"), context);
+            } else {
+                give(task, words.group(1), context);
+            }
+        }
+        return isForViews || (!isForAll && !chosen.isEmpty());
+    }
+
+    private void give(RefreshTask task, String verb, QueryContext context) {
+        switch (verb) {
+            case "START" -> task.setStopped(false);
+            case "PAUSE" -> task.setStopped(true);
+            case "STOP" -> {
+                task.setStopped(true);
+                task.cancel(false);
+                until(task, context, () -> !task.isBusy() || !task.isStopped());
+            }
+            case "CANCEL" -> task.cancel(true);
+            case "REFRESH" -> task.request();
+            case "WAIT" -> await(task, context);
+            default -> throw new IllegalArgumentException(verb);
+        }
+    }
+
+    private void setStoppedEverywhere(RefreshTask task, boolean isStopped, QueryContext context) {
+        until(task, context, () -> {
+            RefreshView view = task.read();
+            if (view.znode().isOfNode()) {
+                throw new UserException(ErrorCode.INCORRECT_QUERY, "Each node refreshes " + view.entry().name()
+                        + " by itself. Send the statement without REPLICATED to each");
+            }
+            return view.state().isStopped() == isStopped
+                    || view.write(view.state().ended(shared.nowMs(), RefreshTask.CANCELLED).stopped(isStopped));
+        });
+        if (isStopped) {
+            task.cancel(false);
+        }
+    }
+
+    /** Waits for the attempt that runs, is due or was asked for, and then for its rows. */
+    private void await(RefreshTask task, QueryContext context) {
+        long endedBefore = task.read().state().endedAttempts();
+        until(task, context, () -> !task.obstacle().isEmpty() || isOver(task, endedBefore));
+        String error = task.obstacle().isEmpty() ? task.read().state().attempt().error() : task.obstacle();
+        if (!error.isEmpty()) {
+            throw new UserException(ErrorCode.REFRESH_FAILED, "Refresh failed: " + error);
+        }
+        shared.tables().catchUp(shared.catalog().applied().get().require(task.entry().target().orElseThrow()));
+    }
+
+    private boolean isOver(RefreshTask task, long endedBefore) {
+        boolean hasRequest = task.hasRequest(); // first: it is cleared after the state is written
+        RefreshView view = task.read();
+        RefreshState state = view.state();
+        boolean isEnabled = !task.isStopped() && !state.isStopped();
+        if ((hasRequest && isEnabled) || (task.isBusy() && !state.attempt().isRunning())) {
+            return false;
+        }
+        return state.endedAttempts() > endedBefore
+                || !(state.attempt().isRunning() || (isEnabled && view.isDue(shared.nowMs())));
+    }
+
+    private void until(RefreshTask task, QueryContext context, BooleanSupplier isDone) {
+        Deadline deadline = Deadline.after(shared.node().ticker(), LONGEST_WAIT);
+        Retry retry = Retry.doubling(Duration.ofMillis(2), Duration.ofMillis(100));
+        while (!isDone.getAsBoolean()) {
+            context.checkRunning();
+            if (!retry.pause(deadline)) {
+                throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
+                        "The refresh of " + task.entry().name() + " has not ended yet");
+            }
+            if (task.isClosed()) {
+                throw new UserException(ErrorCode.ABORTED,
+                        "View " + task.entry().name() + " was dropped or detached, or the node is stopping");
+            }
+        }
+    }
+}

@@ -1,0 +1,37 @@
+package io.millrace.database.refresh;
+
+import io.millrace.coordination.meter.Counter;
+import io.millrace.coordination.meter.Meters;
+import io.millrace.database.ddl.CurrentCatalog;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.values.allowance.MemoryBudget;
+import java.util.concurrent.Semaphore;
+
+/**
+ * What the refreshes of one node share.
+ *
+ * @param places one for each refresh that may run at a time
+ */
+record RefreshServices(LiveTables tables, TableServices services, CurrentCatalog catalog, MemoryBudget memory,
+        Semaphore places, Counter successes, Counter failures) {
+    private static final int MAX_RUNNING = 8;
+
+    static RefreshServices of(LiveTables tables, CurrentCatalog catalog, MemoryBudget memory) {
+        Meters meters = tables.services().meters();
+        return new RefreshServices(tables, tables.services(), catalog, memory, new Semaphore(MAX_RUNNING),
+                meters.counter("ClickHouseProfileEvents_RefreshableViewRefreshSuccess",
+                        "Refreshes of views that this node has committed."),
+                meters.counter("ClickHouseProfileEvents_RefreshableViewRefreshFailed",
+                        "Attempts to refresh a view that failed on this node."));
+    }
+
+    ReplicaContext node() {
+        return services.inserter().context();
+    }
+
+    long nowMs() {
+        return node().clock().millis();
+    }
+}

@@ -1,0 +1,310 @@
+package io.millrace.database.refresh;
+
+import io.millrace.coordination.failure.ConflictException;
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.coordination.znode.Watch;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.session.UserErrors;
+import io.millrace.database.system.RefreshStatus;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One view on this node. Its own thread runs {@link #run}, which repeats {@link #step}; everything else is for any thread. */
+final class RefreshTask {
+    static final String CANCELLED = "cancelled";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RefreshTask.class);
+    /** A watch can be lost, and a clock can jump. */
+    private static final Duration LONGEST_WAIT = Duration.ofSeconds(30);
+    private static final Duration SHORT_WAIT = Duration.ofMillis(500);
+    private static final int MAX_ERROR_CHARS = 2000;
+
+    private record Definition(TableEntry entry, Catalog catalog) {}
+
+    private final RefreshServices shared;
+    private final Bell bell;
+    private final Map<String, Watch> watches = new HashMap<>();
+    private final AtomicLong requests = new AtomicLong();
+    private volatile long servedRequests;
+    private volatile Definition definition;
+    private volatile boolean isStopped;
+    private volatile boolean isClosed;
+    private volatile boolean isRemoved;
+    private volatile boolean isBusy;
+    private volatile boolean skipsSlot;
+    private volatile @Nullable RefreshAttempt attempt;
+    private volatile @Nullable RefreshView lastRead;
+    /** Why the last step could not be made; empty if it was. */
+    private volatile String obstacle = "";
+    /** After trouble that may be this node's own, the others get the first chance. */
+    private Deadline rest;
+
+    RefreshTask(RefreshServices shared, TableEntry entry, Catalog catalog) {
+        this.shared = shared;
+        this.bell = shared.node().threads().newBell();
+        this.definition = new Definition(entry, catalog);
+        this.rest = Deadline.after(shared.node().ticker(), Duration.ZERO);
+        this.isStopped = shared.services()
+                .contexts()
+                .get()
+                .settingLong("stop_refreshable_materialized_views_on_startup", 0) != 0;
+    }
+
+    void follow(TableEntry entry, Catalog catalog) {
+        definition = new Definition(entry, catalog);
+        bell.ring();
+    }
+
+    TableEntry entry() {
+        return definition.entry();
+    }
+
+    void request() {
+        requests.incrementAndGet();
+        bell.ring();
+    }
+
+    boolean hasRequest() {
+        return requests.get() > servedRequests;
+    }
+
+    void setStopped(boolean stopped) {
+        isStopped = stopped;
+        bell.ring();
+    }
+
+    boolean isStopped() {
+        return isStopped;
+    }
+
+    /** Whether an attempt may be running here. */
+    boolean isBusy() {
+        return isBusy;
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** @param isSlotSkipped otherwise the slot stays due, and another node may take it */
+    void cancel(boolean isSlotSkipped) {
+        skipsSlot = isSlotSkipped;
+        Optional.ofNullable(attempt).ifPresent(RefreshAttempt::cancel);
+    }
+
+    /** @param isGone the view was dropped or detached */
+    void close(boolean isGone) {
+        isRemoved = isGone;
+        isClosed = true;
+        cancel(false);
+        bell.ring();
+    }
+
+    RefreshView read() {
+        Definition now = definition;
+        RefreshView view = RefreshView.read(now.entry(), now.catalog(), shared);
+        lastRead = view;
+        return view;
+    }
+
+    /** As of the last {@link #read}. */
+    RefreshStatus status() {
+        RefreshView view = lastRead;
+        RefreshStatus.Counts counts = Optional.ofNullable(attempt)
+                .map(RefreshAttempt::counts)
+                .orElse(RefreshStatus.Counts.NONE);
+        String error = obstacle;
+        return view == null || !error.isEmpty()
+                ? new RefreshStatus(entry(), RefreshStatus.Phase.SCHEDULING, 0, 0, 0, "", 0, error, 0, counts)
+                : view.status(shared, isStopped, counts);
+    }
+
+    String obstacle() {
+        return obstacle;
+    }
+
+    void run() {
+        Retry retry = Retry.doubling(Duration.ofMillis(10), Duration.ofSeconds(2));
+        try {
+            for (long seen = bell.rings(); !isClosed; seen = bell.rings()) {
+                bell.awaitBeyond(seen, tryStep(retry));
+            }
+            if (isRemoved) {
+                endAnyClaim();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException | Error e) {
+            shared.node().faults().fault("refreshing " + entry().name(), e);
+        } finally {
+            watches.values().forEach(Watch::close);
+        }
+    }
+
+    private Duration tryStep(Retry retry) {
+        try {
+            Duration wait = step();
+            obstacle = "";
+            retry.reset();
+            return wait;
+        } catch (RetriableException | UnknownOutcomeException e) {
+            LOG.debug("View {} is looked at again later: {}", entry().name(), e.getMessage());
+        } catch (CorruptionException | UserException e) {
+            String error = UserErrors.of(e).describe();
+            if (!error.equals(obstacle)) {
+                LOG.error("View {} cannot be refreshed: {}", entry().name(), error);
+            }
+            obstacle = error;
+        }
+        return retry.nextPause();
+    }
+
+    /** Fences a node that stands still just before its commit, and so does not see that the view is gone. */
+    private void endAnyClaim() {
+        RefreshZnode znode = RefreshZnode.of(entry(), definition.catalog(), shared.services());
+        try {
+            znode.read()
+                    .filter(found -> found.value().attempt().isRunning())
+                    .ifPresent(found -> znode.replace(found, found.value().ended(shared.nowMs(), CANCELLED)));
+        } catch (RetriableException | UnknownOutcomeException | CorruptionException e) {
+            LOG.info("A running refresh of {} is left to the other nodes to end: {}", entry().name(), e.getMessage());
+        }
+    }
+
+    /** Does what is due, and returns how long to wait. */
+    Duration step() {
+        RefreshView view = read();
+        if (!watches.keySet().equals(view.paths())) {
+            watches.values().forEach(Watch::close);
+            watches.clear();
+            view.paths().forEach(path -> watches.put(path, shared.node().znodes().watch(path, bell::ring)));
+            return Duration.ZERO;
+        }
+        RefreshState state = view.state();
+        long nowMs = shared.nowMs();
+        if (state.attempt().isRunning()) {
+            return endIfAbandoned(view);
+        }
+        if (isStopped || state.isStopped()) {
+            return LONGEST_WAIT;
+        }
+        if (!hasRequest() && !view.isDue(nowMs)) {
+            return view.schedule().isBlocked(state) ? LONGEST_WAIT
+                    : Duration.ofMillis(Math.min(view.schedule().dueMs(state) - nowMs, LONGEST_WAIT.toMillis()));
+        }
+        if (!rest.isPassed() || !shared.places().tryAcquire()) {
+            return SHORT_WAIT;
+        }
+        isBusy = true;
+        try {
+            claim(view, nowMs);
+            return Duration.ZERO;
+        } finally {
+            isBusy = false;
+            shared.places().release();
+        }
+    }
+
+    private Duration endIfAbandoned(RefreshView view) {
+        RefreshState.Attempt running = view.state().attempt();
+        boolean isAlive = !running.instance().equals(shared.node().fence().instanceId())
+                && shared.node()
+                        .members()
+                        .find(running.node())
+                        .filter(node -> node.instanceId().equals(running.instance()))
+                        .isPresent();
+        if (isAlive) {
+            return SHORT_WAIT;
+        }
+        String error = "Node " + running.node() + " stopped or lost ZooKeeper during the refresh";
+        if (view.write(view.state().ended(shared.nowMs(), error))) {
+            LOG.warn("View {}: {}", view.entry().name(), error);
+        }
+        return Duration.ZERO;
+    }
+
+    private void claim(RefreshView view, long nowMs) {
+        long requested = requests.get();
+        if (shared.catalog().require().attached(view.entry().name()).filter(view.entry()::equals).isEmpty()) {
+            throw new RetriableException("the view is being changed");
+        }
+        RefreshAttempt next = new RefreshAttempt(shared, view.entry(), view.state().success().endMs());
+        RefreshState claimed = view.state()
+                .claimed(shared.services().node(), shared.node().fence().instanceId(), nowMs);
+        shared.services().failpoints().reach(RefreshFailpoints.BEFORE_CLAIM);
+        attempt = next; // before the flags are read, so that no STOP is missed
+        if (isStopped || isClosed || !view.write(claimed)) { // step 1
+            return;
+        }
+        try {
+            shared.node()
+                    .threads()
+                    .runHeavy("refresh-" + view.entry().name(),
+                            () -> refresh(view, new Versioned<>(claimed, view.stored().version() + 1), next));
+        } finally {
+            servedRequests = requested;
+        }
+    }
+
+    private void refresh(RefreshView view, Versioned<RefreshState> claim, RefreshAttempt running) {
+        try {
+            if (running.run(ops -> view.znode()
+                    .replace(claim, view.schedule().succeeded(claim.value(), shared.nowMs()), ops))) {
+                shared.successes().increment();
+            } else {
+                LOG.info("The refresh of {} was stopped or taken over", view.entry().name());
+            }
+        } catch (SupersededException e) {
+            throw e;
+        } catch (RuntimeException | StackOverflowError e) { // as in a statement, even a bug fails only the query
+            view.znode()
+                    .replace(claim, running.isCancelled() ? afterCancel(view, claim.value())
+                            : afterFailure(view, claim.value(), e));
+        }
+    }
+
+    private RefreshState afterCancel(RefreshView view, RefreshState claimed) {
+        LOG.info("The refresh of {} was cancelled", view.entry().name());
+        return skipsSlot ? view.schedule().failed(claimed, shared.nowMs(), CANCELLED, false)
+                : claimed.ended(shared.nowMs(), CANCELLED);
+    }
+
+    private RefreshState afterFailure(RefreshView view, RefreshState claimed, Throwable failure) {
+        UserException cause = failure instanceof ConflictException
+                ? new UserException(ErrorCode.ABORTED, "A table was dropped: " + failure.getMessage(), failure)
+                : UserErrors.of(failure);
+        String whole = cause.describe();
+        // Through UTF-8, so that half a character does not reach the znode.
+        String error = new String(
+                whole.substring(0, Math.min(whole.length(), MAX_ERROR_CHARS)).getBytes(StandardCharsets.UTF_8),
+                StandardCharsets.UTF_8);
+        shared.failures().increment();
+        if (cause.code() == ErrorCode.LOGICAL_ERROR) {
+            LOG.error("The refresh of {} failed", view.entry().name(), failure);
+        } else {
+            LOG.warn("The refresh of {} failed: {}", view.entry().name(), error);
+        }
+        if (failure instanceof RetriableException || failure instanceof UnknownOutcomeException) { // not the query's fault
+            rest = Deadline.after(shared.node().ticker(), SHORT_WAIT);
+            return claimed.ended(shared.nowMs(), error);
+        }
+        return view.schedule().failed(claimed, shared.nowMs(), error, true);
+    }
+}

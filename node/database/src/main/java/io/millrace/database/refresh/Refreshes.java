@@ -1,0 +1,120 @@
+package io.millrace.database.refresh;
+
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.thread.Task;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.ddl.CurrentCatalog;
+import io.millrace.database.system.RefreshStatus;
+import io.millrace.database.table.LiveTables;
+import io.millrace.values.allowance.MemoryBudget;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The refreshable views of this node, each with a light thread. Any thread. */
+public final class Refreshes implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Refreshes.class);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private final RefreshServices shared;
+    private final Map<UUID, RefreshTask> tasks = new ConcurrentHashMap<>();
+    // Guarded by this.
+    private final List<Task> threads = new ArrayList<>();
+    private boolean isClosed;
+
+    public Refreshes(LiveTables tables, CurrentCatalog catalog, MemoryBudget memory) {
+        this.shared = RefreshServices.of(tables, catalog, memory);
+        Meters meters = tables.services().meters();
+        meters.gauge("ClickHouseMetrics_RefreshableViews", "Refreshable views.", tasks::size);
+        meters.gauge("ClickHouseMetrics_RefreshingViews", "Refreshes that run on this node.",
+                () -> (double) all().stream().filter(RefreshTask::isBusy).count());
+        meters.gauges("millrace_view_refresh_failing", "1 if the last attempt to refresh the view failed, on any node.",
+                to -> all().stream()
+                        .map(RefreshTask::status)
+                        .forEach(status -> to.value(
+                                status.error().isEmpty() || status.error().equals(RefreshTask.CANCELLED) ? 0 : 1,
+                                "database", status.view().database(), "table", status.view().name().name())));
+    }
+
+    /** Starts and ends tasks, once the catalog's tables are open. Never waits. */
+    public synchronized void follow(Catalog catalog) {
+        if (isClosed) {
+            return;
+        }
+        Set<UUID> gone = new HashSet<>(tasks.keySet());
+        catalog.tables().filter(table -> table.refresh().isPresent() && !table.isDetached()).forEach(view -> {
+            gone.remove(view.uuid());
+            tasks.computeIfAbsent(view.uuid(), _ -> start(view, catalog)).follow(view, catalog);
+        });
+        gone.forEach(view -> Objects.requireNonNull(tasks.remove(view)).close(true));
+        threads.removeIf(thread -> !thread.isAlive());
+    }
+
+    private RefreshTask start(TableEntry view, Catalog catalog) {
+        RefreshTask task = new RefreshTask(shared, view, catalog);
+        threads.add(shared.node().threads().startLight("schedule-" + view.name(), task::run));
+        return task;
+    }
+
+    /** A chore: deletes the states of dropped views. */
+    public void sweep() {
+        RefreshZnode.sweep(shared.node(), shared.catalog());
+    }
+
+    /** Without ZooKeeper, as they were last read. */
+    public List<RefreshStatus> statuses() {
+        for (RefreshTask task : all()) {
+            try {
+                if (shared.node().znodes().sessionState().isConnected()) {
+                    task.read();
+                }
+            } catch (RetriableException | UnknownOutcomeException | CorruptionException e) {
+                LOG.debug("The state of {} cannot be read: {}", task.entry().name(), e.getMessage());
+            }
+        }
+        return all().stream()
+                .map(RefreshTask::status)
+                .sorted(Comparator.comparing(status -> status.view().name().toString()))
+                .toList();
+    }
+
+    public RefreshCommands commands() {
+        return new RefreshCommands(shared, this::all);
+    }
+
+    private List<RefreshTask> all() {
+        return List.copyOf(tasks.values());
+    }
+
+    @Override
+    public void close() {
+        List<Task> running;
+        synchronized (this) {
+            isClosed = true;
+            running = List.copyOf(threads);
+        }
+        all().forEach(task -> task.close(false));
+        Deadline deadline = Deadline.after(shared.node().ticker(), STOP_TIMEOUT);
+        try {
+            for (Task thread : running) {
+                thread.join(Duration.ofNanos(Math.max(1, deadline.remainingNs())));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

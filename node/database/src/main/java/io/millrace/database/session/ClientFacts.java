@@ -1,0 +1,31 @@
+package io.millrace.database.session;
+
+import java.net.InetAddress;
+
+/** Who sends statements, for {@code system.processes} and {@code query_log}. The texts are the client's own words, or empty. */
+public record ClientFacts(Door door, InetAddress address, String name, String osUser, String hostName,
+        String userAgent) {
+    /** The node itself. */
+    public static final ClientFacts LOCAL = new ClientFacts(Door.LOCAL, InetAddress.getLoopbackAddress(), "", "", "",
+            "");
+
+    /** How statements arrive. */
+    public enum Door {
+        TCP(1), HTTP(2), LOCAL(6);
+
+        private final int number;
+
+        Door(int number) {
+            this.number = number;
+        }
+
+        /** As in ClickHouse's column {@code interface}. */
+        public int number() {
+            return number;
+        }
+    }
+
+    public static ClientFacts http(InetAddress address, String userAgent) {
+        return new ClientFacts(Door.HTTP, address, "", "", "", userAgent);
+    }
+}

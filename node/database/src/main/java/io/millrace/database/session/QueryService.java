@@ -1,0 +1,28 @@
+package io.millrace.database.session;
+
+import io.millrace.values.allowance.Allowance;
+
+/** Runs statements. Thread-safe; each call runs on the caller's thread and may block. */
+public interface QueryService {
+
+    /**
+     * Runs one statement. Rows are pulled by the caller from the result, which must be closed.
+     *
+     * @throws io.millrace.values.error.UserException what the user did wrong, with ClickHouse's code; also thrown later,
+     *         while rows are pulled
+     */
+    QueryResult execute(QueryRequest request);
+
+    /** Asks a running query to stop. @return whether one of that id was running */
+    boolean kill(String queryId);
+
+    /** A share of the statements' memory, for what a face holds itself. The caller closes it. */
+    default Allowance newAllowance() {
+        return Allowance.unlimited();
+    }
+
+    /** Whether the database is known not to exist. Never waits. */
+    default boolean lacksDatabase(String name) {
+        return false;
+    }
+}

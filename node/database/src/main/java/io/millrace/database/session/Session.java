@@ -1,0 +1,81 @@
+package io.millrace.database.session;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** What USE, SET and CREATE TEMPORARY TABLE change. Owned by one request at a time. */
+public final class Session {
+    private final Map<String, String> settings = new LinkedHashMap<>();
+    private final Map<String, TemporaryTable> tables;
+    private final Map<String, String> parameters;
+    private String database;
+    private ClientFacts client = ClientFacts.LOCAL;
+
+    public Session(String database) {
+        this(database, new HashMap<>(), new HashMap<>());
+    }
+
+    private Session(String database, Map<String, TemporaryTable> tables, Map<String, String> parameters) {
+        this.parameters = parameters;
+        this.database = database;
+        this.tables = tables;
+    }
+
+    /** A session in another database, with a copy of the settings and the same temporary tables and parameters. */
+    public Session in(String otherDatabase) {
+        Session other = new Session(otherDatabase, tables, parameters);
+        other.settings.putAll(settings);
+        return other;
+    }
+
+    public String database() {
+        return database;
+    }
+
+    public void use(String database) {
+        this.database = database;
+    }
+
+    /** Settings made by SET, name to text; live view. */
+    public Map<String, String> settings() {
+        return settings;
+    }
+
+    /** Made by {@code SET param_NAME}, name to text; live view. */
+    public Map<String, String> parameters() {
+        return parameters;
+    }
+
+    /** Who sends the present request. */
+    public ClientFacts client() {
+        return client;
+    }
+
+    public void client(ClientFacts facts) {
+        client = facts;
+    }
+
+    /** The temporary tables, by name. */
+    public Map<String, TemporaryTable> tables() {
+        return Collections.unmodifiableMap(tables);
+    }
+
+    /** Takes ownership, and drops an earlier table of that name. */
+    public void putTable(TemporaryTable table) {
+        dropTable(table.definition().name());
+        tables.put(table.definition().name(), table);
+    }
+
+    public void dropTable(String name) {
+        Optional.ofNullable(tables.remove(name)).ifPresent(TemporaryTable::close);
+    }
+
+    /** Gives the memory of the temporary tables back. */
+    public void end() {
+        List.copyOf(tables.keySet()).forEach(this::dropTable);
+    }
+}

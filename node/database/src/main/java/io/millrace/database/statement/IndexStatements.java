@@ -1,0 +1,104 @@
+package io.millrace.database.statement;
+
+import io.millrace.coordination.log.MutationCommand;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.database.table.mergetree.PartitionClause;
+import io.millrace.sql.syntax.AlterAction;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.background.TableMerges;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** MATERIALIZE INDEX and CLEAR INDEX. They change parts, so they do not go through the DDL log. Any thread. */
+final class IndexStatements {
+
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private final LiveTables tables;
+    private final RetentionStatements parts;
+
+    IndexStatements(LiveTables tables, RetentionStatements parts) {
+        this.tables = tables;
+        this.parts = parts;
+    }
+
+    static boolean rewritesIndex(DdlStatement.AlterTable statement) {
+        return statement.actions().stream().anyMatch(AlterAction.RewriteIndex.class::isInstance);
+    }
+
+    /** @param ddl runs the commands that change the definition, before the others */
+    void alter(DdlStatement.AlterTable statement, Consumer<DdlStatement> ddl, Map<String, String> settings,
+            QueryContext context) {
+        parts.requireOneShard(statement.cluster());
+        List<AlterAction> definitions = new ArrayList<>();
+        List<AlterAction.RewriteIndex> rewrites = new ArrayList<>();
+        for (AlterAction action : statement.actions()) {
+            switch (action) {
+                case AlterAction.RewriteIndex rewrite -> rewrites.add(rewrite);
+                case AlterAction.OfElement _,AlterAction.AddColumn _ -> definitions.add(action);
+                default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                        "MATERIALIZE INDEX and CLEAR INDEX are not supported together with " + SqlText.format(action)
+                                + ": send two statements");
+            }
+        }
+        if (!definitions.isEmpty()) {
+            ddl.accept(new DdlStatement.AlterTable(statement.name(), statement.cluster(), definitions));
+        }
+        QualifiedName name = statement.name().inDatabase(context.currentDatabase());
+        Catalog catalog = parts.currentCatalog(name, context);
+        TableEntry table = catalog.require(catalog.require(name).innerTable().orElse(name));
+        rewrite(table, rewrites.stream().filter(rewrite -> exists(rewrite, table)).toList(), settings, context);
+    }
+
+    private static boolean exists(AlterAction.RewriteIndex rewrite, TableEntry table) {
+        boolean exists = table.elements().indexes().stream().anyMatch(index -> index.name().equals(rewrite.name()));
+        if (!exists && !rewrite.ifExists()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Table " + table.name() + " has no index " + rewrite.name());
+        }
+        return exists;
+    }
+
+    private void rewrite(TableEntry table, List<AlterAction.RewriteIndex> rewrites, Map<String, String> settings,
+            QueryContext context) {
+        TableMerges merges = parts.mergesOf(table);
+        if (!(tables.find(table.uuid()).orElse(null) instanceof MergeTreeSource source)) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "Table " + table.name() + " has no indexes: its engine is " + table.engineName());
+        }
+        // By table partition. A rewrite builds all indexes, so one is enough.
+        Map<Optional<String>, AlterAction> built = new LinkedHashMap<>();
+        Map<Optional<String>, Set<String>> cleared = new LinkedHashMap<>();
+        for (AlterAction.RewriteIndex rewrite : rewrites) {
+            Optional<String> partition = Optional.ofNullable(rewrite.partition())
+                    .flatMap(choice -> new PartitionClause(source.meaning(), context).id(choice));
+            if (rewrite.clears()) {
+                cleared.computeIfAbsent(partition, _ -> new HashSet<>()).add(rewrite.name());
+            } else {
+                built.putIfAbsent(partition, rewrite);
+            }
+        }
+        cleared.forEach((partition, names) -> merges.clearIndexes(names, partition, PATIENCE, context.allowance()));
+        built.forEach((partition, action) -> {
+            long id = merges.mutations()
+                    .submit(MutationCommand.rewrite(SqlText.format(action), partition, table.schemaVersion()),
+                            PATIENCE);
+            merges.mutations().await(id, StatementRunner.number(settings, "mutations_sync"));
+        });
+    }
+}

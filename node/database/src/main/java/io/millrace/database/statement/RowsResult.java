@@ -1,0 +1,147 @@
+package io.millrace.database.statement;
+
+import io.millrace.database.session.EffectiveSettings;
+import io.millrace.database.session.QueryProgress;
+import io.millrace.database.session.QueryResult;
+import io.millrace.sql.execution.SelectResult;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.SizeLimit;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Rows on their way to a face. Owned by the face's thread. */
+final class RowsResult implements QueryResult.Rows {
+    /** A face makes a text of each block, in memory. */
+    private static final long TEXT_BYTES = 4 << 20;
+    private static final int MAX_ROWS = 1 << 20;
+
+    private final BlockStream stream;
+    private final Optional<String> format;
+    private final EffectiveSettings settings;
+    private final QueryContext context;
+    private final List<Runnable> closers = new ArrayList<>();
+    private final SizeLimit limit;
+    private boolean isEnough;
+    private @Nullable Block rest; // of the last block, not given yet
+    private long rows;
+    private long bytes;
+    private @Nullable Throwable failure;
+    private boolean isClosed;
+
+    RowsResult(BlockStream stream, Optional<String> format, EffectiveSettings settings, QueryContext context) {
+        this.stream = stream;
+        this.format = format;
+        this.settings = settings;
+        this.context = context;
+        this.limit = SizeLimit.of(SizeLimit.Kind.RESULT, context);
+    }
+
+    /** Called once, at the end. */
+    void onClose(Runnable closer) {
+        closers.add(closer);
+    }
+
+    @Override
+    public Schema schema() {
+        return stream.schema();
+    }
+
+    @Override
+    public Optional<String> format() {
+        return format;
+    }
+
+    @Override
+    public EffectiveSettings settings() {
+        return settings;
+    }
+
+    @Override
+    public @Nullable Block next() {
+        try {
+            return nextOfStream();
+        } catch (RuntimeException | Error e) {
+            failure = e;
+            throw e;
+        }
+    }
+
+    /** Why the rows could not be made or sent; null if nothing has failed. */
+    @Nullable
+    Throwable failure() {
+        return failure;
+    }
+
+    private @Nullable Block nextOfStream() {
+        Block block = rest;
+        if (block == null) {
+            block = isEnough ? null : stream.next();
+            if (block == null) {
+                return null;
+            }
+            rows += block.rowCount();
+            bytes += block.sizeBytes();
+            isEnough = !limit.allows(rows, bytes);
+        }
+        return firstOf(block);
+    }
+
+    /** So many rows as make a text of moderate length; the others are kept for the next time. */
+    private Block firstOf(Block block) {
+        int most = Math.clamp(TEXT_BYTES * block.rowCount() / Math.max(1, block.sizeBytes()), 1, MAX_ROWS);
+        if (block.rowCount() <= most) {
+            rest = null;
+            return block;
+        }
+        rest = block.slice(most, block.rowCount());
+        return block.slice(0, most);
+    }
+
+    @Override
+    public <R, X extends Throwable> R during(ScopedValue.CallableOp<R, X> work) throws X {
+        try {
+            return context.allowance().during(work);
+        } catch (Throwable e) {
+            failure = e;
+            throw e;
+        }
+    }
+
+    @Override
+    public Optional<Long> rowsBeforeLimit() {
+        return stream instanceof SelectResult select ? select.rowsBeforeLimit() : Optional.empty();
+    }
+
+    @Override
+    public Optional<Block> totals() {
+        return stream instanceof SelectResult select ? select.totals() : Optional.empty();
+    }
+
+    @Override
+    public Optional<Block> extremes() {
+        return stream instanceof SelectResult select ? select.extremes() : Optional.empty();
+    }
+
+    @Override
+    public QueryProgress progress() {
+        return new QueryProgress(context.readRows(), context.readBytes(), 0, 0, rows, bytes, context.elapsedNs(),
+                context.allowance().peakBytes());
+    }
+
+    @Override
+    public void close() {
+        if (!isClosed) {
+            isClosed = true;
+            try {
+                stream.close();
+            } finally {
+                closers.forEach(Runnable::run);
+            }
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.millrace.database.statement;
+
+import io.millrace.database.activity.TrackedQuery;
+import io.millrace.database.session.QueryProgress;
+import io.millrace.database.session.QueryResult;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.allowance.Allowance;
+import org.jspecify.annotations.Nullable;
+
+/** The begin and end of one statement, for meters and logs. Owned by the thread that runs it. */
+final class StatementLife {
+    private final QueryMeters.Measured measured;
+    private final TrackedQuery tracked;
+    private @Nullable Allowance allowance;
+
+    StatementLife(QueryMeters.Measured measured, TrackedQuery tracked) {
+        this.measured = measured;
+        this.tracked = tracked;
+    }
+
+    TrackedQuery tracked() {
+        return tracked;
+    }
+
+    /** Takes ownership of the context's allowance. */
+    void begin(Statement statement, QueryContext context) {
+        allowance = context.allowance();
+        tracked.begin(context);
+        measured.begin(statement);
+    }
+
+    /** Ends now, or when the rows are closed. */
+    void endWith(QueryResult result) {
+        if (result instanceof RowsResult rows) {
+            rows.onClose(() -> end(rows.progress(), rows.failure()));
+            tracked.started();
+        } else {
+            end(result.progress(), null);
+        }
+    }
+
+    void end(QueryProgress progress, @Nullable Throwable failure) {
+        if (allowance != null) {
+            allowance.close();
+        }
+        if (failure != null) {
+            measured.failed();
+        }
+        measured.end(progress);
+        tracked.end(progress, failure);
+    }
+}

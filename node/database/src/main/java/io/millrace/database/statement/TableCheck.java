@@ -1,0 +1,128 @@
+package io.millrace.database.statement;
+
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.deadletter.DeadLetterTables;
+import io.millrace.database.system.SystemTables;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.database.table.mergetree.PartitionClause;
+import io.millrace.sql.syntax.PartitionCommand;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.TableStorage;
+import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.column.ByteColumn;
+import io.millrace.values.column.ByteColumnBuilder;
+import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** CHECK TABLE: compares the files on this node with the checksums in the log. A damaged part is quarantined and fetched again. */
+record TableCheck(Catalog catalog, LiveTables tables, QueryContext context) {
+    private static final Schema SUMMARY = new Schema(List.of(new Field("result", NumberType.UINT8)));
+    private static final Schema BY_PART = new Schema(
+            List.of(new Field("part_path", StringType.STRING), new Field("is_passed", NumberType.UINT8),
+                    new Field("message", StringType.STRING)));
+
+    /** @param problem empty for a good part */
+    private record Checked(String part, String problem) {}
+
+    Shows.Answer run(Statement.CheckTable statement) {
+        MergeTreeSource table = find(statement.name().inDatabase(context.currentDatabase()));
+        List<Checked> parts = check(table.replica().storage(), choice(statement.parts(), table));
+        if (parts.isEmpty() && statement.parts() instanceof PartitionCommand.NamedPart part) {
+            throw new UserException(ErrorCode.NO_SUCH_DATA_PART,
+                    "Table " + statement.name() + " has no part '" + part.name() + "' on this node");
+        }
+        Block block = context.settingLong("check_query_single_value_result", 0) == 0 ? byPart(parts) : summary(parts);
+        return new Shows.Answer(BlockStream.of(block.schema(), List.of(block)));
+    }
+
+    private MergeTreeSource find(QualifiedName name) {
+        if (!SystemTables.DATABASE.equals(name.database()) || DeadLetterTables.includes(name)) {
+            TableEntry entry = catalog.require(name);
+            if (tables.table(entry.database(), entry.name().name()).orElse(null) instanceof MergeTreeSource table) {
+                return table;
+            }
+        }
+        throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                "CHECK TABLE is not supported for " + name + ": it is not a MergeTree table");
+    }
+
+    private Predicate<PartFact> choice(PartitionCommand.@Nullable Parts parts, MergeTreeSource table) {
+        if (parts == null) {
+            return _ -> true;
+        }
+        return switch (parts) {
+            case PartitionCommand.NamedPart named -> part -> part.name().equals(named.name());
+            case PartitionCommand.InPartition in -> {
+                Optional<String> id = new PartitionClause(table.meaning(), context).id(in.partition());
+                yield part -> id.map(part.tablePartition()::equals).orElse(true);
+            }
+        };
+    }
+
+    private List<Checked> check(TableStorage storage, Predicate<PartFact> isChosen) {
+        Map<PartId, Checked> checked = new LinkedHashMap<>();
+        try (PartSnapshot snapshot = storage.snapshot()) {
+            snapshot.parts()
+                    .stream()
+                    .filter(part -> isChosen.test(part.fact()))
+                    .forEach(part -> checked.put(part.partId(), new Checked(part.name(), problemOf(part))));
+        }
+        storage.partSet()
+                .stream()
+                .map(PartRecord::fact)
+                .filter(isChosen)
+                .filter(part -> storage.damaged().contains(part.partId()))
+                .forEach(part -> checked.putIfAbsent(part.partId(),
+                        new Checked(part.name(), "found damaged before; see system.replication_queue")));
+        return List.copyOf(checked.values());
+    }
+
+    private String problemOf(VisiblePart part) {
+        context.checkRunning();
+        try {
+            part.stored().verifyFile();
+            return "";
+        } catch (CorruptionException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    private static Block summary(List<Checked> parts) {
+        byte[] result = {(byte) (parts.stream().allMatch(part -> part.problem().isEmpty()) ? 1 : 0)};
+        return new Block(SUMMARY, List.of(new ByteColumn(result, 0, 1)), 1);
+    }
+
+    private static Block byPart(List<Checked> parts) {
+        StringColumnBuilder names = new StringColumnBuilder(parts.size());
+        ByteColumnBuilder passed = new ByteColumnBuilder(parts.size());
+        StringColumnBuilder messages = new StringColumnBuilder(parts.size());
+        for (Checked part : parts) {
+            names.append(part.part());
+            passed.append((byte) (part.problem().isEmpty() ? 1 : 0));
+            messages.append(part.problem());
+        }
+        return new Block(BY_PART, List.of(names.build(), passed.build(), messages.build()), parts.size());
+    }
+}

@@ -1,0 +1,85 @@
+package io.millrace.database.system;
+
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.storage.background.RunningMerge;
+import io.millrace.storage.merge.MergeProgress;
+import io.millrace.storage.part.PartLayout;
+import io.millrace.storage.table.VisiblePart;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** {@code system.merges}: the merges that run on this node. */
+final class MergeTables {
+    private MergeTables() {}
+
+    static RowTable merges(NodeFacts node, StorageFacts storage, Ticker ticker) {
+        return new RowTable("merges", """
+                database String
+                table String
+                elapsed Float64
+                progress Float64
+                num_parts UInt64
+                source_part_names Array(String)
+                result_part_name String
+                source_part_paths Array(String)
+                partition_id String
+                partition String
+                is_mutation UInt8
+                total_size_bytes_compressed UInt64
+                total_size_bytes_uncompressed UInt64
+                total_size_marks UInt64
+                bytes_read_uncompressed UInt64
+                rows_read UInt64
+                bytes_written_uncompressed UInt64
+                rows_written UInt64
+                memory_usage UInt64
+                merge_type String
+                merge_algorithm String
+                result_part_path String
+                columns_written UInt64
+                thread_id UInt64
+                """, (sink, scan) -> {
+            for (RunningMerge merge : storage.merges().running()) {
+                node.catalog()
+                        .tables()
+                        .filter(table -> table.uuid().equals(merge.tableId()))
+                        .forEach(table -> row(table, merge, sourcesOf(merge, node),
+                                new PartitionValues(node, storage, table, scan), ticker.nanoTime(), sink));
+            }
+        });
+    }
+
+    private static List<VisiblePart> sourcesOf(RunningMerge merge, NodeFacts node) {
+        return node.replica(merge.tableId())
+                .map(replica -> merge.sources()
+                        .stream()
+                        .flatMap(source -> replica.storage().index().describe(source.partId()).stream())
+                        .toList())
+                .orElse(List.of());
+    }
+
+    private static void row(TableEntry table, RunningMerge merge, List<VisiblePart> sources, PartitionValues partitions,
+            long nowNs, RowSink sink) {
+        MergeProgress done = merge.progress();
+        boolean isMutation = merge.reason() == RunningMerge.Reason.MUTATION;
+        Optional<MergeProgress.Output> output = done.output();
+        List<Path> files = sources.stream().flatMap(part -> part.stored().file().stream()).toList();
+        String resultPath = output.filter(_ -> !files.isEmpty())
+                .map(result -> files.getFirst().resolveSibling(result.part() + ".sst").toString())
+                .orElse("");
+        sink.row(table.database(), table.name().name(), (nowNs - merge.startedAtNs()) / 1e9,
+                Math.min(1, done.rowsRead() / (double) Math.max(1, merge.sourceRows())),
+                merge.sources().size(), merge.sources().stream().map(PartFact::name).toList(), merge.resultName(),
+                files, merge.partition(),
+                partitions.text(merge.partition()), isMutation, merge.sourceBytes(),
+                sources.stream().mapToLong(part -> part.stored().valueBytes()).sum(),
+                merge.sources().stream().mapToLong(part -> PartLayout.granuleCount(part.rowCount())).sum(),
+                done.bytesRead(), done.rowsRead(), done.bytesWritten(), done.rowsWritten(), done.memoryBytes(),
+                isMutation ? "" : "Regular", isMutation ? "" : "Horizontal", resultPath,
+                output.map(MergeProgress.Output::columnCount).orElse(0),
+                output.map(MergeProgress.Output::threadId).orElse(0L));
+    }
+}

@@ -1,0 +1,82 @@
+package io.millrace.database.system;
+
+import io.millrace.coordination.ledger.LedgerKey;
+import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.ingest.consume.ConsumerStatus;
+import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.storage.replica.Fetch;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.store.DiskRoom;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/** What system tables ask the running node. Any thread. */
+public interface NodeFacts {
+    String nodeName();
+
+    Catalog catalog();
+
+    Path dataDirectory();
+
+    DiskRoom diskRoom();
+
+    /** What queries know of a table; empty while it cannot be used. */
+    Optional<TableDefinition> definition(TableEntry table);
+
+    /** The columns that a view answers now; none when it cannot be told. */
+    List<ColumnDefinition> viewColumns(TableEntry view);
+
+    /** The tables of database {@code system}. */
+    List<TableDefinition> systemTables();
+
+    /** Why an attached table cannot be used on this node now; empty when it can. */
+    Optional<String> reasonNotUsable(TableEntry table);
+
+    /** The replica of a MergeTree table that is open. */
+    Optional<TableReplica> replica(UUID tableId);
+
+    /** Parts being fetched, oldest first. */
+    List<Fetch> fetches();
+
+    List<ConsumerStatus> consumers();
+
+    /** Asks ZooKeeper. Empty unless the table is an open Kafka table. */
+    Map<LedgerKey, LedgerState> ledgers(TableEntry table);
+
+    /** Empty unless the table is an open dictionary. */
+    Optional<DictionaryStatus> dictionary(TableEntry table);
+
+    List<RefreshStatus> viewRefreshes();
+
+    /** Empty unless views write to the table, and it is an open Kafka table. */
+    Optional<OutboxStatus> outbox(TableEntry table);
+
+    /** Live nodes as ZooKeeper lists them; this one alone when it cannot be asked. */
+    List<NodeInfo> members();
+
+    /** Why the node is in rescue mode, and the way out; empty if it is not. */
+    Optional<String> rescueMessage();
+
+    /** Those of stopped nodes too, in the order of their names. Without ZooKeeper, as they were seen last. */
+    List<String> shards();
+
+    Map<String, String> macros();
+
+    /** Settings of the default profile. */
+    Map<String, String> profile();
+
+    /** Settings of the section {@code merge_tree} that take effect. */
+    Map<String, String> tableDefaults();
+
+    /** Rows and bytes of a table on this node, when they can be told without reading. */
+    Optional<RowsAndBytes> size(TableEntry table);
+
+    record RowsAndBytes(long rows, long bytes) {}
+}

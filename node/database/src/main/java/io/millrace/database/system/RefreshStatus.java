@@ -1,0 +1,68 @@
+package io.millrace.database.system;
+
+import io.millrace.database.catalog.TableEntry;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A refreshable view as this node sees it. Times are Unix milliseconds; 0 is none.
+ *
+ * @param counts of this node's latest attempt
+ */
+public record RefreshStatus(TableEntry view, Phase phase, long successStartMs, long successEndMs, long attemptAtMs,
+        String attemptNode, long nextMs, String error, long failures, Counts counts) {
+    public enum Phase {
+        SCHEDULING("Scheduling"), SCHEDULED("Scheduled"), DISABLED("Disabled"), RUNNING("Running"),
+        ELSEWHERE("RunningOnAnotherReplica"), WAITING("WaitingForDependencies"), MISSING("MissingDependencies");
+
+        private final String shown;
+
+        Phase(String shown) {
+            this.shown = shown;
+        }
+    }
+
+    public record Counts(long readRows, long readBytes, long writtenRows, long writtenBytes) {
+        public static final Counts NONE = new Counts(0, 0, 0, 0);
+    }
+
+    static RowTable table(NodeFacts node) {
+        return new RowTable("view_refreshes", """
+                database String
+                view String
+                uuid UUID
+                status String
+                last_success_time Nullable(DateTime)
+                last_success_duration_ms Nullable(UInt64)
+                last_refresh_time Nullable(DateTime)
+                last_refresh_replica String
+                next_refresh_time Nullable(DateTime)
+                exception String
+                retry UInt64
+                progress Nullable(Float64)
+                read_rows Nullable(UInt64)
+                read_bytes Nullable(UInt64)
+                total_rows Nullable(UInt64)
+                written_rows Nullable(UInt64)
+                written_bytes Nullable(UInt64)
+                """, (sink, _) -> node.viewRefreshes().forEach(status -> status.write(sink)));
+    }
+
+    private void write(RowSink sink) {
+        boolean isRunning = phase == Phase.RUNNING; // then the total is not known yet
+        sink.row(view.database(), view.name().name(), view.uuid(), phase.shown, time(successStartMs),
+                successEndMs == 0 ? null : successEndMs - successStartMs,
+                time(attemptAtMs), attemptNode, time(nextMs), error, failures,
+                isRunning ? null : local(Long.signum(counts.readRows())),
+                local(counts.readRows()), local(counts.readBytes()), isRunning ? null : local(counts.readRows()),
+                local(counts.writtenRows()), local(counts.writtenBytes()));
+    }
+
+    private @Nullable Long local(long count) {
+        return phase == Phase.ELSEWHERE ? null : count;
+    }
+
+    private static @Nullable Instant time(long ms) {
+        return ms <= 0 ? null : Instant.ofEpochSecond(Math.min(ms / 1000, 0xFFFF_FFFFL));
+    }
+}

@@ -1,0 +1,82 @@
+package io.millrace.database.system;
+
+import io.millrace.database.catalog.EngineName;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.sql.settings.KnownSetting;
+import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.syntax.SecretText;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** {@code system.settings}, {@code macros}, {@code build_options}, {@code table_engines} and {@code one}. */
+final class ServerTables {
+    private ServerTables() {}
+
+    static RowTable settings(NodeFacts node) {
+        return new RowTable("settings", """
+                name String
+                value String
+                changed UInt8
+                description String
+                min Nullable(String)
+                max Nullable(String)
+                readonly UInt8
+                type String
+                default String
+                is_obsolete UInt8
+                """, (sink, scan) -> {
+            for (KnownSetting s : KnownSettings.get().all()) {
+                String value = scan.context()
+                        .setting(s.name())
+                        .orElse(node.profile().getOrDefault(s.name(), s.defaultText()));
+                sink.row(s.name(), SecretText.shown(s.name(), value), !value.equals(s.defaultText()), s.description(),
+                        null, null, 0,
+                        s.type().text(), s.defaultText(), s.description().startsWith("Obsolete"));
+            }
+        });
+    }
+
+    static RowTable macros(NodeFacts node) {
+        return new RowTable("macros", """
+                macro String
+                substitution String
+                """, (sink, scan) -> node.macros().forEach((macro, text) -> sink.row(macro, text)));
+    }
+
+    static RowTable buildOptions(NodeFacts node) {
+        return new RowTable("build_options", """
+                name String
+                value String
+                """, (sink, scan) -> {
+            sink.row("JAVA_VERSION", System.getProperty("java.version"));
+            sink.row("NODE", node.nodeName());
+        });
+    }
+
+    static RowTable tableEngines() {
+        return new RowTable("table_engines", """
+                name String
+                supports_settings UInt8
+                supports_sort_order UInt8
+                supports_replication UInt8
+                supports_deduplication UInt8
+                supports_skipping_indices UInt8
+                supports_projections UInt8
+                supports_ttl UInt8
+                """, (sink, scan) -> {
+            Map<String, TableKind> kinds = new TreeMap<>(
+                    Map.of("View", TableKind.VIEW, "MaterializedView", TableKind.MATERIALIZED_VIEW));
+            for (EngineName name : EngineName.values()) {
+                kinds.put(name.text(), name.kind());
+            }
+            kinds.forEach((name, kind) -> {
+                int parts = kind.has(TableKind.Feature.PARTS) ? 1 : 0;
+                sink.row(name, kind.has(TableKind.Feature.SETTINGS) ? 1 : 0, parts, parts, parts, parts, 0, parts);
+            });
+        });
+    }
+
+    static RowTable one() {
+        return new RowTable("one", "dummy UInt8", (sink, scan) -> sink.row(0));
+    }
+}

@@ -1,0 +1,68 @@
+package io.millrace.database.system;
+
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.activity.Activity;
+import io.millrace.database.activity.MeterHistory;
+import io.millrace.database.meter.MeterList;
+import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.BuiltInTables;
+import io.millrace.sql.table.TableSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The tables of the databases {@code system} and {@code information_schema}, by name. Immutable. */
+public final class SystemTables {
+    public static final String DATABASE = "system";
+    public static final List<String> STANDARD_DATABASES = List.of("INFORMATION_SCHEMA", "information_schema");
+
+    private final Map<QualifiedName, TableSource> byName = new LinkedHashMap<>();
+
+    public SystemTables(NodeFacts node, MeterList meters, StorageFacts storage, Ticker ticker,
+            Supplier<Map<String, NamedCollection>> collections, Activity activity, MeterHistory history) {
+        List<TableSource> tables = new ArrayList<>(MeterTables.of(meters));
+        tables.addAll(
+                List.of(CatalogTables.databases(node), CatalogTables.tables(node), CatalogTables.droppedTables(node),
+                        CatalogTables.detachedTables(node),
+                        CatalogTables.columns(node), PartColumnTable.of(node, storage),
+                        PartTables.parts(node, storage), PartLogTable.of(node, storage),
+                        MergeTables.merges(node, storage, ticker),
+                        MutationTables.mutations(node, storage.merges()), PartTables.detachedParts(node, storage),
+                        ZooKeeperTables.znodes(storage.zooKeeper()), ZooKeeperTables.connection(storage.zooKeeper()),
+                        ReplicaTables.replicas(node),
+                        ReplicaTables.replicationQueue(node),
+                        ReplicaTables.clusters(node), KafkaTables.consumers(node), KafkaTables.ledger(node),
+                        OutboxStatus.table(node),
+                        DictionaryStatus.table(node), RefreshStatus.table(node),
+                        IndexTables.indexes(node),
+                        ServerTables.settings(node),
+                        ServerTables.macros(node), CollectionTable.of(collections),
+                        ServerTables.buildOptions(node), ServerTables.tableEngines(), ServerTables.one(),
+                        DiskTables.disks(node, storage.merges()), DiskTables.storagePolicies(node),
+                        DiskTables.warnings(node),
+                        MergeTreeSettingTable.of("merge_tree_settings", node),
+                        MergeTreeSettingTable.of("replicated_merge_tree_settings", node)));
+        tables.addAll(ActivityTables.of(node, activity, history));
+        tables.addAll(DialectTables.all(node));
+        tables.addAll(InformationSchema.views());
+        Stream.of("numbers", "zeros").forEach(name -> tables.add(BuiltInTables.system(DATABASE, name).orElseThrow()));
+        tables.sort(Comparator.comparing(table -> table.definition().fullName()));
+        tables.forEach(
+                table -> byName.put(QualifiedName.of(table.definition().database(), table.definition().name()), table));
+    }
+
+    public Optional<TableSource> table(QualifiedName name) {
+        return Optional.ofNullable(byName.get(name));
+    }
+
+    public Collection<TableSource> all() {
+        return byName.values();
+    }
+}

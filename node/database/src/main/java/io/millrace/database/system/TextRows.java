@@ -1,0 +1,40 @@
+package io.millrace.database.system;
+
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.execution.SelectResult;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.values.column.StringColumn;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** Runs a short query of system tables for the node's own use. */
+public final class TextRows {
+    private TextRows() {}
+
+    /** @param select all its columns are of type String */
+    public static List<List<String>> of(String select, QueryContext context, TableResolver tables) {
+        List<List<String>> rows = new ArrayList<>();
+        try (SelectResult result = SelectExecutor.execute(parse(select), context, tables)) {
+            for (Block block = result.next(); block != null; block = result.next()) {
+                List<StringColumn> columns = block.columns()
+                        .stream()
+                        .map(column -> (StringColumn) Columns.full(column))
+                        .toList();
+                IntStream.range(0, block.rowCount())
+                        .forEach(row -> rows.add(columns.stream().map(column -> column.stringAt(row)).toList()));
+            }
+        }
+        return rows;
+    }
+
+    public static Query parse(String select) {
+        return ((Statement.SelectStatement) SqlParser.parse(select).statement()).query();
+    }
+}

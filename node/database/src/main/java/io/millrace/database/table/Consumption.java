@@ -1,0 +1,246 @@
+package io.millrace.database.table;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.meter.BlockStage;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.catalog.ViewSources;
+import io.millrace.database.deadletter.DeadLetterTables;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.engine.TableEngine;
+import io.millrace.database.table.insert.InsertPlan;
+import io.millrace.database.table.insert.LetterReplay;
+import io.millrace.database.table.insert.ViewSink;
+import io.millrace.database.table.kafka.KafkaSettingNames;
+import io.millrace.ingest.consume.ConsumerCommand;
+import io.millrace.ingest.consume.ConsumerStatus;
+import io.millrace.ingest.consume.KafkaTableConsumer;
+import io.millrace.ingest.source.Departure;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Which Kafka tables are consumed on this node: the attached ones that a materialized view reads from. In rescue mode none is, so
+ * that other nodes get the topic partitions. Changed by the thread {@code ddl}; read by everybody.
+ */
+public final class Consumption implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Consumption.class);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private final TableServices services;
+    private final Function<TableEntry, InsertPlan> plans;
+    private final Map<UUID, Running> running = new ConcurrentHashMap<>();
+    /** Consumers that were stopped for the statement in hand. */
+    private final Map<UUID, KafkaTableConsumer> replaced = new ConcurrentHashMap<>();
+
+    private volatile Catalog catalog = Catalog.EMPTY;
+    private volatile BooleanSupplier hasCaughtUp = () -> true;
+
+    /** Tables that a SYSTEM statement has stopped, perhaps before they had a view. Guarded by this. */
+    private final Set<UUID> halted = new HashSet<>();
+
+    private record Running(TableEntry entry, String group, KafkaTableConsumer consumer) {}
+
+    Consumption(TableServices services, Function<TableEntry, InsertPlan> plans) {
+        this.services = services;
+        this.plans = plans;
+    }
+
+    /** Call before the first consumer starts; see {@link CaughtUpSink}. */
+    public void holdBlocksUnless(BooleanSupplier isCaughtUp) {
+        hasCaughtUp = isCaughtUp;
+    }
+
+    /** Starts and stops consumers so that they fit the catalog. */
+    void follow(Catalog next, Map<UUID, TableEngine> tables) {
+        catalog = next;
+        Set<QualifiedName> read = new HashSet<>();
+        if (!services.rescue().isOn()) {
+            next.tables().filter(t -> !t.isDetached()).forEach(t -> ViewSources.of(t).ifPresent(read::add));
+        }
+
+        for (Running r : List.copyOf(running.values())) {
+            boolean isWanted = next.attached(r.entry().name()).filter(t -> t.equals(r.entry())).isPresent()
+                    && read.contains(r.entry().name());
+            if (!isWanted) {
+                stop(r.entry().uuid());
+            }
+        }
+        for (TableEngine table : tables.values()) {
+            if (table instanceof KafkaEngine kafka && !running.containsKey(table.entry().uuid())
+                    && read.contains(kafka.entry().name())) {
+                start(kafka);
+            }
+        }
+        replaced.clear();
+        synchronized (this) {
+            halted.retainAll(tables.keySet());
+        }
+    }
+
+    /** Commits what was read under the old definition. The next {@link #follow} goes on from the ledgers. */
+    void stopForChange(KafkaEngine before, KafkaEngine after) {
+        UUID table = before.entry().uuid();
+        Optional.ofNullable(running.get(table)).ifPresent(r -> replaced.put(table, r.consumer()));
+        boolean keepsMembers = before.entry().name().equals(after.entry().name())
+                && before.settings().topics().equals(after.settings().topics())
+                && before.settings().consumerCount() == after.settings().consumerCount();
+        stop(table, keepsMembers ? Departure.RETURN : Departure.LEAVE);
+    }
+
+    private void start(KafkaEngine table) {
+        KafkaTableConsumer consumer = table.newConsumer(
+                new CaughtUpSink(sinkOf(table.entry()), hasCaughtUp));
+        if (!table.access().config().withoutEffect().isEmpty()) {
+            LOG.warn(
+                    "The Java client does not have these settings of the"
+                            + " kafka section; they have no effect on {}: {}",
+                    table.entry().name(), table.access().config().withoutEffect());
+        }
+        Set<String> withoutEffect = KafkaSettingNames.withoutEffect(KafkaSettingNames.of(table.entry()));
+        if (!withoutEffect.isEmpty()) {
+            LOG.warn("Settings of {} that have no effect: {}", table.entry().name(), withoutEffect);
+        }
+        synchronized (this) {
+            UUID id = table.entry().uuid();
+            running.put(id, new Running(table.entry(), table.settings().group(), consumer));
+            Optional.ofNullable(replaced.get(id)).ifPresent(consumer::pauseLike);
+            if (halted.contains(id)) {
+                consumer.pause();
+            }
+        }
+        consumer.start();
+        LOG.info("Consuming {} from {} as group {}", table.entry().name(), table.settings().topics(),
+                table.settings().group());
+    }
+
+    ViewSink sinkOf(TableEntry table) {
+        return new ViewSink(table.name().toString(), () -> planOf(table), () -> planNamed(DeadLetterTables.LETTERS),
+                services.inserter(), services.maxPartitions(), services.contexts(), services.ticker(),
+                BlockStage.VIEWS.in(services.meters()));
+    }
+
+    private InsertPlan planNamed(QualifiedName table) {
+        return plans.apply(catalog.require(table));
+    }
+
+    /** SYSTEM REPLAY DEAD LETTERS. */
+    public LetterReplay.Report replayLetters(QualifiedName table, TableResolver resolver, Allowance allowance) {
+        if (catalog.require(table).kind() != TableKind.KAFKA
+                || !(planNamed(table).table() instanceof KafkaEngine kafka)) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Table " + table + " has no dead letters: it is not a Kafka table");
+        }
+        return DeadLetterTables.areIn(catalog)
+                ? new LetterReplay(kafka, this::planNamed, resolver, services, allowance).run()
+                : new LetterReplay.Report(0, 0, "");
+    }
+
+    /** The plan of the newest catalog: a view may have come or gone since the consumer started. */
+    private InsertPlan planOf(TableEntry entry) {
+        InsertPlan plan = plans.apply(entry);
+        if (plan.table().entry().schemaVersion() != entry.schemaVersion()) {
+            // Only a consumer that did not stop in time gets here.
+            throw new RetriableException("table " + entry.name() + " was altered; the block is read again");
+        }
+        return plan;
+    }
+
+    void stop(UUID table) {
+        stop(table, Departure.LEAVE);
+    }
+
+    void stop(UUID table, Departure departure) {
+        Running r = running.remove(table);
+        if (r != null) {
+            r.consumer().stop(STOP_TIMEOUT, departure);
+            LOG.info("Stopped consuming {}", r.entry().name());
+        }
+    }
+
+    /** A stop also holds for later consumers of the table, until it is detached or the node restarts. */
+    public synchronized void give(TableEntry table, ConsumerCommand command) {
+        services.rescue().requireOff();
+        if (command.halts()) {
+            halted.add(table.uuid());
+        } else if (command == ConsumerCommand.START) {
+            halted.remove(table.uuid());
+        }
+        consumer(table).ifPresent(consumer -> consumer.give(command));
+    }
+
+    /** Whether a stopped table may still commit a block. */
+    public boolean isHalting(TableEntry table) {
+        return consumer(table).filter(KafkaTableConsumer::isHalting).isPresent();
+    }
+
+    private Optional<KafkaTableConsumer> consumer(TableEntry table) {
+        return Optional.ofNullable(running.get(table.uuid()))
+                .map(Running::consumer)
+                .or(() -> Optional.ofNullable(replaced.get(table.uuid())));
+    }
+
+    public List<ConsumerStatus> status() {
+        return running.values().stream().flatMap(r -> r.consumer().status().stream()).toList();
+    }
+
+    /** The consumers of one table, and their group. */
+    public record Consumed(TableEntry table, String group, List<ConsumerStatus> consumers) {
+        public Consumed {
+            consumers = List.copyOf(consumers);
+        }
+    }
+
+    /** What is consumed now, in no order. */
+    public List<Consumed> consumed() {
+        return running.values()
+                .stream()
+                .map(r -> new Consumed(r.entry(), r.group(), r.consumer().status()))
+                .toList();
+    }
+
+    /** The consumers of a table. @throws UserException BAD_ARGUMENTS (36) when it is not consumed here */
+    public KafkaTableConsumer require(TableEntry entry) {
+        services.rescue().requireOff();
+        return Optional.ofNullable(running.get(entry.uuid()))
+                .map(Running::consumer)
+                .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS, "Table " + entry.name()
+                        + " is not being consumed on this node: it must be a Kafka table with a materialized view that reads from"
+                        + " it"));
+    }
+
+    @Override
+    public void close() {
+        List<Thread> stops = new ArrayList<>();
+        for (Running r : running.values()) {
+            // The node comes back under the same names: the group keeps its place.
+            stops.add(Thread.ofVirtual().start(() -> r.consumer().stop(STOP_TIMEOUT, Departure.RETURN)));
+        }
+        running.clear();
+        for (Thread stop : stops) {
+            try {
+                stop.join(STOP_TIMEOUT.plusSeconds(2));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.millrace.database.table;
+
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogStep;
+import io.millrace.database.catalog.CatalogStep.Effect;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.catalog.TtlClauses;
+import io.millrace.database.catalog.ViewSources;
+import io.millrace.database.deadletter.DeadLetterTables;
+import io.millrace.database.deadletter.ViewErrorMode;
+import io.millrace.database.table.definition.Constraints;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.engine.TableEngine;
+import io.millrace.database.table.insert.InsertPlanner;
+import io.millrace.database.table.mergetree.MergeTreeDefinition;
+import io.millrace.database.table.ttl.TableTtl;
+import io.millrace.ingest.block.ErrorPolicy;
+import io.millrace.ingest.settings.ErrorMode;
+import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.TypeName;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.registry.DataTypes;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Checks, before a statement is logged, that the tables which it creates or changes could run. */
+record StepCheck(TableServices services, LiveTables tables) {
+    void run(Catalog before, CatalogStep step) {
+        for (Effect effect : step.effects()) {
+            DeadLetterTables.check(effect);
+            switch (effect) {
+                case Effect.Appeared e -> checkTable(e.table(), step.next(),
+                        before.earlier(e.table()));
+                case Effect.Altered e -> {
+                    checkTable(e.after(), step.next(), Optional.of(e.before()));
+                    new AlterCheck(e.before(), e.after(), services, tables).run(before, step.next(),
+                            tables.engine(e.after().uuid()).orElse(null));
+                }
+                case Effect.Detached e -> {
+                    // always possible
+                }
+                case Effect.Dropped e -> {
+                    // always possible
+                }
+                case Effect.Renamed e -> {
+                    // the step saw to the names
+                }
+            }
+        }
+    }
+
+    boolean needsDeadLetters(CatalogStep step) {
+        return step.effects()
+                .stream()
+                .anyMatch(effect -> (effect instanceof Effect.Appeared appeared && writesLetters(appeared.table()))
+                        || (effect instanceof Effect.Altered altered && writesLetters(altered.after())));
+    }
+
+    private boolean writesLetters(TableEntry table) {
+        return engineOf(table) instanceof KafkaEngine kafka
+                ? kafka.settings().errorMode() == ErrorMode.DEAD_LETTER_QUEUE
+                : table.kind() == TableKind.MATERIALIZED_VIEW
+                        && table.query().flatMap(ViewErrorMode::of).equals(Optional.of(ErrorPolicy.DEAD_LETTER_QUEUE));
+    }
+
+    private void checkTable(TableEntry entry, Catalog after, Optional<TableEntry> before) {
+        engineOf(entry).check(after, before.isEmpty());
+        new Constraints(entry, services.contexts());
+        // Only a new TTL: a wrong one that an early release stored must not block ATTACH or ALTER.
+        if (entry.kind().has(TableKind.Feature.PARTS)
+                && before.map(TtlClauses::of).filter(TtlClauses.of(entry)::equals).isEmpty()) {
+            new TableTtl(entry, MergeTreeDefinition.of(entry, services.macros()), services.contexts());
+        }
+        if (ViewSources.of(entry).filter(DeadLetterTables::includes).isPresent()
+                && entry.query().flatMap(ViewErrorMode::of).isPresent()) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "An error mode is not supported for a view that reads dead letters");
+        }
+        if (entry.refresh().isPresent()) {
+            RefreshCheck.run(entry, after, before);
+            new InsertPlanner(after, this::engineOf, tables, services.zone(), services.contexts()).checkView(entry);
+        }
+        // A materialized view must fit its source and its target, which may be made by the same statement.
+        ViewSources.of(entry)
+                .ifPresent(
+                        source -> new InsertPlanner(after, this::engineOf, tables, services.zone(), services.contexts())
+                                .plan(after.require(source)));
+    }
+
+    private TableEngine engineOf(TableEntry entry) {
+        return TableEngine.of(entry, services, tables);
+    }
+
+    boolean sharePlace(TableEntry one, TableEntry other) {
+        List<String> paths = Stream.of(one, other)
+                .flatMap(table -> MergeTreeDefinition.path(table, services.macros()).stream())
+                .map(path -> path.path() + "/")
+                .sorted()
+                .toList();
+        return one.uuid().equals(other.uuid()) || (paths.size() == 2 && paths.getLast().startsWith(paths.getFirst()));
+    }
+
+    TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> columns) {
+        Schema schema = new Schema(columns.stream()
+                .map(c -> new Field(c.name(), DataTypes.parse(String.valueOf(c.type()))))
+                .toList());
+        DataType type = CompiledExpressions.compile(List.of(expression), schema, services.contexts())
+                .fields()
+                .getFirst()
+                .type();
+        return SqlParser.parseType(type.text());
+    }
+}

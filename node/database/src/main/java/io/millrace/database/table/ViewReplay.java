@@ -1,0 +1,152 @@
+package io.millrace.database.table;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.catalog.ViewSources;
+import io.millrace.database.deadletter.DeadLetterTables;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.engine.TableEngine;
+import io.millrace.database.table.insert.InsertPlanner;
+import io.millrace.database.table.insert.ReplayPlan;
+import io.millrace.database.table.outbox.Outbox;
+import io.millrace.ingest.consume.RangeReader;
+import io.millrace.ingest.settings.TopicPattern;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.storage.recovery.NotRebuildableException;
+import io.millrace.storage.table.InsertRows;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Reads a block from Kafka again and runs the views that lead to one table. Nothing is written. The log does not say which Kafka table
+ * and settings made a part, or what {@code now()} was, so all likely ones are offered and the checksum decides. Used once, by one thread.
+ */
+final class ViewReplay {
+    private static final Duration BROKER_TIMEOUT = Duration.ofSeconds(10);
+    /** The views ran shortly before the commit, by a clock that may differ a little from ZooKeeper's. */
+    private static final List<Integer> SECONDS_FROM_COMMIT = IntStream.rangeClosed(-30, 3)
+            .boxed()
+            .sorted(Comparator.comparingInt(Math::abs))
+            .toList();
+
+    private final Catalog catalog;
+    private final Function<TableEntry, TableEngine> engines;
+    private final TableResolver resolver;
+    private final TableServices services;
+    private final UUID target;
+
+    ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, TableResolver resolver,
+            TableServices services, UUID target) {
+        this.catalog = catalog;
+        this.engines = engines;
+        this.resolver = resolver;
+        this.services = services;
+        this.target = target;
+    }
+
+    /** See {@link BlockReplay}. */
+    boolean run(List<SourceRange> ranges, Instant committedAt, Predicate<InsertRows> taker) {
+        List<RuntimeException> failures = new ArrayList<>();
+        List<TableEntry> detached = new ArrayList<>();
+        List<TableEntry> sources = catalog.tables()
+                .filter(table -> table.kind().has(TableKind.Feature.STREAM))
+                .filter(table -> leadsToTarget(table, new HashSet<>(), detached))
+                .toList();
+        for (TableEntry source : sources) {
+            try {
+                if (offer(source, ranges, committedAt, taker)) {
+                    return true;
+                }
+            } catch (NotRebuildableException e) {
+                failures.addLast(e);
+            } catch (RetriableException | UserException e) {
+                failures.addFirst(e); // this table may still have the rows
+            }
+        }
+        if (!detached.isEmpty()) {
+            throw new RetriableException("table " + detached.getFirst().name() + " is detached");
+        }
+        if (!failures.isEmpty()) {
+            throw failures.getFirst();
+        }
+        if (sources.isEmpty()) {
+            throw new NotRebuildableException("no view leads from a Kafka table to this table any more");
+        }
+        return false;
+    }
+
+    /** Detached tables and views count too. Those on the way are added to {@code detached}. */
+    private boolean leadsToTarget(TableEntry table, Set<UUID> path, List<TableEntry> detached) {
+        boolean leads = table.uuid().equals(target) || Outbox.idOf(table.uuid()).equals(target);
+        if (!leads && path.add(table.uuid())) {
+            Stream<TableEntry> views = catalog.tables()
+                    .filter(view -> ViewSources.of(view).filter(table.name()::equals).isPresent());
+            for (TableEntry next : Stream.concat(views, table.target().flatMap(catalog::entry).stream()).toList()) {
+                leads |= leadsToTarget(next, path, detached);
+            }
+            if (table.kind().has(TableKind.Feature.STREAM)) {
+                leads |= catalog.entry(DeadLetterTables.LETTERS)
+                        .filter(letters -> leadsToTarget(letters, path, detached))
+                        .isPresent();
+            }
+            path.remove(table.uuid());
+        }
+        if (leads && table.isDetached()) {
+            detached.add(table);
+        }
+        return leads;
+    }
+
+    private boolean offer(TableEntry source, List<SourceRange> ranges, Instant committedAt,
+            Predicate<InsertRows> taker) {
+        if (source.isDetached() || !(engines.apply(source) instanceof KafkaEngine kafka)
+                || !ranges.stream()
+                        .map(SourceRange::topic)
+                        .allMatch(TopicPattern.of(kafka.settings().topics()).asMatchPredicate())) {
+            return false;
+        }
+        RangeReader reader = new RangeReader(kafka.settings(), source.name().name(), kafka.access().columns(),
+                plan(source, committedAt).requiredColumns(),
+                services.formats(), BROKER_TIMEOUT);
+        Block messages = reader.read(kafka.access().config(), "millrace-rebuild-" + services.node(), ranges);
+        Optional<UserException> obstacle = Optional.empty();
+        for (int seconds : SECONDS_FROM_COMMIT) {
+            ReplayPlan plan = plan(source, committedAt.plusSeconds(seconds));
+            if (plan.offer(messages, reader.trace(), ranges, taker)) {
+                return true;
+            }
+            obstacle = obstacle.or(plan::obstacle);
+        }
+        if (obstacle.isPresent()) {
+            throw obstacle.get();
+        }
+        return false;
+    }
+
+    ReplayPlan plan(TableEntry source, Instant now) {
+        Supplier<QueryContext> contexts = () -> services.contexts().get().withNow(now);
+        InsertPlanner planner = new InsertPlanner(catalog, engines, resolver, services.zone(), contexts);
+        Optional<TableEntry> letters = catalog.entry(DeadLetterTables.LETTERS)
+                .filter(table -> leadsToTarget(table, new HashSet<>(), new ArrayList<>()));
+        return new ReplayPlan(planner.plan(source), letters.map(planner::plan), target, contexts.get());
+    }
+}

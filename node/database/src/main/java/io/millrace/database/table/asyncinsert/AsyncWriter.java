@@ -1,0 +1,141 @@
+package io.millrace.database.table.asyncinsert;
+
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.activity.AsyncInsertLog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.session.ClientLink;
+import io.millrace.database.session.EffectiveSettings;
+import io.millrace.database.table.insert.InsertWriter;
+import io.millrace.database.table.insert.SmallInsert;
+import io.millrace.database.table.insert.TableWriter;
+import io.millrace.formats.input.OmittedMask;
+import io.millrace.sql.settings.Settings;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** An INSERT with {@code async_insert}. If it has one small block, that joins a batch. Owned by the statement's thread. */
+public final class AsyncWriter implements InsertWriter {
+    private final AsyncInserts queues;
+    private final TableEntry table;
+    private final EffectiveSettings settings;
+    private final BatchLimits limits;
+    private final long epoch;
+    private final TableWriter writer;
+    /** The first block, until it is known to be the only one. */
+    private @Nullable SmallInsert held;
+
+    /** @param planner makes the writer of a normal INSERT */
+    public AsyncWriter(AsyncInserts queues, TableEntry table, EffectiveSettings settings, TableWriter.Options options,
+            Function<TableWriter.Options, TableWriter> planner) {
+        this.queues = queues;
+        this.table = table;
+        this.settings = settings;
+        this.limits = BatchLimits.of(settings);
+        this.epoch = queues.epoch();
+        this.writer = planner.apply(options.withDeduplication(
+                settings.text("async_insert_deduplicate")
+                        .filter(_ -> settings.text("deduplicate_insert")
+                                .orElse("")
+                                .equals("backward_compatible_choice"))
+                        .map("1"::equals)
+                        .orElse(options.deduplicate()),
+                options.token()));
+    }
+
+    /** Whether the statement asks for it, or else the table. An insert with a quorum is never gathered. */
+    public static boolean isWanted(TableEntry table, EffectiveSettings settings, TableWriter.Options options) {
+        String value = settings.text("async_insert")
+                .orElseGet(() -> table.kind().has(TableKind.Feature.PARTS)
+                        ? Settings.texts(table.storage().settings()).getOrDefault("async_insert", "0")
+                        : "0");
+        return (value.equals("1") || value.equalsIgnoreCase("true")) && !options.limits().quorum().isOn();
+    }
+
+    @Override
+    public void write(Block block, @Nullable OmittedMask omitted) {
+        if (block.rowCount() == 0) {
+            return;
+        }
+        if (writer.writtenRows() == 0 && block.sizeBytes() < limits.maxBytes()) {
+            writer.write(block, omitted, small -> held = small); // step 1
+        } else {
+            stopGathering();
+            writer.write(block, omitted);
+        }
+    }
+
+    /** Earlier inserts of the same client must be stored first. */
+    private void stopGathering() {
+        SmallInsert first = held;
+        held = null;
+        if (first != null) {
+            queues.flushAnswered(first.tables().toList());
+            first.commitAlone();
+        }
+    }
+
+    /**
+     * Call this after the last block. Returns when the client may be answered; throws as {@link TableWriter#write}.
+     *
+     * @param format of the data, for the system tables
+     */
+    public void finish(String format, QueryContext context, ClientLink client) {
+        if (held == null) {
+            return;
+        }
+        AsyncInserts.Key key = new AsyncInserts.Key(table.uuid(), context.currentUser(),
+                writer.options().withDeduplication(true, ""), limits);
+        AsyncInsertLog.Sent sent = new AsyncInsertLog.Sent(context.queryId(), context.currentUser(),
+                "INSERT INTO " + SqlText.name(table.name()) + " FORMAT " + format, table.name(), format, writtenRows(),
+                writtenBytes());
+        Optional<QueuedInsert> queued = queues.offer(key, epoch, held, sent, settings.isOn("wait_for_async_insert"));
+        if (queued.isEmpty()) {
+            stopGathering();
+        } else if (queued.get().isAwaited) {
+            context.allowance().close(); // the queue counts the rows now
+            client.releaseSlot();
+            await(queued.get());
+        }
+    }
+
+    private void await(QueuedInsert insert) {
+        Duration timeout = timeout(settings);
+        if (!insert.awaitFlush(Deadline.after(Ticker.SYSTEM, timeout))) {
+            throw new UserException(ErrorCode.TIMEOUT_EXCEEDED,
+                    "The insert was not flushed within " + timeout.toMillis()
+                            + " ms (wait_for_async_insert_timeout). It stays in the queue and may still be stored");
+        }
+        insert.throwIfFailed();
+    }
+
+    /** How long a statement waits for a flush. */
+    public static Duration timeout(EffectiveSettings settings) {
+        int ms = (int) (settings.number("wait_for_async_insert_timeout") * 1000);
+        return Duration.ofMillis(ms > 0 ? ms : Integer.MAX_VALUE);
+    }
+
+    @Override
+    public TableDefinition definition() {
+        return writer.definition();
+    }
+
+    @Override
+    public long writtenRows() {
+        return writer.writtenRows();
+    }
+
+    @Override
+    public long writtenBytes() {
+        return writer.writtenBytes();
+    }
+}

@@ -1,0 +1,73 @@
+package io.millrace.database.table.definition;
+
+import io.millrace.database.catalog.CatalogColumn;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Catalog entries in the words of the SQL engine. Pure. */
+public final class Definitions {
+    private Definitions() {}
+
+    public static TableDefinition of(TableEntry table, List<Field> virtualColumns, List<Expression> sortingKey,
+            List<Expression> primaryKey, List<Expression> partitionKey) {
+        @Nullable
+        Expression partition = switch (partitionKey.size()) {
+            case 0 -> null;
+            case 1 -> partitionKey.getFirst();
+            default -> new Expression.TupleExpression(partitionKey);
+        };
+        return new TableDefinition(table.database(), table.name().name(), table.uuid(), table.engineName(),
+                columns(table),
+                // A column of the table's own goes first.
+                virtualColumns.stream().filter(v -> table.column(v.name()).isEmpty()).toList(), sortingKey, primaryKey,
+                partition);
+    }
+
+    public static TableDefinition of(TableEntry table, List<Field> virtualColumns) {
+        return of(table, virtualColumns, List.of(), List.of(), List.of());
+    }
+
+    private static List<ColumnDefinition> columns(TableEntry table) {
+        AliasColumns aliases = new AliasColumns(table);
+        return table.columns().stream().map(column -> column(column, aliases.expressionOf(column))).toList();
+    }
+
+    private static ColumnDefinition column(CatalogColumn column, @Nullable Expression expression) {
+        DdlStatement.ColumnDefinition written = column.written();
+        ColumnDefinition.Kind kind = switch (written.defaultKind()) {
+            case null -> ColumnDefinition.Kind.PLAIN;
+            case DEFAULT -> ColumnDefinition.Kind.DEFAULT;
+            case MATERIALIZED -> ColumnDefinition.Kind.MATERIALIZED;
+            case ALIAS -> ColumnDefinition.Kind.ALIAS;
+            case EPHEMERAL -> ColumnDefinition.Kind.EPHEMERAL;
+        };
+        String comment = written.comment() == null ? "" : written.comment();
+        return new ColumnDefinition(column.name(), column.declaredType(), kind, expression, comment);
+    }
+
+    /** @throws UserException when a default or an alias cannot be computed */
+    public static void checkColumns(TableDefinition definition, TableServices services) {
+        new TargetColumns(definition, services.zone(), services.contexts())
+                .complete(new Block(new Schema(List.of()), List.of(), 0), null);
+        for (ColumnDefinition column : definition.columns()) {
+            if (column.kind() == ColumnDefinition.Kind.ALIAS && column.expression() != null) {
+                Schema all = new Schema(definition.columns()
+                        .stream()
+                        .filter(c -> c.kind() != ColumnDefinition.Kind.ALIAS)
+                        .map(c -> new Field(c.name(), c.declaredType()))
+                        .toList());
+                CompiledExpressions.compile(List.of(column.expression()), List.of(column.type()), all,
+                        services.contexts());
+            }
+        }
+    }
+}

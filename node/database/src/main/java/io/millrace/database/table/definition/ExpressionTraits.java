@@ -1,0 +1,40 @@
+package io.millrace.database.table.definition;
+
+import io.millrace.sql.function.FunctionDefinition;
+import io.millrace.sql.function.Trait;
+import io.millrace.sql.function.builtin.BuiltInFunctions;
+import io.millrace.sql.syntax.Expression;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Looks into expressions of a table's definition. Pure. */
+public final class ExpressionTraits {
+
+    private ExpressionTraits() {}
+
+    /** The first call of a function that has one of the traits. */
+    public static Optional<Expression.FunctionCall> find(Expression expression, Trait... traits) {
+        return parts(expression).filter(Expression.FunctionCall.class::isInstance)
+                .map(Expression.FunctionCall.class::cast)
+                .filter(call -> {
+                    FunctionDefinition function = BuiltInFunctions.registry().find(call.name());
+                    return function != null && Stream.of(traits).anyMatch(function::has);
+                })
+                .findFirst();
+    }
+
+    /** The expression and all that it is made of, outermost first. Subqueries are not entered. */
+    public static Stream<Expression> parts(Expression expression) {
+        List<Expression> inner = switch (expression) {
+            case Expression.FunctionCall call -> call.arguments();
+            case Expression.TupleExpression tuple -> tuple.elements();
+            case Expression.ArrayExpression array -> array.elements();
+            case Expression.Cast cast -> List.of(cast.value());
+            case Expression.Lambda lambda -> List.of(lambda.body());
+            case Expression.Aliased aliased -> List.of(aliased.expression());
+            default -> List.of(); // a column or a constant
+        };
+        return Stream.concat(Stream.of(expression), inner.stream().flatMap(ExpressionTraits::parts));
+    }
+}

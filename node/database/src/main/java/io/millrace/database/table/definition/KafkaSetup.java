@@ -1,0 +1,43 @@
+package io.millrace.database.table.definition;
+
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.ingest.budget.IngestBudget;
+import io.millrace.ingest.settings.KafkaSection;
+import java.util.Map;
+import java.util.Optional;
+
+/** What a Kafka table needs besides its own definition, as it is now. Any thread. */
+public interface KafkaSetup {
+    /** The configuration's {@code kafka} section. */
+    KafkaSection section();
+
+    /** The section for tables that use a collection. */
+    default KafkaSection section(NamedCollection collection) {
+        return section();
+    }
+
+    /** From SQL and from the configuration, by name. */
+    default Map<String, NamedCollection> collections() {
+        return Map.of();
+    }
+
+    default Optional<String> availabilityZone() {
+        return Optional.empty();
+    }
+
+    /** What all consumers of the node share. Tables that are only checked need none. */
+    default IngestBudget memory() {
+        return IngestBudget.unlimited();
+    }
+
+    default boolean hasViews(TableEntry table) {
+        return false;
+    }
+
+    /** The same as it will be with another catalog. */
+    default KafkaSetup under(Catalog catalog) {
+        return this;
+    }
+}

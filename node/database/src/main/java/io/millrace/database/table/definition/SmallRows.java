@@ -1,0 +1,74 @@
+package io.millrace.database.table.definition;
+
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Schema;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the queries, blocks and streams that the sources of this package need. */
+public final class SmallRows {
+    private SmallRows() {}
+
+    public static Query select(List<Expression> columns, FromItem from, @Nullable Expression where) {
+        return new Query.Select(List.of(), false, columns, from, null, where, null, null, List.of(), null, null, null,
+                List.of());
+    }
+
+    public static Expression cast(Expression value, DataType type) {
+        return new Expression.Cast(value, SqlParser.parseType(type.text()));
+    }
+
+    public static Schema schema(Schema all, List<String> names) {
+        return new Schema(names.stream().map(name -> all.field(all.indexOf(name))).toList());
+    }
+
+    public static Block pick(Block block, Schema wanted) {
+        return new Block(wanted, wanted.fields().stream().map(field -> block.column(field.name())).toList(),
+                block.rowCount());
+    }
+
+    public static Block filter(Block block, IntPredicate isKept) {
+        int[] kept = IntStream.range(0, block.rowCount()).filter(isKept).toArray();
+        return kept.length == block.rowCount() ? block : block.gather(kept, kept.length);
+    }
+
+    /** Takes ownership of the source. */
+    public static BlockStream map(BlockStream source, Schema schema, UnaryOperator<Block> change) {
+        return of(schema, () -> Optional.ofNullable(source.next()).map(change), source::close);
+    }
+
+    /** @param blocks empty at the end; a block may have no rows */
+    public static BlockStream of(Schema schema, Supplier<Optional<Block>> blocks, Runnable onClose) {
+        return new BlockStream() {
+            @Override
+            public Schema schema() {
+                return schema;
+            }
+
+            @Override
+            public @Nullable Block next() {
+                Optional<Block> block = blocks.get();
+                while (block.isPresent() && block.get().rowCount() == 0) {
+                    block = blocks.get();
+                }
+                return block.orElse(null);
+            }
+
+            @Override
+            public void close() {
+                onClose.run();
+            }
+        };
+    }
+}

@@ -1,0 +1,22 @@
+package io.millrace.database.table.definition;
+
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.storage.merge.MergeRecipe;
+import io.millrace.storage.replica.TableReplica;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/** Who applies the TTL of open tables. */
+public interface TableRetention {
+
+    /**
+     * Takes a new table, or a new version of one.
+     *
+     * @param plain how it is merged without a TTL
+     * @return how it is to be merged
+     */
+    Supplier<MergeRecipe> open(TableEntry entry, TableReplica replica, MergeRecipe plain, TableServices services);
+
+    /** The table was detached or dropped. */
+    void forget(UUID table);
+}

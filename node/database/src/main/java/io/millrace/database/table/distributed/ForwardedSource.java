@@ -1,0 +1,148 @@
+package io.millrace.database.table.distributed;
+
+import io.millrace.database.table.definition.SmallRows;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.Granules;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.number.NumberType;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reads the destination of a Buffer or Distributed table under the columns of that table. Any thread.
+ *
+ * @param fillsMissing a column that the destination lacks reads as its default; otherwise that is an error
+ * @param check runs before each read
+ */
+public record ForwardedSource(TableDefinition definition, QualifiedName destination, TableResolver tables,
+        boolean fillsMissing,
+        Runnable check) implements TableSource {
+    /** The virtual column of a Distributed table. */
+    public static final Field SHARD = new Field("_shard_num", NumberType.UINT32);
+
+    private static final String INNER = "_destination";
+
+    @Override
+    public boolean supportsFinal() {
+        return storing().supportsFinal();
+    }
+
+    @Override
+    public Optional<Expression> samplingKey() {
+        return storing().samplingKey();
+    }
+
+    /** The table that has the rows. */
+    TableSource storing() {
+        return chain().getLast();
+    }
+
+    /** Only over a view, which might read this table again: the analyzer finds such cycles. */
+    @Override
+    public Optional<Query> viewQuery() {
+        List<TableSource> chain = chain();
+        return chain.getLast()
+                .viewQuery()
+                .map(_ -> query(
+                        definition.columns()
+                                .stream()
+                                .filter(ColumnDefinition::isOrdinary)
+                                .map(ColumnDefinition::name)
+                                .toList(),
+                        chain, false));
+    }
+
+    @Override
+    public BlockStream scan(ScanRequest request, QueryContext context) {
+        List<TableSource> chain = chain();
+        return isStoredAlike(request, chain) ? chain.getLast().scan(request, context)
+                : SelectExecutor.execute(query(request.columns(), chain, request.isFinal()), context, tables);
+    }
+
+    @Override
+    public Optional<Granules> granules(ScanRequest request, QueryContext context) {
+        List<TableSource> chain = chain();
+        return isStoredAlike(request, chain) ? chain.getLast().granules(request, context) : Optional.empty();
+    }
+
+    private boolean isStoredAlike(ScanRequest request, List<TableSource> chain) {
+        return chain.stream()
+                .allMatch(table -> table.target().isPresent() || request.columns()
+                        .stream()
+                        .allMatch(name -> table.definition()
+                                .column(name)
+                                .filter(column -> column.isStored() && column.type().equals(typeOf(name)))
+                                .isPresent()));
+    }
+
+    /** The destination, and the tables behind it up to the one that has the rows. */
+    private List<TableSource> chain() {
+        List<TableSource> chain = new ArrayList<>();
+        Set<QualifiedName> seen = new HashSet<>();
+        for (Optional<QualifiedName> next = behind(this); next.isPresent(); next = behind(chain.getLast())) {
+            QualifiedName name = next.get();
+            if (!seen.add(name)) {
+                throw new UserException(ErrorCode.INFINITE_LOOP,
+                        "The destinations of " + definition.fullName() + " form a cycle at " + name);
+            }
+            chain.add(tables.table(Objects.requireNonNull(name.database()), name.name())
+                    .orElseThrow(() -> new UserException(
+                            ErrorCode.UNKNOWN_TABLE,
+                            "Table " + name + ", the destination of " + definition.fullName() + ", does not exist")));
+        }
+        return chain;
+    }
+
+    private static Optional<QualifiedName> behind(TableSource table) {
+        if (table instanceof ForwardedSource forwarded) {
+            forwarded.check.run();
+            return Optional.of(forwarded.destination);
+        }
+        return table.target();
+    }
+
+    private Query query(List<String> names, List<TableSource> chain, boolean isFinal) {
+        List<Expression> columns = new ArrayList<>();
+        for (String name : names) {
+            Optional<ColumnDefinition> own = definition.column(name);
+            Expression value = Expression.Identifier.of(INNER, name);
+            if (own.isEmpty()) {
+                value = new Literal.IntegerLiteral(BigInteger.ONE); // the shard
+            } else if (fillsMissing && chain.stream()
+                    .filter(table -> table.target().isEmpty())
+                    .findFirst()
+                    .flatMap(table -> table.definition().column(name))
+                    .isEmpty()) {
+                value = own.map(ColumnDefinition::expression)
+                        .orElse(Expression.FunctionCall.of("defaultValueOfTypeName",
+                                new Literal.StringLiteral(typeOf(name).text())));
+            }
+            columns.add(new Expression.Aliased(SmallRows.cast(value, typeOf(name)), name));
+        }
+        return SmallRows.select(columns, new FromItem.Table(destination, INNER, isFinal, null), null);
+    }
+
+    private DataType typeOf(String column) {
+        return definition.column(column).map(ColumnDefinition::type).orElse(SHARD.type());
+    }
+}

@@ -1,0 +1,50 @@
+package io.millrace.database.table.distributed;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
+import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.store.PartState;
+import io.millrace.storage.table.TableStorage;
+import io.millrace.values.allowance.Allowance;
+import java.time.Duration;
+import java.util.Optional;
+
+/** For reads whose result is kept: a replica that lags would leave rows out of it for good. */
+public final class ReplicaCatchUp {
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+    private ReplicaCatchUp() {}
+
+    /**
+     * Waits until this node shows all rows that were committed before the call. Does nothing for a table without a replica, or in
+     * rescue mode, where no more rows will come and nothing is stored.
+     *
+     * @throws RetriableException it does not yet
+     */
+    public static void await(TableSource source, TableServices services) {
+        TableDefinition table = (source instanceof ForwardedSource forwarded ? forwarded.storing() : source)
+                .definition();
+        Optional<TableMerges> merges = services.merging().merges().find(table.uuid());
+        TableStorage storage = services.replicas().find(table.uuid()).map(TableReplica::storage).orElse(null);
+        if (merges.isEmpty() || storage == null || services.rescue().isOn()) {
+            return;
+        }
+        long lastBlock = merges.get().sync(PATIENCE);
+        Deadline deadline = Deadline.after(services.ticker(), PATIENCE);
+        Retry retry = Retry.doubling(Duration.ofMillis(10), Duration.ofMillis(500));
+        while (storage.swap().isPending() || storage.partSet()
+                .stream()
+                .anyMatch(part -> part.state() == PartState.KNOWN && part.fact().minBlock() <= lastBlock
+                        && storage.index().wholeCover(part.partId()).isEmpty())) {
+            Allowance.checkCurrent();
+            if (!retry.pause(deadline)) {
+                throw new RetriableException("this node is still fetching parts of " + table.fullName());
+            }
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package io.millrace.database.table.engine;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.database.catalog.BackingTable;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.table.definition.Definitions;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.keyvalue.BackedSource;
+import io.millrace.database.table.keyvalue.RowEdit;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.storage.background.OptimizeRequest;
+import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.merge.MergeRule;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Log, TinyLog, StripeLog, Set, Join and EmbeddedRocksDB: replicated parts of a {@link BackingTable}. */
+final class BackedEngine implements SmallEngine {
+    /** For ZooKeeper, for running merges, for missing parts and for other replicas, each time. */
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+    private final TableEntry entry;
+    private final TableServices services;
+    private volatile @Nullable Open open;
+
+    private record Open(MergeTreeEngine parts, BackedSource source) {}
+
+    BackedEngine(TableEntry entry, TableServices services) {
+        this.entry = entry;
+        this.services = services;
+    }
+
+    @Override
+    public TableEntry entry() {
+        return entry;
+    }
+
+    @Override
+    public TableDefinition describe() {
+        DdlStatement.Key key = entry.storage().primaryKey();
+        return Definitions.of(entry, List.of(), List.of(), key == null ? List.of() : key.expressions(), List.of());
+    }
+
+    private MergeTreeEngine parts() {
+        Open now = open;
+        return now != null ? now.parts() : new MergeTreeEngine(BackingTable.entryOf(entry), services);
+    }
+
+    @Override
+    public void check(Catalog after, boolean isNew) {
+        parts().check(after, isNew);
+    }
+
+    @Override
+    public void open(@Nullable TableEngine previous) {
+        MergeTreeEngine parts = parts();
+        parts.open(previous instanceof BackedEngine before ? before.parts() : null);
+        open = new Open(parts, BackedSource.of(describe(), BackingTable.of(entry), parts.rows()));
+    }
+
+    @Override
+    public BackedSource rows() {
+        return Objects.requireNonNull(open, "not open").source();
+    }
+
+    @Override
+    public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
+        Block stored = rows().stored(rows, services.inserter().context().clock().instant());
+        return stored.rowCount() == 0 ? new TableWrite.None() : parts().write(stored, ranges, maxPartitions);
+    }
+
+    @Override
+    public void optimize(QueryContext context) {
+        if (entry.kind() == TableKind.LOG || entry.kind() == TableKind.SET) {
+            throw unsupported("OPTIMIZE");
+        }
+        mergeAll(MergeRule.KEEP_ALL, context);
+    }
+
+    /** Edits the result of a merge of all parts. Part by part, deleting a row would bring back the row that it hides. */
+    @Override
+    public void edit(List<RowEdit> edits, QueryContext context) {
+        boolean isDelete = edits.stream().allMatch(RowEdit::isDelete);
+        if (entry.kind() != TableKind.KEY_VALUE && !(entry.kind() == TableKind.JOIN && isDelete)) {
+            throw unsupported(isDelete ? "DELETE" : "UPDATE");
+        }
+        mergeAll(edits.stream().map(MergeRule.class::cast).reduce(MergeRule.KEEP_ALL, MergeRule::andThen), context);
+        if (context.settingLong("mutations_sync", 0) >= 2) {
+            merges().drops().awaitReplicas(true, PATIENCE);
+        }
+    }
+
+    private void mergeAll(MergeRule rule, QueryContext context) {
+        merges().optimize(new OptimizeRequest(Optional.empty(), true, rule, PATIENCE, false), context.allowance());
+    }
+
+    private TableMerges merges() {
+        return services.merging()
+                .merges()
+                .find(entry.uuid())
+                .orElseThrow(() -> new UserException(ErrorCode.ABORTED,
+                        "Table " + entry.name() + " was detached or dropped"));
+    }
+
+    @Override
+    public void close() {
+        parts().close();
+    }
+
+    @Override
+    public void detach() {
+        parts().detach();
+    }
+
+    @Override
+    public void drop() {
+        parts().drop();
+    }
+}

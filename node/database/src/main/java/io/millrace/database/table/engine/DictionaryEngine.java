@@ -1,0 +1,63 @@
+package io.millrace.database.table.engine;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.dictionary.DictionaryDefinition;
+import io.millrace.database.table.dictionary.DictionaryRows;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.values.type.Block;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A dictionary: rows of another table or of a file, loaded into this node's memory on first use. */
+final class DictionaryEngine implements SmallEngine {
+    private final TableEntry entry;
+    private final TableServices services;
+    private final TableResolver resolver;
+    private volatile @Nullable DictionaryRows rows;
+
+    DictionaryEngine(TableEntry entry, TableServices services, TableResolver resolver) {
+        this.entry = entry;
+        this.services = services;
+        this.resolver = resolver;
+    }
+
+    @Override
+    public TableEntry entry() {
+        return entry;
+    }
+
+    @Override
+    public TableDefinition describe() {
+        return new DictionaryDefinition(entry).table();
+    }
+
+    @Override
+    public void check(Catalog after, boolean isNew) {
+        new DictionaryDefinition(entry).check(services.contexts());
+    }
+
+    @Override
+    public void open(@Nullable TableEngine previous) {
+        rows = new DictionaryRows(new DictionaryDefinition(entry), services, resolver);
+    }
+
+    @Override
+    public DictionaryRows rows() {
+        return Objects.requireNonNull(rows, "not open");
+    }
+
+    @Override
+    public void checkWritable() {
+        throw unsupported("INSERT");
+    }
+
+    @Override
+    public TableWrite write(Block block, List<SourceRange> ranges, long maxPartitions) {
+        throw unsupported("INSERT");
+    }
+}

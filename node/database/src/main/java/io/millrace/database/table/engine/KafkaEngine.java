@@ -1,0 +1,242 @@
+package io.millrace.database.table.engine;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableArguments;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.Definitions;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.kafka.KafkaAccess;
+import io.millrace.database.table.kafka.KafkaDefinition;
+import io.millrace.database.table.kafka.KafkaSettingNames;
+import io.millrace.database.table.outbox.Outbox;
+import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.PreparedInsert;
+import io.millrace.ingest.block.SourceBlock;
+import io.millrace.ingest.block.VirtualColumn;
+import io.millrace.ingest.consume.KafkaTableConsumer;
+import io.millrace.ingest.consume.Tuning;
+import io.millrace.ingest.settings.ErrorMode;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A Kafka topic as a table. Its consumers are owned elsewhere, since they come and go with the views. */
+public final class KafkaEngine implements TableEngine {
+    private final TableEntry entry;
+    private final TableServices services;
+    private volatile @Nullable KafkaAccess access;
+    private volatile @Nullable Outbox outbox;
+
+    KafkaEngine(TableEntry entry, TableServices services) {
+        this.entry = entry;
+        this.services = services;
+    }
+
+    @Override
+    public TableEntry entry() {
+        return entry;
+    }
+
+    /** Those that it was opened with: its named collection may have changed since. */
+    public KafkaTableSettings settings() {
+        KafkaAccess open = access;
+        return open == null ? currentSettings() : open.settings();
+    }
+
+    /**
+     * Whether the configuration has changed for this open table.
+     *
+     * @throws UserException the change cannot be made on one node alone
+     */
+    public boolean isOutdated() {
+        KafkaTableSettings now = currentSettings();
+        if (!now.group().equals(settings().group()) || now.errorMode() != settings().errorMode()
+                || now.reading().readsTombstones() != settings().reading().readsTombstones()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "A new kafka_group_name, kafka_handle_error_mode or kafka_read_tombstones needs DETACH TABLE and ATTACH TABLE");
+        }
+        return !now.equals(settings()) || access().isOutdated();
+    }
+
+    private KafkaTableSettings currentSettings() {
+        return KafkaDefinition.of(entry, services.macros(), services.kafka(), services.kafkaDefaults());
+    }
+
+    public KafkaAccess access() {
+        return Objects.requireNonNull(access, "not open");
+    }
+
+    @Override
+    public TableDefinition describe() {
+        return Definitions.of(entry, virtualColumns(settings()));
+    }
+
+    private static List<Field> virtualColumns(KafkaTableSettings settings) {
+        return Stream.of(VirtualColumn.values())
+                .filter(column -> settings.errorMode() == ErrorMode.STREAM || !column.isErrorColumn())
+                .filter(column -> settings.reading().readsTombstones() || column != VirtualColumn.TOMBSTONE)
+                .map(column -> new Field(column.columnName(), column.type()))
+                .toList();
+    }
+
+    @Override
+    public void check(Catalog after, boolean isNew) {
+        if (isNew) {
+            KafkaSettingNames.require(KafkaSettingNames.of(entry));
+        }
+        checkedCopy().close();
+    }
+
+    /** An open engine for the same table, under the present configuration. @throws UserException when it could not consume */
+    public KafkaEngine checkedCopy() {
+        KafkaEngine copy = new KafkaEngine(entry, services);
+        copy.open(null);
+        copy.access().check();
+        copy.newConsumer(new BlockSink() {
+            @Override
+            public Set<String> requiredColumns() {
+                return Set.of();
+            }
+
+            @Override
+            public PreparedInsert prepare(SourceBlock block) {
+                throw new IllegalStateException("never started");
+            }
+        }).close();
+        return copy;
+    }
+
+    /** Not started yet; the caller stops it. */
+    public KafkaTableConsumer newConsumer(BlockSink sink) {
+        return new KafkaTableConsumer(
+                new KafkaTableConsumer.Identity(services.node(), services.processId(), entry.database(),
+                        entry.name().name(),
+                        access().columns()),
+                settings(), access().config(), sink,
+                new KafkaTableConsumer.Environment(services.ledgers(),
+                        services.formats().withSchemas(services.formats().schemas().withoutWaiting()), Tuning.DEFAULT,
+                        Threads.PLATFORM, services.ticker(),
+                        InstantSource.system(), RandomGenerator.getDefault(), services.failpoints(), services.meters(),
+                        services.kafka().memory()));
+    }
+
+    @Override
+    public void open(@Nullable TableEngine previous) {
+        Schema columns = new Schema(describe().columns()
+                .stream()
+                .filter(c -> c.kind() == ColumnDefinition.Kind.PLAIN)
+                .map(c -> new Field(c.name(), c.declaredType()))
+                .toList());
+        access = new KafkaAccess(entry, settings(), columns, services);
+        if (previous instanceof KafkaEngine before) {
+            takeOutboxOf(before);
+        } else {
+            outbox = new Outbox(entry.uuid(), access(), services);
+        }
+    }
+
+    public Outbox outbox() {
+        return Objects.requireNonNull(outbox, "not open");
+    }
+
+    /** Starts the outboxes of the open Kafka tables that views or forwarding tables write to. */
+    public static void startOutboxes(Catalog catalog, Map<UUID, TableEngine> tables) {
+        catalog.tables()
+                .flatMap(table -> table.target()
+                        .or(() -> TableArguments.destination(table))
+                        .flatMap(catalog::attached)
+                        .stream())
+                .forEach(target -> {
+                    if (tables.get(target.uuid()) instanceof KafkaEngine kafka) {
+                        kafka.outbox().start();
+                    }
+                });
+    }
+
+    /** Empty for other engines. */
+    public static Optional<Outbox> outboxOf(TableEngine open) {
+        return open instanceof KafkaEngine kafka ? Optional.of(kafka.outbox()) : Optional.empty();
+    }
+
+    /** Call it before the other engine is closed. */
+    public void takeOutboxOf(KafkaEngine before) {
+        outbox = before.outbox();
+        outbox().use(access());
+    }
+
+    @Override
+    public TableSource rows() {
+        TableDefinition definition = describe();
+        return new TableSource() {
+            @Override
+            public TableDefinition definition() {
+                return definition;
+            }
+
+            @Override
+            public BlockStream scan(ScanRequest request, QueryContext context) {
+                if (!context.setting("stream_like_engine_allow_direct_select").orElse("0").equals("1")) {
+                    throw new UserException(ErrorCode.QUERY_NOT_ALLOWED,
+                            "Direct select is not allowed. To enable use setting"
+                                    + " `stream_like_engine_allow_direct_select`. Or create a materialized view that reads from "
+                                    + definition.fullName() + " into a table, and select from that one");
+                }
+                return access().select(request, context);
+            }
+        };
+    }
+
+    @Override
+    public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
+        return new TableWrite.Messages(access(), outbox());
+    }
+
+    @Override
+    public void clear() {
+        if (!outbox().truncate()) {
+            TableEngine.super.clear();
+        }
+    }
+
+    @Override
+    public void detach() {
+        Optional.ofNullable(outbox).ifPresent(Outbox::detach);
+        close();
+    }
+
+    @Override
+    public void drop() {
+        detach();
+        Outbox.drop(entry, services);
+    }
+
+    @Override
+    public void close() {
+        KafkaAccess open = access;
+        if (open != null) {
+            outbox().release(open);
+            open.close();
+        }
+    }
+}

@@ -1,0 +1,137 @@
+package io.millrace.database.table.engine;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.Definitions;
+import io.millrace.database.table.definition.OlderBlocks;
+import io.millrace.database.table.definition.StoredCast;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.column.Column;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Rows in this node's memory, gone with the process. */
+public final class MemoryEngine implements TableEngine {
+    private final TableEntry entry;
+    private final TableServices services;
+    private volatile Rows kept = new Rows();
+
+    MemoryEngine(TableEntry entry, TableServices services) {
+        this.entry = entry;
+        this.services = services;
+    }
+
+    @Override
+    public TableEntry entry() {
+        return entry;
+    }
+
+    /** @param table as it was at the insert */
+    private record Inserted(Block block, TableEntry table) {}
+
+    /** The blocks inserted so far, an immutable list replaced by each insert. For any thread. */
+    private static final class Rows {
+        private volatile List<Inserted> blocks = List.of();
+
+        synchronized void add(Block block, TableEntry table) {
+            if (block.rowCount() > 0) {
+                blocks = Stream.concat(blocks.stream(), Stream.of(new Inserted(block, table))).toList();
+            }
+        }
+
+        synchronized void replace(List<Inserted> next) {
+            blocks = next;
+        }
+
+        List<Inserted> blocks() {
+            return blocks;
+        }
+    }
+
+    @Override
+    public void check(Catalog after, boolean isNew) {
+        Definitions.checkColumns(describe(), services);
+    }
+
+    @Override
+    public void open(@Nullable TableEngine previous) {
+        if (previous instanceof MemoryEngine before) {
+            kept = before.kept;
+        }
+    }
+
+    @Override
+    public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
+        return new TableWrite.AfterCommit(() -> kept.add(rows, entry));
+    }
+
+    @Override
+    public void checkValues(int columnId, StoredCast cast) {
+        for (Inserted each : kept.blocks()) {
+            each.table()
+                    .column(columnId)
+                    .ifPresent(column -> cast.apply(each.block().column(column.name()), column.type(),
+                            each.table().schemaVersion()));
+        }
+    }
+
+    @Override
+    public void clear() {
+        replaceRows(List.of());
+    }
+
+    /** A query sees all old rows or all of these. */
+    public void replaceRows(List<Block> blocks) {
+        kept.replace(blocks.stream().map(block -> new Inserted(block, entry)).toList());
+    }
+
+    @Override
+    public TableSource rows() {
+        TableDefinition definition = describe();
+        return new TableSource() {
+            @Override
+            public TableDefinition definition() {
+                return definition;
+            }
+
+            @Override
+            public BlockStream scan(ScanRequest request, QueryContext context) {
+                OlderBlocks older = new OlderBlocks(entry, services);
+                List<Block> picked = kept.blocks()
+                        .stream()
+                        .map(each -> pick(older.fit(each.block(), each.table()), request.columns()))
+                        .toList();
+                picked.forEach(block -> context.addRead(block.rowCount(), block.sizeBytes()));
+                Schema schema = new Schema(request.columns()
+                        .stream()
+                        .map(name -> new Field(name,
+                                definition.column(name).orElseThrow().type()))
+                        .toList());
+                return BlockStream.of(schema, picked);
+            }
+
+            @Override
+            public Optional<Long> exactRowCount() {
+                return Optional.of(kept.blocks().stream().mapToLong(each -> each.block().rowCount()).sum());
+            }
+        };
+    }
+
+    private static Block pick(Block block, List<String> columns) {
+        Schema schema = new Schema(
+                columns.stream().map(name -> block.schema().field(block.schema().indexOf(name))).toList());
+        List<Column> picked = columns.stream().map(block::column).toList();
+        return new Block(schema, picked, block.rowCount());
+    }
+}

@@ -1,0 +1,219 @@
+package io.millrace.database.table.engine;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.Definitions;
+import io.millrace.database.table.definition.ExpressionTraits;
+import io.millrace.database.table.definition.StoredCast;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.index.SkipIndex;
+import io.millrace.database.table.mergetree.AddedColumns;
+import io.millrace.database.table.mergetree.BackPressure;
+import io.millrace.database.table.mergetree.InsertGate;
+import io.millrace.database.table.mergetree.MergeTreeDefinition;
+import io.millrace.database.table.mergetree.MergeTreeMutator;
+import io.millrace.database.table.mergetree.MergeTreeRecipe;
+import io.millrace.database.table.mergetree.MergeTreeRows;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.sql.function.Trait;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.merge.MergeRecipe;
+import io.millrace.storage.merge.MergeRule;
+import io.millrace.storage.merge.MergeSettings;
+import io.millrace.storage.quorum.TableQuorum;
+import io.millrace.storage.replica.ReplicaSpec;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.table.InsertRows;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The MergeTree family: sorted parts, replicated through the log of the table. */
+final class MergeTreeEngine implements TableEngine {
+    private static final Logger LOG = LoggerFactory.getLogger(MergeTreeEngine.class);
+
+    private final TableEntry entry;
+    private final TableServices services;
+    private volatile @Nullable MergeTreeSource source;
+    private volatile @Nullable MergeTreeDefinition compiledMeaning;
+    /** Compiled for the first insert, so that a table whose keys do not compile can still be read. */
+    private volatile @Nullable MergeTreeRows keys;
+
+    /** Shared with the engines of the table's later entries, so that merges go on through an ALTER. */
+    private AtomicReference<Supplier<MergeRecipe>> recipe = new AtomicReference<>();
+    private volatile @Nullable InsertGate gate;
+
+    MergeTreeEngine(TableEntry entry, TableServices services) {
+        this.entry = entry;
+        this.services = services;
+    }
+
+    @Override
+    public TableEntry entry() {
+        return entry;
+    }
+
+    private MergeTreeDefinition meaning() {
+        MergeTreeDefinition known = compiledMeaning;
+        if (known == null) {
+            MergeTreeDefinition plain = MergeTreeDefinition.of(entry, services.macros());
+            known = plain.withLayout(SkipIndex.addAll(entry, plain.layout(), services.contexts()));
+            compiledMeaning = known;
+        }
+        return known;
+    }
+
+    @Override
+    public TableDefinition describe() {
+        MergeTreeDefinition meaning = meaning();
+        return Definitions.of(entry, List.of(), meaning.sortingKey(), meaning.primaryKey(), meaning.partitionKey());
+    }
+
+    @Override
+    public void check(Catalog after, boolean isNew) {
+        MergeTreeDefinition meaning = meaning();
+        requireOwnPath(after, meaning);
+        TableDefinition definition = describe();
+        meaning.variant().check(compileKeys().keyColumns(), isNew);
+        Definitions.checkColumns(definition, services);
+        new AddedColumns(entry, meaning.layout(), services.contexts()); // as every node will make them
+        if (isNew) {
+            // The same row must have the same key and partition, always and everywhere.
+            meaning.partitionKey().forEach(key -> requireDeterministic(key, "Partition key"));
+            meaning.sortingKey().forEach(key -> requireDeterministic(key, "Sorting key"));
+        }
+    }
+
+    private static void requireDeterministic(Expression expression, String key) {
+        ExpressionTraits.find(expression, Trait.VOLATILE, Trait.PER_QUERY).ifPresent(call -> {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Expression must be deterministic but it contains non-deterministic part `" + SqlText.format(call)
+                            + "`: for " + key);
+        });
+    }
+
+    private void requireOwnPath(Catalog after, MergeTreeDefinition meaning) {
+        after.tables()
+                .filter(t -> !t.uuid().equals(entry.uuid()))
+                .filter(t -> MergeTreeDefinition.path(t, services.macros()).filter(meaning.path()::equals).isPresent())
+                .findFirst()
+                .ifPresent(other -> {
+                    throw new UserException(ErrorCode.REPLICA_ALREADY_EXISTS, "Path " + meaning.path()
+                            + " in ZooKeeper belongs to table " + other.name() + "; choose another one for "
+                            + entry.name());
+                });
+    }
+
+    @Override
+    public void open(@Nullable TableEngine previous) {
+        MergeTreeDefinition meaning = meaning();
+        services.replicas().limitWindow(entry.uuid(), InsertGate.windowOf(entry));
+        TableReplica replica;
+        if (previous instanceof MergeTreeEngine before) {
+            replica = before.rows().replica();
+            recipe = before.recipe;
+            replica.updateLayout(meaning.layout());
+        } else {
+            replica = services.replicas()
+                    .open(new ReplicaSpec(entry.uuid(), meaning.path(), meaning.replica(), meaning.layout(),
+                            SqlText.format(entry.create())));
+        }
+        AddedColumns added = new AddedColumns(entry, meaning.layout(), services.contexts());
+        source = new MergeTreeSource(meaning, describe(), replica, added, this::compileKeys,
+                new MergeTreeMutator(entry, meaning.layout(), added, this::compileKeys, services.contexts()));
+        startMerges(rows());
+    }
+
+    private void startMerges(MergeTreeSource table) {
+        MergeSettings settings = MergeTreeRecipe.settingsOf(entry, services.merging().tableDefaults());
+        gate = new InsertGate(entry, table.replica(),
+                new BackPressure(entry.name().toString(), table.replica().storage().index(), settings,
+                        services.merging(), services.ticker()));
+        MergeRecipe plain = new MergeTreeRecipe(table.meaning().layout(), table.added(), this::compileKeys,
+                this::mergeRule, settings, table.mutator());
+        recipe.set(services.retention().open(entry, table.replica(), plain, services));
+        merges().ifPresentOrElse(TableMerges::reconsider,
+                () -> services.merging()
+                        .merges()
+                        .register(table.replica(), () -> Objects.requireNonNull(recipe.get()).get()));
+    }
+
+    private MergeRule mergeRule() {
+        return compileKeys().rule().map(MergeRule.class::cast).orElse(MergeRule.KEEP_ALL);
+    }
+
+    private Optional<TableMerges> merges() {
+        return services.merging().merges().find(entry.uuid());
+    }
+
+    @Override
+    public MergeTreeSource rows() {
+        return Objects.requireNonNull(source, "not open");
+    }
+
+    @Override
+    public void checkWritable() {
+        compileKeys();
+    }
+
+    private MergeTreeRows compileKeys() {
+        MergeTreeRows compiled = keys;
+        if (compiled == null) {
+            compiled = new MergeTreeRows(meaning(), services.contexts());
+            keys = compiled;
+        }
+        return compiled;
+    }
+
+    @Override
+    public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
+        MergeTreeSource table = rows();
+        InsertRows keyed = compileKeys().of(rows, ranges, maxPartitions);
+        return new TableWrite.Parts(table.replica(), keyed,
+                table.meaning().isDeduplicating(), compileKeys()::merged, Objects.requireNonNull(gate));
+    }
+
+    @Override
+    public void checkValues(int columnId, StoredCast cast) {
+        try (PartSnapshot snapshot = rows().replica().storage().snapshot()) {
+            snapshot.parts().forEach(part -> cast.check(part.stored().newReader(), columnId));
+        }
+    }
+
+    @Override
+    public Optional<TableQuorum> quorum() {
+        return Optional.ofNullable(gate).map(InsertGate::quorum);
+    }
+
+    @Override
+    public void detach() {
+        merges().ifPresent(TableMerges::close);
+        services.retention().forget(entry.uuid());
+        services.replicas().close(entry.uuid());
+    }
+
+    @Override
+    public void drop() {
+        TablePath path = MergeTreeDefinition.path(entry, services.macros()).orElseGet(() -> {
+            LOG.warn("The ZooKeeper path of {} is unknown, so its znodes are not removed", entry.name());
+            return TablePath.of(entry.uuid(), services.macros().shard());
+        });
+        merges().ifPresent(TableMerges::close);
+        services.retention().forget(entry.uuid());
+        services.replicas().drop(entry.uuid(), path);
+    }
+}

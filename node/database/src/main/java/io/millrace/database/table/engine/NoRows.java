@@ -1,0 +1,30 @@
+package io.millrace.database.table.engine;
+
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import java.util.List;
+import java.util.Optional;
+
+/** A table with no rows of its own. With a query, it reads as that query. */
+record NoRows(TableDefinition definition, Optional<Query> viewQuery,
+        Optional<QualifiedName> target) implements TableSource {
+    NoRows(TableDefinition definition, Optional<Query> viewQuery) {
+        this(definition, viewQuery, Optional.empty());
+    }
+
+    @Override
+    public BlockStream scan(ScanRequest request, QueryContext context) {
+        Schema schema = new Schema(request.columns()
+                .stream()
+                .map(name -> new Field(name, definition.column(name).orElseThrow().type()))
+                .toList());
+        return BlockStream.of(schema, List.of());
+    }
+}

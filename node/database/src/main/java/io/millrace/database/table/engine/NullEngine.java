@@ -1,0 +1,29 @@
+package io.millrace.database.table.engine;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.Definitions;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.type.Block;
+import java.util.List;
+import java.util.Optional;
+
+/** Keeps nothing; its views see every block. */
+record NullEngine(TableEntry entry, TableServices services) implements TableEngine {
+    @Override
+    public void check(Catalog after, boolean isNew) {
+        Definitions.checkColumns(describe(), services);
+    }
+
+    @Override
+    public TableSource rows() {
+        return new NoRows(describe(), Optional.empty());
+    }
+
+    @Override
+    public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
+        return new TableWrite.None();
+    }
+}

@@ -1,0 +1,38 @@
+package io.millrace.database.table.engine;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.type.Block;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A table whose definition this release does not understand. It can only be dropped. */
+record UnreadableEngine(TableEntry entry, TableServices services) implements TableEngine {
+    @Override
+    public void check(Catalog after, boolean isNew) {
+        entry.requireReadable();
+    }
+
+    @Override
+    public void open(@Nullable TableEngine previous) {
+        entry.requireReadable();
+    }
+
+    @Override
+    public TableSource rows() {
+        throw new IllegalStateException("never opened: " + entry.name());
+    }
+
+    @Override
+    public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
+        throw new IllegalStateException("never opened: " + entry.name());
+    }
+
+    @Override
+    public void drop() {
+        new MergeTreeEngine(entry, services).drop(); // it may have parts
+    }
+}

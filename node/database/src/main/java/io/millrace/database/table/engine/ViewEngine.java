@@ -1,0 +1,117 @@
+package io.millrace.database.table.engine;
+
+import io.millrace.coordination.log.SourceRange;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogColumn;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.Definitions;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableSource;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** A stored query. Its columns are looked up when somebody asks, since the tables that it reads may come, go and change. */
+record ViewEngine(TableEntry entry, TableServices services, TableResolver resolver) implements TableEngine {
+    private static final String INNER = "_view";
+
+    @Override
+    public TableDefinition describe() {
+        TableDefinition shape = Definitions.of(entry, List.of());
+        return new TableDefinition(shape.database(), shape.name(), shape.uuid(), shape.engine(),
+                fields().stream().map(f -> ColumnDefinition.plain(f.name(), f.declaredType())).toList(),
+                List.of(),
+                List.of(),
+                List.of(), null);
+    }
+
+    /** None while they depend on parameters. */
+    private List<Field> fields() {
+        try {
+            return SelectExecutor.describe(query(entry), services.contexts().get(), resolver).fields();
+        } catch (UserException e) {
+            if (e.code() == ErrorCode.UNKNOWN_QUERY_PARAMETER && query(entry).hasParameters()) {
+                return List.of();
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public void check(Catalog after, boolean isNew) {
+        describe();
+    }
+
+    @Override
+    public void checkUsable(Catalog catalog) {
+        describe();
+    }
+
+    @Override
+    public void checkWritable() {
+        throw notWritable();
+    }
+
+    @Override
+    public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
+        throw notWritable();
+    }
+
+    private UserException notWritable() {
+        return new UserException(ErrorCode.NOT_IMPLEMENTED,
+                "Method write is not supported by storage View: " + entry.name());
+    }
+
+    @Override
+    public TableSource rows() {
+        return new TableSource() {
+            @Override
+            public TableDefinition definition() {
+                return describe();
+            }
+
+            @Override
+            public BlockStream scan(ScanRequest request, QueryContext context) {
+                throw new IllegalStateException("a view is read through its query: " + entry.name());
+            }
+
+            @Override
+            public Optional<Query> viewQuery() {
+                return Optional.of(query(entry));
+            }
+        };
+    }
+
+    /** The query that reading the view runs: what was written, converted to the columns that were written. */
+    private static Query query(TableEntry view) {
+        Query written = view.query().orElseThrow();
+        if (view.columns().isEmpty()) {
+            return written;
+        }
+        List<Expression> columns = new ArrayList<>();
+        for (CatalogColumn column : view.columns()) {
+            Expression value = Expression.Identifier.of(INNER, column.name());
+            columns.add(new Expression.Aliased(
+                    new Expression.Cast(value, SqlParser.parseType(column.type().text())), column.name()));
+        }
+        return new Query.Select(List.of(), false, columns,
+                new FromItem.QuerySource(written, INNER), null, null, null, null,
+                List.of(),
+                null, null, null, List.of());
+    }
+}

@@ -1,0 +1,160 @@
+package io.millrace.database.table.insert;
+
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableArguments;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.catalog.ViewSources;
+import io.millrace.database.deadletter.ViewErrorMode;
+import io.millrace.database.table.definition.Constraints;
+import io.millrace.database.table.definition.SmallRows;
+import io.millrace.database.table.definition.TargetColumns;
+import io.millrace.database.table.engine.TableEngine;
+import io.millrace.sql.execution.CompiledView;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.values.column.Column;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Makes insert plans of one catalog and the tables that are live under it. Used by one thread at a time. */
+public final class InsertPlanner {
+    /** A chain of views longer than this is taken for a circle. */
+    private static final int MAX_DEPTH = 100;
+
+    private final Catalog catalog;
+    private final Function<TableEntry, TableEngine> live;
+    private final TableResolver resolver;
+    private final ZoneId zone;
+    private final Supplier<QueryContext> contexts;
+
+    public InsertPlanner(Catalog catalog, Function<TableEntry, TableEngine> live, TableResolver resolver, ZoneId zone,
+            Supplier<QueryContext> contexts) {
+        this.catalog = catalog;
+        this.live = live;
+        this.resolver = resolver;
+        this.zone = zone;
+        this.contexts = () -> BlockTime.applyTo(contexts.get());
+    }
+
+    /** @throws UserException when a view does not fit its source or target, or a target does not exist */
+    public InsertPlan plan(TableEntry table) {
+        return plan(table, 0);
+    }
+
+    /** @throws UserException when a materialized view does not fit its source, or the names and types of its target */
+    public void checkView(TableEntry view) {
+        if (view.refresh().isPresent()) {
+            InsertPlan target = planRefresh(view);
+            Schema output = SelectExecutor.describe(view.query().orElseThrow(), contexts.get(), resolver);
+            requireColumns(view, output, target);
+            checkTypes(output, target);
+        } else {
+            InsertPlan.View planned = view(view, live.apply(catalog.require(ViewSources.of(view).orElseThrow())), 0);
+            checkTypes(planned.program().schema(), planned.target());
+        }
+    }
+
+    /** Where the rows of a refreshable view go. As in ClickHouse, the views of its target see them only with APPEND. */
+    public InsertPlan planRefresh(TableEntry view) {
+        TableEntry target = catalog.require(view.target().orElseThrow());
+        TableKind kind = target.kind();
+        boolean isAppend = view.refresh().orElseThrow().isAppend();
+        boolean canSwap = kind.has(TableKind.Feature.REPLICA) || kind == TableKind.MEMORY || kind == TableKind.NULL;
+        if (kind.isView() || !(isAppend || canSwap)) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "A refresh " + (kind.isView() ? "" : "without APPEND ")
+                    + "is not supported for " + target.name() + ": its engine is " + target.engineName());
+        }
+        InsertPlan plan = plan(target, 1);
+        return isAppend ? plan : plan.withViews(List.of());
+    }
+
+    private static void checkTypes(Schema output, InsertPlan target) {
+        Objects.requireNonNull(target.columns())
+                .complete(new Block(output,
+                        output.fields().stream().<Column> map(field -> field.type().newBuilder(0).build()).toList(), 0),
+                        null);
+    }
+
+    private InsertPlan plan(TableEntry table, int depth) {
+        if (depth > MAX_DEPTH) {
+            throw new UserException(ErrorCode.TOO_DEEP_RECURSION,
+                    "Materialized views form a cycle, or a chain of more than " + MAX_DEPTH + ", at " + table.name());
+        }
+        if (table.kind() == TableKind.MATERIALIZED_VIEW) {
+            // An INSERT into a view goes into its target.
+            return plan(catalog.require(table.target().orElseThrow()), depth + 1);
+        }
+        TableEngine engine = live.apply(table);
+        engine.checkWritable();
+        boolean isStream = table.kind().has(TableKind.Feature.STREAM);
+        TargetColumns columns = isStream && depth == 0 ? null : new TargetColumns(engine.describe(), zone, contexts);
+        // Rows inserted into a Kafka table come back through the topic; its views run then.
+        boolean hasViews = !isStream || depth == 0;
+        List<InsertPlan.View> views = hasViews
+                ? catalog.viewsOf(table.name()).map(view -> view(view, engine, depth)).toList()
+                : List.of();
+        Optional<InsertPlan.View> onward = TableArguments.destination(table).map(name -> forward(engine, name, depth));
+        return new InsertPlan(engine, columns, new Constraints(table, contexts),
+                Stream.concat(onward.stream(), views.stream()).toList());
+    }
+
+    /** Buffer and Distributed work like a view that selects the columns which their destination takes. */
+    private InsertPlan.View forward(TableEngine source, QualifiedName destination, int depth) {
+        TableEntry table = source.entry();
+        InsertPlan target = plan(catalog.require(destination), depth + 1);
+        TableDefinition taken = target.table().describe();
+        List<Expression> shared = source.describe()
+                .columns()
+                .stream()
+                .filter(column -> column.isStored() && taken.column(column.name()).isPresent())
+                .<Expression> map(column -> Expression.Identifier.of(column.name()))
+                .toList();
+        if (shared.isEmpty()) {
+            throw new UserException(ErrorCode.THERE_IS_NO_COLUMN,
+                    "Table " + table.name() + " has no column in common with its destination " + destination);
+        }
+        return new InsertPlan.View(table.name().toString(), table.uuid().toString(), table.schemaVersion(),
+                CompiledView.compile(SmallRows.select(shared, FromItem.Table.of(table.name()), null), source.describe(),
+                        resolver, contexts),
+                target, Optional.empty());
+    }
+
+    private InsertPlan.View view(TableEntry view, TableEngine source, int depth) {
+        QualifiedName targetName = view.target().orElseThrow();
+        CompiledView program = CompiledView.compile(view.query().orElseThrow(), source.describe(), resolver,
+                contexts);
+        InsertPlan target = plan(catalog.require(targetName), depth + 1);
+        requireColumns(view, program.schema(), target);
+        return new InsertPlan.View(view.name().toString(), view.uuid().toString(), view.schemaVersion(), program,
+                target, view.query().flatMap(ViewErrorMode::of));
+    }
+
+    private static void requireColumns(TableEntry view, Schema output, InsertPlan target) {
+        TableDefinition targetDefinition = target.table().describe();
+        for (Field field : output.fields()) {
+            boolean isThere = targetDefinition.column(field.name()).isPresent();
+            if (!isThere) {
+                throw new UserException(ErrorCode.THERE_IS_NO_COLUMN, "SELECT query of " + view.name()
+                        + " outputs column with name '" + field.name() + "', which is not found in the target table "
+                        + view.target().orElseThrow()
+                        + ". Use 'AS' to assign alias that matches a column name");
+            }
+        }
+    }
+}

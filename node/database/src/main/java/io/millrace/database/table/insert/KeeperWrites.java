@@ -1,0 +1,56 @@
+package io.millrace.database.table.insert;
+
+import io.millrace.coordination.commit.CommitOutcome;
+import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.failure.RequestTooLargeException;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.database.table.keyvalue.KeeperPut;
+import io.millrace.storage.replica.PreparedParts;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/** The rows of one block for all KeeperMap tables of a plan. Owned by the inserting thread. */
+final class KeeperWrites {
+    private final Map<UUID, KeeperPut> puts = new LinkedHashMap<>();
+    private boolean isStrict;
+
+    void add(KeeperPut put) {
+        puts.merge(put.mapId(), put, KeeperPut::followedBy);
+    }
+
+    /** {@code keeper_map_strict_mode}. */
+    void setStrict(boolean strict) {
+        isStrict = strict;
+    }
+
+    List<ZnodeOp> ops() {
+        return puts.values().stream().flatMap(put -> put.plan(isStrict).stream()).toList();
+    }
+
+    /** Commits the parts, the ledgers and these rows in one transaction. Throws as {@link PreparedParts#commit} does. */
+    CommitOutcome commitWith(PreparedParts parts, List<LedgerAdvance> ledgers) {
+        if (puts.isEmpty()) {
+            return parts.commit(ledgers);
+        }
+        parts.alsoCommit(this::ops);
+        CommitOutcome outcome;
+        try {
+            outcome = parts.commit(ledgers);
+        } catch (RequestTooLargeException e) {
+            throw new UserException(ErrorCode.LIMIT_EXCEEDED, "The rows of one block for "
+                    + puts.values().stream().map(KeeperPut::table).toList()
+                    + " do not fit in one ZooKeeper transaction. Lower kafka_max_block_size, or insert fewer rows at a time",
+                    e);
+        }
+        boolean hasNoParts = outcome instanceof CommitOutcome.Duplicate
+                || (outcome instanceof CommitOutcome.Committed committed && committed.targets().isEmpty());
+        if (ledgers.isEmpty() && hasNoParts) { // there was no transaction
+            puts.values().forEach(put -> put.write(isStrict));
+        }
+        return outcome;
+    }
+}

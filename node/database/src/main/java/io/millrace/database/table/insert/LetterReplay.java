@@ -1,0 +1,240 @@
+package io.millrace.database.table.insert;
+
+import io.millrace.coordination.commit.CommitOutcome;
+import io.millrace.coordination.commit.LedgerAdvance;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.ledger.Counters;
+import io.millrace.coordination.ledger.LedgerKey;
+import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.znode.Versioned;
+import io.millrace.database.deadletter.DeadLetterTables;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.distributed.ReplicaCatchUp;
+import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.mergetree.InsertLimits;
+import io.millrace.formats.input.BlockBuilder;
+import io.millrace.formats.input.DecoderUnavailableException;
+import io.millrace.ingest.block.ErrorPolicy;
+import io.millrace.ingest.block.KeptMessage;
+import io.millrace.ingest.block.LetterRows;
+import io.millrace.ingest.block.LetterRows.Letter;
+import io.millrace.ingest.block.MessageRows;
+import io.millrace.ingest.block.PoisonSearch;
+import io.millrace.ingest.block.Rejection;
+import io.millrace.ingest.consume.RangeReader;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.execution.SelectResult;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableResolver;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.string.StringType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * SYSTEM REPLAY DEAD LETTERS for one Kafka table and this shard. Used once, by the statement's thread.
+ *
+ * <pre>
+ * 1 fence    take a ledger that belongs to no topic; no earlier replay can commit after this
+ * 2 read     wait for all parts of both system tables, then select the letters that are not listed as replayed
+ * 3 commit   each batch as a block: its rows, the ids of its letters, and the ledger, in one transaction
+ * </pre>
+ *
+ * A crash leaves whole batches, so the statement can always be sent again. Step 3 has the failpoints of an insert.
+ */
+public final class LetterReplay {
+    private static final String GROUP = ".dead-letters";
+    private static final int BATCH_LETTERS = PoisonSearch.MAX_REJECTIONS;
+    private static final long BATCH_BYTES = 8 << 20;
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration PAUSE = Duration.ofMillis(200);
+
+    /** @param remaining letters that still fail */
+    public record Report(long replayed, long remaining, String firstError) {}
+
+    private final TableServices services;
+    private final TableResolver tables;
+    private final Function<QualifiedName, InsertPlan> plans;
+    private final InsertPlan plan;
+    private final KafkaEngine kafka;
+    private final QueryContext context;
+    private final LedgerKey key;
+    private @Nullable Versioned<LedgerState> ledger;
+    private long replayed;
+    private long remaining;
+    private String firstError = "";
+
+    public LetterReplay(KafkaEngine kafka, Function<QualifiedName, InsertPlan> plans, TableResolver tables,
+            TableServices services, Allowance allowance) {
+        this.kafka = kafka;
+        this.plans = plans;
+        this.plan = plans.apply(kafka.entry().name());
+        this.tables = tables;
+        this.services = services;
+        // The views run as for a consumer, and no setting of the session can cut the list of replayed letters short.
+        this.context = services.contexts().get().forTask(kafka.entry().database(), allowance);
+        this.key = new LedgerKey(GROUP, services.macros().shard() + "." + kafka.entry().name(), 0);
+    }
+
+    public Report run() {
+        try {
+            ledger = services.ledgers().takeOwnership(key, services.node() + "/" + services.processId(), "", 0); // step 1
+            Stream.of(DeadLetterTables.LETTERS, DeadLetterTables.REPLAYS)
+                    .forEach(name -> ReplicaCatchUp.await(plans.apply(name).table().rows(), services));
+            readLetters(); // step 2
+        } catch (RetriableException | UnknownOutcomeException | DecoderUnavailableException e) {
+            throw new UserException(ErrorCode.UNFINISHED, "The replay stopped after " + replayed
+                    + " letters. It is safe to send it again. Cause: " + e.getMessage(), e);
+        }
+        return new Report(replayed, remaining, firstError);
+    }
+
+    private void readLetters() {
+        Statement.SelectStatement select = (Statement.SelectStatement) SqlParser
+                .parse("SELECT " + LetterRows.SELECTED + " FROM " + DeadLetterTables.LETTERS
+                        + " WHERE database = " + SqlText.format(new Literal.StringLiteral(kafka.entry().database()))
+                        + " AND table = " + SqlText.format(new Literal.StringLiteral(kafka.entry().name().name()))
+                        + " AND letter_id NOT IN (SELECT letter_id FROM " + DeadLetterTables.REPLAYS + ")")
+                .statement();
+        List<Letter> batch = new ArrayList<>();
+        long bytes = 0;
+        try (SelectResult result = SelectExecutor.execute(select.query(), context, tables)) {
+            for (Block block = result.next(); block != null; block = result.next()) {
+                for (int row = 0; row < block.rowCount(); row++) {
+                    batch.add(LetterRows.read(block.slice(row, row + 1)));
+                    bytes += batch.getLast().message().sizeBytes();
+                    if (batch.size() == BATCH_LETTERS || bytes >= BATCH_BYTES) {
+                        replayBatch(batch);
+                        batch.clear();
+                        bytes = 0;
+                    }
+                }
+            }
+        }
+        replayBatch(batch);
+    }
+
+    private void replayBatch(List<Letter> batch) {
+        batch.stream()
+                .sorted(Comparator.comparing(Letter::message, KeptMessage.ORDER))
+                .collect(Collectors.groupingBy(Letter::viewPath, LinkedHashMap::new, Collectors.toList()))
+                .forEach(this::replay);
+    }
+
+    private void replay(List<String> viewPath, List<Letter> letters) {
+        InsertPlan views = along(plan, viewPath);
+        if (views.views().isEmpty()) {
+            remain(letters.size(), viewPath.isEmpty() ? "No view reads from " + kafka.entry().name()
+                    : "The views " + viewPath + " no longer lead from " + kafka.entry().name());
+            return;
+        }
+        MessageRows rows = RangeReader.newRows(kafka.settings(), kafka.entry().name().name(), kafka.access().columns(),
+                views.columnsOfViews(), services.formats());
+        Map<KeptMessage, String> ids = new LinkedHashMap<>();
+        for (Letter letter : letters) {
+            try {
+                ids.put(rows.add(letter.message()), letter.id());
+            } catch (UserException e) {
+                remain(1, Rejection.of(letter.message(), List.of(), e, ErrorPolicy.DEAD_LETTER_QUEUE).error());
+            }
+        }
+        ViewTrial.Rules rules = ViewTrial.Rules.of(context);
+        ViewTrial trial = new ViewTrial(views,
+                new ViewTrial.Rules(rules.optimize(),
+                        rules.policy()
+                                .andThen(policy -> policy == ErrorPolicy.STOP ? ErrorPolicy.DEAD_LETTER_QUEUE : policy),
+                        true));
+        PoisonSearch search = new PoisonSearch(rows.build(),
+                ids.keySet().stream().filter(message -> message.rowCount() > 0).toList(), () -> {
+                    context.checkRunning();
+                    return false;
+                });
+        for (Rejection rejection : search.run(List.of(trial))) {
+            ids.remove(rejection.message());
+            remain(1, rejection.error());
+        }
+        if (!ids.isEmpty()) {
+            List<InsertPlan.Routed> routed = new ArrayList<>(trial.rows());
+            routed.removeIf(each -> each.viewCount() < viewPath.size()); // the tables before the failed view have the rows
+            plans.apply(DeadLetterTables.REPLAYS).insert(idRows(ids.values()), null, routed::add);
+            commit(routed, rules.optimize());
+            replayed += ids.size();
+        }
+    }
+
+    /** These views and all that follow the last; none if one of them is missing. */
+    private static InsertPlan along(InsertPlan from, List<String> path) {
+        return path.isEmpty() ? from
+                : from.withViews(from.views()
+                        .stream()
+                        .filter(view -> view.name().equals(path.getFirst()))
+                        .map(view -> view.withTarget(along(view.target(), path.subList(1, path.size()))))
+                        .filter(view -> path.size() == 1 || !view.target().views().isEmpty())
+                        .toList());
+    }
+
+    private static Block idRows(Collection<String> ids) {
+        BlockBuilder rows = new BlockBuilder(new Schema(List.of(new Field("letter_id", StringType.STRING))),
+                ids.size());
+        ids.forEach(((StringColumnBuilder) rows.column(0))::append);
+        return rows.build();
+    }
+
+    private void remain(int count, String why) {
+        remaining += count;
+        if (firstError.isEmpty()) {
+            firstError = why;
+        }
+    }
+
+    /** Step 3. */
+    private void commit(List<InsertPlan.Routed> routed, boolean optimize) {
+        if (context.allowance().isTimeUp()) { // timeout_overflow_mode = 'break' cuts scans short
+            throw new RetriableException("max_execution_time has passed");
+        }
+        Versioned<LedgerState> held = Objects.requireNonNull(ledger);
+        String token = services.ledgers().newToken();
+        LedgerState next = held.value().advanced(token, 0, -1, Counters.ZERO);
+        try (PreparedWrites writes = PreparedWrites.prepare(token, routed, List.of(), (_, _) -> Optional.empty(),
+                new PreparedWrites.Rules(services.maxPartitions(), optimize, () -> InsertLimits.of(context::setting),
+                        Stream::empty),
+                services.inserter())) {
+            CommitOutcome outcome = Retry.every(PAUSE)
+                    .call(Deadline.after(services.ticker(), PATIENCE),
+                            List.of(RetriableException.class, UnknownOutcomeException.class),
+                            () -> writes.commit(List.of(new LedgerAdvance(key, held.version(), next))),
+                            (last, _) -> new UnknownOutcomeException("a commit was not confirmed: " + last.getMessage(),
+                                    last));
+            if (!(outcome instanceof CommitOutcome.Committed committed)) {
+                throw new RetriableException("another replay of this table has taken over");
+            }
+            ledger = new Versioned<>(next, Objects.requireNonNull(committed.ledgerVersions().get(key)));
+            writes.awaitCopies(PATIENCE);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package io.millrace.database.table.insert;
+
+import io.millrace.coordination.log.BlockHash;
+import io.millrace.coordination.table.TablePath;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.table.engine.TableWrite;
+import io.millrace.storage.table.InsertRows;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.ColumnShapes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** One block that has passed defaults, constraints, views and keys, and can share parts with others. Used by one thread at a time. */
+public final class SmallInsert {
+    /** The objects around the values of a column, roughly. */
+    private static final int COLUMN_OVERHEAD_BYTES = 128;
+
+    private final TableWriter writer;
+    private final List<Piece> pieces;
+
+    /** The rows for one table, after {@code optimize_on_insert}; at least one. */
+    record Piece(InsertPlan.Routed rows, TablePath table, List<String> partitions, Optional<BlockHash> hash) {}
+
+    private SmallInsert(TableWriter writer, List<Piece> pieces) {
+        this.writer = writer;
+        this.pieces = pieces;
+    }
+
+    /** Empty if a table keeps rows outside a MergeTree, or if no row is kept. */
+    static Optional<SmallInsert> of(TableWriter writer, List<InsertPlan.Routed> routed,
+            BiFunction<String, Boolean, Optional<BlockHash>> hashes) {
+        List<Piece> pieces = new ArrayList<>();
+        for (InsertPlan.Routed each : routed) {
+            TableWrite write = each.table().write(each.block(), List.of(), writer.options().maxPartitions());
+            if (write instanceof TableWrite.Parts parts && each.table().entry().kind().has(TableKind.Feature.PARTS)) {
+                InsertRows rows = writer.options().optimize() ? parts.merge().apply(parts.rows()) : parts.rows();
+                int count = rows.block().rowCount();
+                if (count > 0) {
+                    // A copy, because the arrays of a decoder have room for many more rows.
+                    Block compact = rows.block().gather(ColumnShapes.sequence(count), count);
+                    pieces.add(
+                            new Piece(new InsertPlan.Routed(each.table(), compact, each.viewPath(), each.viewVersion()),
+                                    parts.replica().path(),
+                                    IntStream.range(0, count).mapToObj(rows.partitions()::idOf).distinct().toList(),
+                                    hashes.apply(each.viewPath(), parts.isDeduplicating())));
+                }
+            } else if (!(write instanceof TableWrite.None)) {
+                return Optional.empty();
+            }
+        }
+        return pieces.isEmpty() ? Optional.empty() : Optional.of(new SmallInsert(writer, pieces));
+    }
+
+    /** The tables that get rows. */
+    public Stream<UUID> tables() {
+        return pieces.stream().map(piece -> piece.rows().table().entry().uuid());
+    }
+
+    public long memoryBytes() {
+        return pieces.stream()
+                .map(piece -> piece.rows().block())
+                .mapToLong(block -> block.sizeBytes() + (long) COLUMN_OVERHEAD_BYTES * block.schema().size())
+                .sum();
+    }
+
+    /** Commits it as a normal INSERT does. Throws as {@link TableWriter#write}. */
+    public void commitAlone() {
+        writer.commitAlone(pieces.stream().map(Piece::rows).toList(),
+                (viewPath, _) -> pieces.stream()
+                        .filter(piece -> piece.rows().viewPath().equals(viewPath))
+                        .findFirst()
+                        .flatMap(Piece::hash),
+                false);
+    }
+
+    /** Leaves out the rows that have one of these hashes. Empty if none are left. */
+    Optional<SmallInsert> without(Set<BlockHash> hashes) {
+        List<Piece> left = pieces.stream().filter(piece -> piece.hash().filter(hashes::contains).isEmpty()).toList();
+        return left.isEmpty() ? Optional.empty() : Optional.of(new SmallInsert(writer, left));
+    }
+
+    List<BlockHash> hashes() {
+        return pieces.stream().flatMap(piece -> piece.hash().stream()).toList();
+    }
+
+    List<Piece> pieces() {
+        return pieces;
+    }
+
+    TableWriter writer() {
+        return writer;
+    }
+}

@@ -1,0 +1,256 @@
+package io.millrace.database.table.insert;
+
+import io.millrace.coordination.commit.CommitOutcome;
+import io.millrace.coordination.commit.HashTakenException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.log.BlockHash;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.table.mergetree.InsertLimits;
+import io.millrace.formats.input.OmittedMask;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.storage.part.ContentHash;
+import io.millrace.storage.replica.BlockInserter;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The blocks of one INSERT. Each block is committed by itself: into the table and all targets of its views, or nowhere. Owned by
+ * the inserting thread.
+ */
+public final class TableWriter implements InsertWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(TableWriter.class);
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
+    private static final Duration LAST_PAUSE = Duration.ofSeconds(2);
+
+    private final InsertPlan plan;
+    private final BlockInserter inserter;
+    private final Options options;
+    private final Ticker ticker;
+    private long blockNumber;
+    /** Other threads read these two. */
+    private final AtomicLong rows = new AtomicLong();
+    private final AtomicLong bytes = new AtomicLong();
+    private boolean isKeeperMapStrict;
+    private boolean ignoresViewErrors;
+    private Consumer<List<UUID>> beforeCommit = _ -> {};
+
+    /**
+     * How to insert.
+     *
+     * @param deduplicate {@code insert_deduplicate}
+     * @param token {@code insert_deduplication_token}, empty for none
+     * @param maxPartitions {@code max_partitions_per_insert_block}
+     * @param optimize {@code optimize_on_insert}
+     * @param timeout how long one block tries to be committed while ZooKeeper or the disk does not let it
+     * @param deduplicateInViews {@code deduplicate_blocks_in_dependent_materialized_views}
+     */
+    public record Options(boolean deduplicate, String token, long maxPartitions, boolean optimize, Duration timeout,
+            boolean deduplicateInViews, InsertLimits limits) {
+        /** With the default of the other settings. */
+        public Options(boolean deduplicate, String token, long maxPartitions, boolean optimize, Duration timeout) {
+            this(deduplicate, token, maxPartitions, optimize, timeout, true, InsertLimits.NONE);
+        }
+
+        public Options withDeduplication(boolean isOn, String otherToken) {
+            return new Options(isOn, otherToken, maxPartitions, optimize, timeout, deduplicateInViews, limits);
+        }
+    }
+
+    public TableWriter(InsertPlan plan, BlockInserter inserter, Options options,
+            Ticker ticker) {
+        this.plan = plan;
+        this.inserter = inserter;
+        this.options = options;
+        this.ticker = ticker;
+    }
+
+    /**
+     * Inserts rows, given by some of the table's columns. A block that was inserted before is dropped, and that is success.
+     *
+     * @param omitted cells that want their DEFAULT, or null
+     * @throws UserException what is wrong with the rows; TABLE_IS_READ_ONLY (242) when it certainly was not inserted, and may be
+     *         sent again; UNKNOWN_STATUS_OF_INSERT (319) when it perhaps was
+     */
+    @Override
+    public void write(Block block, @Nullable OmittedMask omitted) {
+        write(block, omitted, null);
+    }
+
+    /** @param later if the block can share parts, this gets it instead of the table, and must commit it */
+    public void write(Block block, @Nullable OmittedMask omitted, @Nullable Consumer<SmallInsert> later) {
+        if (block.rowCount() == 0) {
+            return;
+        }
+        String source = options.token().isEmpty() ? ContentHash.of(block).toString() : "token:" + options.token();
+        long number = options.token().isEmpty() ? 0 : blockNumber;
+        List<InsertPlan.Routed> routed = new ArrayList<>();
+        if (plan.table().entry().kind().has(TableKind.Feature.STREAM)) {
+            routed.add(new InsertPlan.Routed(plan.table(), block, "", 0));
+        } else if (ignoresViewErrors) {
+            List<ViewFailure> failures = new ArrayList<>();
+            plan.insert(block, omitted, each -> routed.add(each.checked(options.optimize())), failures);
+            failures.forEach(failure -> LOG.warn("View {} goes without a block of {} rows: {}",
+                    failure.path().getLast().name(), failure.input().rowCount(), failure.cause().describe()));
+        } else {
+            plan.insert(block, omitted, routed::add);
+        }
+        BiFunction<String, Boolean, Optional<BlockHash>> hashes = (viewPath, isDeduplicating) -> hash(viewPath,
+                isDeduplicating, source, number);
+        Optional<SmallInsert> small = later == null ? Optional.empty() : SmallInsert.of(this, routed, hashes);
+        if (later != null && small.isPresent()) {
+            later.accept(small.get());
+        } else {
+            beforeCommit.accept(routed.stream().map(each -> each.table().entry().uuid()).toList());
+            commitAlone(routed, hashes, options.optimize());
+        }
+        blockNumber++;
+        rows.addAndGet(block.rowCount());
+        bytes.addAndGet(block.sizeBytes());
+    }
+
+    void commitAlone(List<InsertPlan.Routed> routed, BiFunction<String, Boolean, Optional<BlockHash>> hashes,
+            boolean optimize) {
+        try (PreparedWrites insert = prepare(UUID.randomUUID().toString(), routed, hashes, optimize)) {
+            CommitOutcome outcome = commit(insert);
+            insert.prepareDropped(outcome, inserter).ifPresent(dropped -> {
+                try (dropped) {
+                    dropped.awaitSent(commit(dropped));
+                }
+            });
+            insert.awaitSent(outcome);
+        }
+    }
+
+    PreparedWrites prepare(String token, List<InsertPlan.Routed> routed,
+            BiFunction<String, Boolean, Optional<BlockHash>> hashes, boolean optimize) {
+        return PreparedWrites.prepare(token, routed, List.of(), hashes,
+                new PreparedWrites.Rules(options.maxPartitions(), optimize, options::limits, Stream::empty), inserter);
+    }
+
+    public Options options() {
+        return options;
+    }
+
+    BlockInserter inserter() {
+        return inserter;
+    }
+
+    private Optional<BlockHash> hash(String viewPath, boolean isDeduplicating, String source, long number) {
+        boolean isWanted = options.deduplicate() && (viewPath.isEmpty() || options.deduplicateInViews())
+                && (isDeduplicating || !options.token().isEmpty());
+        return isWanted ? Optional.of(BlockHashes.ofInsert(source, number, viewPath)) : Optional.empty();
+    }
+
+    CommitOutcome commit(PreparedWrites insert) {
+        insert.keeper().setStrict(isKeeperMapStrict);
+        Deadline deadline = Deadline.after(ticker, options.timeout());
+        Retry retry = Retry.doubling(FIRST_PAUSE, LAST_PAUSE);
+        while (true) {
+            RuntimeException failure;
+            try {
+                CommitOutcome outcome = insert.commit(List.of());
+                if (outcome instanceof CommitOutcome.Fenced || outcome instanceof CommitOutcome.Overtaken) {
+                    throw new IllegalStateException("an insert without ledgers was fenced");
+                }
+                awaitCopies(insert);
+                return outcome;
+            } catch (HashTakenException e) {
+                throw e; // the same parts would fail again
+            } catch (RetriableException | UnknownOutcomeException e) {
+                failure = e;
+            } catch (SupersededException e) {
+                throw new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
+                        "It is not known whether the rows were inserted, and this node is"
+                                + " stopping. Insert them again on another node with the same"
+                                + " insert_deduplication_token, or check the table first. Cause: " + e.getMessage(),
+                        e);
+            }
+            if (inserter.context().fence().rescue().isOn() || !retry.pause(deadline)) {
+                throw gaveUp(failure);
+            }
+        }
+    }
+
+    private void awaitCopies(PreparedWrites insert) {
+        Duration timeout = options.limits().quorumTimeout();
+        Deadline deadline = Deadline.after(ticker, timeout);
+        Retry retry = Retry.every(FIRST_PAUSE);
+        while (true) {
+            try {
+                insert.awaitCopies(Duration.ofNanos(Math.clamp(deadline.remainingNs(), 0, LAST_PAUSE.toNanos())));
+                return;
+            } catch (RetriableException e) {
+                if (Allowance.isCurrentOver() || !retry.pause(deadline)) {
+                    throw new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
+                            "The rows are committed, but have not reached their quorum (insert_quorum_timeout is "
+                                    + timeout.toMillis()
+                                    + " ms). To wait again, repeat the insert with the same insert_deduplication_token. Cause: "
+                                    + e.getMessage(),
+                            e);
+                }
+            }
+        }
+    }
+
+    private UserException gaveUp(RuntimeException failure) {
+        if (failure instanceof UnknownOutcomeException) {
+            return new UserException(ErrorCode.UNKNOWN_STATUS_OF_INSERT,
+                    "It is not known whether the rows were inserted: the connection to"
+                            + " ZooKeeper broke during the commit. Insert them again with the same"
+                            + " insert_deduplication_token, or check the table first. Cause: " + failure.getMessage(),
+                    failure);
+        }
+        return new UserException(ErrorCode.TABLE_IS_READ_ONLY, "The rows were not inserted, they may be sent again: "
+                + failure.getMessage(), failure);
+    }
+
+    /** The table as it was when the INSERT began. All its blocks are written so, even after an ALTER. */
+    @Override
+    public TableDefinition definition() {
+        return plan.table().describe();
+    }
+
+    /** {@code keeper_map_strict_mode}: a key that exists fails the block. */
+    public void setKeeperMapStrict(boolean isStrict) {
+        isKeeperMapStrict = isStrict;
+    }
+
+    /** {@code materialized_views_ignore_errors}: a view that fails on a value goes without the block. */
+    public void setIgnoresViewErrors(boolean ignores) {
+        ignoresViewErrors = ignores;
+    }
+
+    /** The action gets the tables that a block reaches, before {@link #write} commits it. */
+    public void setBeforeCommit(Consumer<List<UUID>> action) {
+        beforeCommit = action;
+    }
+
+    @Override
+    public long writtenRows() {
+        return rows.get();
+    }
+
+    @Override
+    public long writtenBytes() {
+        return bytes.get();
+    }
+}

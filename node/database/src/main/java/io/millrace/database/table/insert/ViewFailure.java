@@ -1,0 +1,68 @@
+package io.millrace.database.table.insert;
+
+import io.millrace.database.table.dictionary.DictionaryLoadException;
+import io.millrace.ingest.block.ErrorPolicy;
+import io.millrace.ingest.block.KeptMessage;
+import io.millrace.ingest.block.Rejection;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A view, or the table that it writes to, has failed on a value.
+ *
+ * @param path  from the first view to that one
+ * @param input the rows that it was given
+ */
+record ViewFailure(List<InsertPlan.View> path, Block input, UserException cause) {
+    /** An error that is not listed, such as a limit or a missing table, is never blamed on a message. */
+    private static final Set<ErrorCode> OF_VALUES = EnumSet.of(ErrorCode.ARGUMENT_OUT_OF_BOUND,
+            ErrorCode.ATTEMPT_TO_READ_AFTER_EOF,
+            ErrorCode.BAD_ARGUMENTS, ErrorCode.CANNOT_COMPILE_REGEXP,
+            ErrorCode.CANNOT_CONVERT_TYPE, ErrorCode.CANNOT_INSERT_NULL_IN_ORDINARY_COLUMN,
+            ErrorCode.CANNOT_PARSE_BOOL, ErrorCode.CANNOT_PARSE_DATE,
+            ErrorCode.CANNOT_PARSE_DATETIME, ErrorCode.CANNOT_PARSE_ESCAPE_SEQUENCE,
+            ErrorCode.CANNOT_PARSE_INPUT_ASSERTION_FAILED, ErrorCode.CANNOT_PARSE_IPV4,
+            ErrorCode.CANNOT_PARSE_IPV6, ErrorCode.CANNOT_PARSE_NUMBER,
+            ErrorCode.CANNOT_PARSE_QUOTED_STRING, ErrorCode.CANNOT_PARSE_TEXT,
+            ErrorCode.CANNOT_PARSE_UUID, ErrorCode.CANNOT_PRINT_FLOAT_OR_DOUBLE_NUMBER,
+            ErrorCode.CANNOT_READ_ALL_DATA, ErrorCode.CANNOT_READ_ARRAY_FROM_TEXT,
+            ErrorCode.CANNOT_READ_MAP_FROM_TEXT, ErrorCode.DECIMAL_OVERFLOW,
+            ErrorCode.FUNCTION_THROW_IF_VALUE_IS_NON_ZERO, ErrorCode.ILLEGAL_DIVISION,
+            ErrorCode.ILLEGAL_INDEX, ErrorCode.INCORRECT_DATA,
+            ErrorCode.PARAMETER_OUT_OF_BOUND, ErrorCode.POSITION_OUT_OF_BOUND,
+            ErrorCode.SIZES_OF_ARRAYS_DONT_MATCH, ErrorCode.SIZE_OF_FIXED_STRING_DOESNT_MATCH,
+            ErrorCode.TOO_LARGE_ARRAY_SIZE, ErrorCode.TOO_LARGE_STRING_SIZE,
+            ErrorCode.TYPE_MISMATCH, ErrorCode.UNEXPECTED_DATA_AFTER_PARSED_VALUE,
+            ErrorCode.UNKNOWN_ELEMENT_OF_ENUM, ErrorCode.VALUE_IS_OUT_OF_RANGE_OF_DATA_TYPE,
+            ErrorCode.VIOLATED_CONSTRAINT, ErrorCode.ZERO_ARRAY_OR_TUPLE_INDEX);
+
+    static boolean isOfValue(UserException e) {
+        return OF_VALUES.contains(e.code()) && !DictionaryLoadException.isCauseOf(e);
+    }
+
+    /** That of the nearest view on the path that has one. */
+    ErrorPolicy policy(ErrorPolicy otherwise) {
+        return path.reversed().stream().flatMap(view -> view.policy().stream()).findFirst().orElse(otherwise);
+    }
+
+    /** @throws UserException if the view fails without rows too, as on a scalar subquery that fails */
+    void requireCausedByRows() {
+        InsertPlan.View view = path.getLast();
+        try {
+            view.program().apply(input.slice(0, 0));
+        } catch (UserException e) {
+            throw view.named(e);
+        }
+    }
+
+    Rejection rejection(KeptMessage message, ErrorPolicy policy) {
+        InsertPlan.View view = path.getLast();
+        String column = view.program().failingColumn(input).map(name -> ": while computing column " + name).orElse("");
+        return Rejection.of(message, path.stream().map(InsertPlan.View::name).toList(),
+                view.named(new UserException(cause.code(), cause.getMessage() + column)), policy);
+    }
+}

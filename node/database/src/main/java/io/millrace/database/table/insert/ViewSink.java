@@ -1,0 +1,123 @@
+package io.millrace.database.table.insert;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.meter.Histogram;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.table.mergetree.InsertLimits;
+import io.millrace.ingest.block.BlockSink;
+import io.millrace.ingest.block.KeptMessage;
+import io.millrace.ingest.block.PoisonException;
+import io.millrace.ingest.block.PoisonSearch;
+import io.millrace.ingest.block.PreparedInsert;
+import io.millrace.ingest.block.Rejection;
+import io.millrace.ingest.block.SourceBlock;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.replica.BlockInserter;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/** Where the blocks of one Kafka table go: the views that are attached when a block is complete. Any thread. */
+public final class ViewSink implements BlockSink {
+    /** A longer search for poison messages goes on in smaller blocks. */
+    private static final Duration SEARCH_TIME = Duration.ofSeconds(5);
+
+    private final String table;
+    private final Supplier<InsertPlan> plans;
+    private final Supplier<InsertPlan> letterPlans;
+    private final BlockInserter inserter;
+    private final long maxPartitions;
+    private final Supplier<QueryContext> profile;
+    private final Ticker ticker;
+    private final Histogram views;
+
+    /**
+     * @param plans the plan of the newest catalog; throws what is wrong with it
+     * @param letterPlans the same for the table of dead letters
+     * @param profile has the settings of the default profile, as they are now
+     * @param views how long the queries of all views take for a block
+     */
+    public ViewSink(String table, Supplier<InsertPlan> plans, Supplier<InsertPlan> letterPlans, BlockInserter inserter,
+            long maxPartitions,
+            Supplier<QueryContext> profile, Ticker ticker,
+            Histogram views) {
+        this.table = table;
+        this.plans = plans;
+        this.letterPlans = letterPlans;
+        this.inserter = inserter;
+        this.maxPartitions = maxPartitions;
+        this.profile = profile;
+        this.ticker = ticker;
+        this.views = views;
+    }
+
+    @Override
+    public Set<String> requiredColumns() {
+        return plans.get().columnsOfViews();
+    }
+
+    @Override
+    public PreparedInsert prepare(SourceBlock source) {
+        InsertPlan plan = plans.get();
+        if (plan.views().isEmpty()) {
+            // The last view was dropped while the block was being filled: its rows must stay in Kafka.
+            throw new RetriableException("no materialized view reads from " + table);
+        }
+        Set<String> missing = new HashSet<>(plan.columnsOfViews());
+        source.block().schema().fields().forEach(field -> missing.remove(field.name()));
+        if (!missing.isEmpty()) {
+            throw new IllegalStateException(
+                    "a view was added that reads " + missing + "; the block is read again with them");
+        }
+        try {
+            Instant now = profile.get().now();
+            return BlockTime.during(now, () -> prepare(plan, source, now));
+        } catch (UserException e) {
+            throw ViewFailure.isOfValue(e) && !source.trace().isOn() ? new PoisonException(e) : e;
+        }
+    }
+
+    private PreparedInsert prepare(InsertPlan plan, SourceBlock source, Instant now) {
+        List<InsertPlan.Routed> routed = new ArrayList<>();
+        List<Rejection> rejections = List.of();
+        if (source.block().rowCount() > 0) {
+            long startNs = ticker.nanoTime();
+            ViewResults results = new ViewResults(source);
+            rejections = results.during(() -> {
+                if (source.trace().isOn()) {
+                    return isolate(plan, source.block(), source.trace().messages(), routed);
+                }
+                plan.pass(source.block(), rows -> routed.add(results.count(rows)));
+                return List.of();
+            });
+            views.record(ticker.nanoTime() - startNs);
+        }
+        ViewTrial.letters(plan, source.trace(), rejections, now)
+                .ifPresent(letters -> letterPlans.get().insert(letters, null, routed::add));
+        // No block hash: the ledger's version lets each range in once, and a range read again after a seek is wanted again.
+        return PreparedWrites.prepare(source.token(), routed, source.ranges(),
+                (viewPath, write) -> Optional.empty(),
+                new PreparedWrites.Rules(maxPartitions, profile.get().settingLong("optimize_on_insert", 1) != 0,
+                        () -> InsertLimits.of(profile.get()::setting), plan::quorums),
+                inserter).without(rejections);
+    }
+
+    @Override
+    public void check(KeptMessage message, Block rows) {
+        isolate(plans.get(), rows, List.of(message), new ArrayList<>());
+    }
+
+    private List<Rejection> isolate(InsertPlan plan, Block rows, List<KeptMessage> messages,
+            List<InsertPlan.Routed> out) {
+        return ViewTrial.isolate(plan, ViewTrial.Rules.of(profile.get()),
+                new PoisonSearch(rows, messages, Deadline.after(ticker, SEARCH_TIME)::isPassed), out);
+    }
+}

@@ -1,0 +1,128 @@
+package io.millrace.database.table.insert;
+
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.deadletter.ViewErrorMode;
+import io.millrace.ingest.block.BlockTrace;
+import io.millrace.ingest.block.ErrorPolicy;
+import io.millrace.ingest.block.KeptMessage;
+import io.millrace.ingest.block.LetterRows;
+import io.millrace.ingest.block.PoisonSearch;
+import io.millrace.ingest.block.Rejection;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Runs views on pieces of a block, and keeps the rows that their tables would take. Each message is in one kept run, so the tables of a
+ * chain agree even if a view is random. Used for one block, by one thread.
+ */
+final class ViewTrial implements PoisonSearch.Trial {
+    /**
+     * @param optimize {@code optimize_on_insert}, which checks signs
+     * @param policy   says what follows from a failure
+     * @param isReplay a message that is still a dead letter goes into no table
+     */
+    record Rules(boolean optimize, Function<ViewFailure, ErrorPolicy> policy, boolean isReplay) {
+        /** For a consumer. */
+        static Rules of(QueryContext profile) {
+            ErrorPolicy otherwise = profile.settingLong(ViewErrorMode.IGNORE_ERRORS, 0) != 0 ? ErrorPolicy.SKIP
+                    : ErrorPolicy.STOP;
+            return new Rules(profile.settingLong("optimize_on_insert", 1) != 0, failure -> failure.policy(otherwise),
+                    false);
+        }
+    }
+
+    private final InsertPlan plan;
+    private final Rules rules;
+    private final Map<String, List<InsertPlan.Routed>> byViewPath = new LinkedHashMap<>();
+    private final Set<String> passWithoutRows = new HashSet<>();
+
+    ViewTrial(InsertPlan plan, Rules rules) {
+        this.plan = plan;
+        this.rules = rules;
+    }
+
+    /** Searches each view of the Kafka table by itself, so that those that do not fail see the whole block. */
+    static List<Rejection> isolate(InsertPlan plan, Rules rules, PoisonSearch search, List<InsertPlan.Routed> out) {
+        List<ViewTrial> trials = plan.views()
+                .stream()
+                .map(view -> new ViewTrial(plan.withViews(List.of(view)), rules))
+                .toList();
+        List<Rejection> rejections = search.run(trials);
+        trials.forEach(trial -> out.addAll(trial.rows()));
+        return rejections;
+    }
+
+    @Override
+    public boolean tryAll(Block rows) {
+        List<InsertPlan.Routed> routed = new ArrayList<>();
+        boolean isClean = run(rows, routed).isEmpty();
+        if (isClean) {
+            keep(routed);
+        }
+        return isClean;
+    }
+
+    @Override
+    public List<Rejection> tryOne(KeptMessage message, Block rows) {
+        List<InsertPlan.Routed> routed = new ArrayList<>();
+        List<Rejection> rejections = new ArrayList<>();
+        for (ViewFailure failure : run(rows, routed)) {
+            Rejection rejection = failure.rejection(message, rules.policy().apply(failure));
+            if (!rules.isReplay()) {
+                rejections.add(rejection);
+            } else if (rejection.policy() != ErrorPolicy.SKIP) {
+                return List.of(rejection);
+            }
+        }
+        keep(routed);
+        return rejections;
+    }
+
+    private List<ViewFailure> run(Block rows, List<InsertPlan.Routed> out) {
+        List<ViewFailure> failures = new ArrayList<>();
+        plan.pass(rows, routed -> out.add(routed.checked(rules.optimize())), failures);
+        for (ViewFailure failure : failures) {
+            if (passWithoutRows.add(failure.path().getLast().id())) {
+                failure.requireCausedByRows();
+            }
+        }
+        return failures;
+    }
+
+    private void keep(List<InsertPlan.Routed> routed) {
+        routed.forEach(each -> byViewPath.computeIfAbsent(each.viewPath(), _ -> new ArrayList<>()).add(each));
+    }
+
+    /** One block for each path of views. */
+    List<InsertPlan.Routed> rows() {
+        return byViewPath.values().stream().map(pieces -> {
+            InsertPlan.Routed first = pieces.getFirst();
+            return new InsertPlan.Routed(first.table(),
+                    Columns.concat(pieces.stream().map(InsertPlan.Routed::block).toList()), first.viewPath(),
+                    first.viewVersion());
+        }).toList();
+    }
+
+    /** Rows for the table of dead letters; perhaps none. */
+    static Optional<Block> letters(InsertPlan plan, BlockTrace trace, List<Rejection> ofViews, Instant now) {
+        List<Rejection> letters = Stream.concat(trace.unparsed().stream(), ofViews.stream())
+                .filter(rejection -> rejection.policy() == ErrorPolicy.DEAD_LETTER_QUEUE)
+                .sorted(Comparator.comparing(Rejection::message, KeptMessage.ORDER))
+                .toList();
+        TableEntry table = plan.table().entry();
+        return letters.isEmpty() ? Optional.empty()
+                : Optional.of(LetterRows.of(letters, table.database(), table.name().name(), now));
+    }
+}

@@ -1,0 +1,248 @@
+package io.millrace.database.table.kafka;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.ledger.LedgerKey;
+import io.millrace.coordination.ledger.LedgerState;
+import io.millrace.coordination.member.NodeBehind;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.outbox.OutboxTopic;
+import io.millrace.ingest.consume.KafkaTableReader;
+import io.millrace.ingest.produce.KafkaInsert;
+import io.millrace.ingest.produce.KafkaTableProducer;
+import io.millrace.ingest.produce.Restamped;
+import io.millrace.ingest.produce.TopicTransactions;
+import io.millrace.ingest.seek.SeekOrder;
+import io.millrace.ingest.seek.TableSeek;
+import io.millrace.ingest.settings.KafkaClientConfig;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.ingest.settings.TopicPattern;
+import io.millrace.ingest.settings.ViewDelivery;
+import io.millrace.ingest.source.KafkaConnection;
+import io.millrace.ingest.source.LogProbe;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.values.column.Column;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What statements do with the topic of one Kafka table: write rows to it, read from it outside the group. The producer's
+ * client is made at the first INSERT. Any thread; closed with the table.
+ */
+public final class KafkaAccess implements OutboxTopic, AutoCloseable {
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
+
+    private final TableEntry entry;
+    private final String table;
+    private final KafkaTableSettings settings;
+    private final KafkaClientConfig config;
+    /** What the clients were told, with what certificates' files had then. */
+    private final List<Object> told;
+    private final Schema columns;
+    private final TableServices services;
+    private final KafkaTableProducer producer;
+
+    public KafkaAccess(TableEntry entry, KafkaTableSettings settings, Schema columns, TableServices services) {
+        this.entry = entry;
+        this.table = entry.name().toString();
+        this.settings = settings;
+        this.config = new KafkaClientConfig(KafkaDefinition.section(entry, settings, services.kafka()), settings);
+        this.told = told(config);
+        this.columns = columns;
+        this.services = services;
+        this.producer = new KafkaTableProducer(settings, config, columns, services.formats(),
+                "millrace-" + services.node() + "-" + table);
+    }
+
+    public KafkaClientConfig config() {
+        return config;
+    }
+
+    /** Whether clients that are made now would be told something else, such as another password. */
+    public boolean isOutdated() {
+        return !told.equals(
+                told(new KafkaClientConfig(KafkaDefinition.section(entry, settings, services.kafka()), settings)));
+    }
+
+    private static List<Object> told(KafkaClientConfig config) {
+        try {
+            return List.of(config.consumer(), config.producer());
+        } catch (UserException e) {
+            return List.of(e.describe()); // told again, and louder, when a client is made
+        } catch (UncheckedIOException e) {
+            return List.of(String.valueOf(e.getMessage())); // likewise: a certificate's file may be there by then
+        }
+    }
+
+    /** What the clients would refuse only when they are made. @throws io.millrace.values.error.UserException with the reason */
+    public void check() {
+        config.check();
+        producer.check();
+    }
+
+    /** The columns that messages have. */
+    public Schema columns() {
+        return columns;
+    }
+
+    @Override
+    public String table() {
+        return table;
+    }
+
+    @Override
+    public ViewDelivery delivery() {
+        return settings.output().viewDelivery();
+    }
+
+    @Override
+    public Block pack(Block rows) {
+        return producer.pack(rows);
+    }
+
+    @Override
+    public void requireSendable(Block packed) {
+        producer.requireSendable(packed, services.ticker());
+    }
+
+    @Override
+    public Optional<String> probeTransactions(String id) {
+        return producer.probeTransactions(id);
+    }
+
+    @Override
+    public TopicTransactions openTransactions(String id, int largestBytes) {
+        return producer.openTransactions(id, largestBytes);
+    }
+
+    /** Returns when the brokers have all rows. @throws io.millrace.values.error.UserException when they do not take them */
+    public void produce(Block rows) {
+        services.failpoints().reach(ProduceFailpoints.BEFORE_PRODUCE);
+        KafkaInsert insert = producer.begin();
+        insert.write(rows);
+        services.failpoints().reach(ProduceFailpoints.BEFORE_FLUSH);
+        insert.finish();
+        services.failpoints().reach(ProduceFailpoints.AFTER_PRODUCE);
+    }
+
+    /** As {@link #produce}, for the rows of a view that has no outbox. */
+    public void deliver(Block rows) {
+        services.failpoints().reach(ProduceFailpoints.BEFORE_PRODUCE);
+        producer.deliver(rows, () -> services.failpoints().reach(ProduceFailpoints.BEFORE_FLUSH));
+        services.failpoints().reach(ProduceFailpoints.AFTER_PRODUCE);
+    }
+
+    @Override
+    public Restamped restamped() {
+        return producer.restamped();
+    }
+
+    /** The ledgers of the table's group and topics, read from ZooKeeper. */
+    public Map<LedgerKey, LedgerState> ledgers() {
+        return settings.group().isEmpty() ? Map.of()
+                : askZooKeeper(() -> services.ledgers()
+                        .readGroup(settings.group(), TopicPattern.of(settings.topics()).asMatchPredicate()));
+    }
+
+    /** Moves the group's positions, whichever node consumes them. */
+    public List<TableSeek.Moved> seek(SeekOrder order) {
+        List<NodeBehind> behind = askZooKeeper(services.ledgers()::nodesThatMissMoves);
+        if (!behind.isEmpty()) {
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, "This seek needs format level 4. Upgrade " + behind
+                    + ", or seek to an offset with 'millrace admin seek --all'");
+        }
+        String client = "millrace-seek-" + table;
+        try (KafkaConnection brokers = new KafkaConnection(config, settings.group(), client, client, 1, 1,
+                ANSWER_TIMEOUT); LogProbe probe = brokers.newProbe().orElseThrow()) {
+            return new TableSeek(services.ledgers(), settings.group(), brokers, probe, InstantSource.system())
+                    .run(settings.topics(), order);
+        }
+    }
+
+    private <T> T askZooKeeper(Supplier<T> question) {
+        try {
+            return question.get();
+        } catch (RetriableException e) {
+            throw new UserException(ErrorCode.KEEPER_EXCEPTION,
+                    "The ledgers of " + table + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    /** The rows from where the group stands to where the topics end now. */
+    public BlockStream select(ScanRequest request, QueryContext context) {
+        boolean commits = settings.reading().commitsOnSelect();
+        if (commits) {
+            requireMayCommit(context);
+        }
+        KafkaTableReader reader = KafkaTableReader.open(settings, config, table, columns, Set.copyOf(request.columns()),
+                services.formats(), services.ledgers(), ANSWER_TIMEOUT);
+        List<Field> wanted = new ArrayList<>();
+        for (String name : request.columns()) {
+            wanted.add(reader.schema().field(reader.schema().indexOf(name)));
+        }
+        Schema schema = new Schema(wanted);
+        return new BlockStream() {
+            @Override
+            public Schema schema() {
+                return schema;
+            }
+
+            @Override
+            public @Nullable Block next() {
+                context.checkRunning();
+                Block block = reader.next();
+                if (block == null) {
+                    if (commits) {
+                        requireMayCommit(context);
+                        reader.commit(Instant.now());
+                    }
+                    return null;
+                }
+                context.addRead(block.rowCount(), block.sizeBytes());
+                List<Column> picked = request.columns().stream().map(block::column).toList();
+                return new Block(schema, picked, block.rowCount());
+            }
+
+            @Override
+            public void close() {
+                reader.close();
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        producer.close();
+    }
+
+    public KafkaTableSettings settings() {
+        return settings;
+    }
+
+    private void requireMayCommit(QueryContext context) {
+        if (context.isReadOnly() || !context.setting("readonly").orElse("0").equals("0")) {
+            throw new UserException(ErrorCode.READONLY,
+                    "Cannot read " + table + " in readonly mode: it has kafka_commit_on_select = 1");
+        }
+        if (services.kafka().hasViews(entry)) {
+            throw new UserException(ErrorCode.QUERY_NOT_ALLOWED, "Cannot read " + table
+                    + " with kafka_commit_on_select = 1: its materialized views would miss the messages");
+        }
+    }
+}

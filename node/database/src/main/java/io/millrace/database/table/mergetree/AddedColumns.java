@@ -1,0 +1,195 @@
+package io.millrace.database.table.mergetree;
+
+import io.millrace.database.catalog.CatalogColumn;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.AliasColumns;
+import io.millrace.database.table.definition.ExpressionTraits;
+import io.millrace.database.table.definition.StoredCast;
+import io.millrace.sql.execution.CompiledExpressions;
+import io.millrace.sql.function.Trait;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.part.TableColumn;
+import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.table.DefaultValues;
+import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.column.Column;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.array.ArrayType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values of columns in parts that are older than they: the DEFAULT expression, computed from the row's other columns where it
+ * names some. Immutable; any thread.
+ */
+public final class AddedColumns {
+    private static final Schema NO_COLUMNS = new Schema(List.of());
+
+    private final String table;
+    private final TableLayout layout;
+    private final Map<Integer, StoredCast> casts = new HashMap<>();
+    /** One row each. */
+    private final Map<String, Column> constants = new HashMap<>();
+    private final Map<String, CompiledExpressions> computed = new HashMap<>();
+
+    public AddedColumns(TableEntry entry, TableLayout layout, Supplier<QueryContext> contexts) {
+        this.table = entry.name().toString();
+        this.layout = layout;
+        AliasColumns aliases = new AliasColumns(entry);
+        for (CatalogColumn column : entry.columns()) {
+            casts.put(column.id(), new StoredCast(entry, column, contexts));
+            Expression written = aliases.expressionOf(column);
+            Expression expression = written == null ? nestedDefault(entry, column) : written;
+            if (expression != null && layout.column(column.name()) != null) {
+                compile(column, expression, contexts);
+            }
+        }
+    }
+
+    /** An array that was added to a nested table is as long as the oldest plain array of that table. Null for other columns. */
+    private static @Nullable Expression nestedDefault(TableEntry entry, CatalogColumn column) {
+        String prefix = column.name().substring(0, column.name().indexOf('.') + 1);
+        if (prefix.length() < 2 || !(column.type() instanceof ArrayType)) {
+            return null;
+        }
+        return entry.columns()
+                .stream()
+                .filter(c -> c.id() < column.id() && c.name().startsWith(prefix) && c.type() instanceof ArrayType
+                        && c.written().defaultKind() == null)
+                .min(Comparator.comparingInt(CatalogColumn::id))
+                .map(oldest -> SqlParser.parseExpression("arrayResize(CAST([], " + SqlText.string(column.type().text())
+                        + "), length(" + SqlText.quotedIdentifier(oldest.name()) + "))"))
+                .orElse(null);
+    }
+
+    private void compile(CatalogColumn column, Expression expression, Supplier<QueryContext> contexts) {
+        // Computed once in any case, so that an expression that always fails is refused with its statement.
+        try {
+            Column value = CompiledExpressions
+                    .compile(List.of(expression), List.of(column.type()), NO_COLUMNS, contexts)
+                    .apply(new Block(NO_COLUMNS, List.of(), 1))
+                    .getFirst();
+            if (ExpressionTraits.find(expression, Trait.VOLATILE).isPresent()) {
+                computed(column, expression, contexts); // each row gets a value of its own
+            } else {
+                constants.put(column.name(), value);
+            }
+        } catch (UserException e) {
+            if (e.code() != ErrorCode.UNKNOWN_IDENTIFIER) {
+                throw e;
+            }
+            computed(column, expression, contexts);
+        }
+    }
+
+    private void computed(CatalogColumn column, Expression expression, Supplier<QueryContext> contexts) {
+        try {
+            computed.put(column.name(), CompiledExpressions.compile(List.of(expression), List.of(column.type()),
+                    layout.schema(), contexts));
+        } catch (UserException e) {
+            // An EPHEMERAL column is in no part, so nothing tells the value but the type.
+            if (e.code() != ErrorCode.UNKNOWN_IDENTIFIER) {
+                throw e;
+            }
+        }
+    }
+
+    /** What needs no other column: constant defaults, and casts after MODIFY COLUMN. */
+    public DefaultValues constants() {
+        return new DefaultValues() {
+            @Override
+            public Column valuesOf(TableColumn column, int rowCount) {
+                Column value = constants.get(column.name());
+                return value == null ? DefaultValues.OF_TYPE.valuesOf(column, rowCount)
+                        : value.gather(new int[rowCount], rowCount);
+            }
+
+            @Override
+            public Column missing(TableColumn column, PartManifest part, int rowCount) {
+                if (part.schemaVersion() > layout.schemaVersion()) {
+                    throw StoredCast.outdated(table, "column " + column.name());
+                }
+                return valuesOf(column, rowCount);
+            }
+
+            @Override
+            public Column cast(TableColumn column, PartManifest part, DataType storedType, Column values) {
+                return Objects.requireNonNull(casts.get(column.id())).apply(values, storedType, part.schemaVersion());
+            }
+        };
+    }
+
+    /** Whether some part lacks one of the columns, and its default is no constant. */
+    boolean computesAny(List<String> wanted, List<VisiblePart> parts) {
+        return wanted.stream()
+                .filter(computed::containsKey)
+                .anyMatch(name -> !parts.stream().allMatch(part -> isIn(part.manifest(), name)));
+    }
+
+    /** The wanted columns, and behind them those that parts without some of them need to compute these. */
+    public List<String> withRequired(List<String> wanted, List<VisiblePart> parts) {
+        Set<String> all = new LinkedHashSet<>(wanted);
+        List<String> waiting = new ArrayList<>(wanted);
+        while (!waiting.isEmpty()) {
+            String name = waiting.removeLast();
+            CompiledExpressions expression = computed.get(name);
+            if (expression != null && !parts.stream().allMatch(part -> isIn(part.manifest(), name))) {
+                expression.requiredColumns().stream().filter(all::add).forEach(waiting::add);
+            }
+        }
+        return List.copyOf(all);
+    }
+
+    /** The wanted columns of a block that has those of {@link #withRequired}. */
+    public Block complete(Block block, PartManifest part, List<String> wanted) {
+        if (computed.isEmpty()) {
+            return block;
+        }
+        Map<String, Column> columns = new HashMap<>();
+        for (Field field : block.schema().fields()) {
+            if (!computed.containsKey(field.name()) || isIn(part, field.name())) {
+                columns.put(field.name(), block.column(field.name()));
+            }
+        }
+        wanted.forEach(name -> compute(name, columns, block.rowCount()));
+        Schema schema = new Schema(
+                wanted.stream().map(name -> block.schema().field(block.schema().indexOf(name))).toList());
+        return new Block(schema, wanted.stream().map(columns::get).toList(), block.rowCount());
+    }
+
+    private void compute(String name, Map<String, Column> columns, int rowCount) {
+        if (columns.containsKey(name)) {
+            return;
+        }
+        CompiledExpressions expression = Objects.requireNonNull(computed.get(name), name);
+        List<Field> fields = new ArrayList<>();
+        List<Column> values = new ArrayList<>();
+        for (String required : expression.requiredColumns()) {
+            compute(required, columns, rowCount);
+            fields.add(layout.schema().field(layout.schema().indexOf(required)));
+            values.add(Objects.requireNonNull(columns.get(required)));
+        }
+        columns.put(name, expression.apply(new Block(new Schema(fields), values, rowCount)).getFirst());
+    }
+
+    private boolean isIn(PartManifest part, String name) {
+        return part.column(Objects.requireNonNull(layout.column(name)).id()) != null;
+    }
+}

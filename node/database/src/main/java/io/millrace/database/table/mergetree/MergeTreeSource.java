@@ -1,0 +1,198 @@
+package io.millrace.database.table.mergetree;
+
+import io.millrace.database.table.index.IndexPruner;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.Granules;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanEstimate;
+import io.millrace.sql.table.ScanPredicate;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableSource;
+import io.millrace.storage.part.TableColumn;
+import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.quorum.SequentialRead;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.table.GranulePruner;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.ReadRequest;
+import io.millrace.storage.table.TableScan;
+import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Schema;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of a table as queries see them. Any thread.
+ *
+ * @param added values of columns that parts are too old to have
+ */
+public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition definition, TableReplica replica,
+        AddedColumns added, Supplier<MergeTreeRows> keys, MergeTreeMutator mutator) implements TableSource {
+    public MergeTreeSource {
+        definition = ScannedColumns.withVirtual(definition);
+    }
+
+    @Override
+    public Optional<Expression> samplingKey() {
+        return meaning.samplingKey();
+    }
+
+    @Override
+    public boolean supportsFinal() {
+        return !meaning.variant().isPlain();
+    }
+
+    @Override
+    public Optional<Long> exactRowCount() {
+        if (!replica.firstFill().isReadable()) {
+            return Optional.empty();
+        }
+        return PendingDeletes.mayExist(replica) ? Optional.empty() : Optional.of(replica.storage().rowCount());
+    }
+
+    @Override
+    public BlockStream scan(ScanRequest asked, QueryContext context) {
+        FillGate.await(replica, definition, context);
+        PartSnapshot snapshot = snapshot(context);
+        try {
+            PendingDeletes deletes = new PendingDeletes(this, snapshot, context);
+            ScanRequest request = deletes.adjust(asked);
+            IndexPruner pruner = indexPruner(request, !snapshot.parts().isEmpty() && request.equals(asked), context);
+
+            if (request.isFinal()) {
+                return new FinalScan(this, snapshot, deletes, request, context);
+            }
+            ScannedColumns columns = new ScannedColumns(meaning.layout(), request.columns());
+            ReadRequest read = readRequest(columns.stored(), snapshot.parts(),
+                    pruner);
+            return new Stream(snapshot, snapshot.scan(read), columns, added, deletes, context);
+        } catch (RuntimeException | Error e) {
+            snapshot.close();
+            throw e;
+        }
+    }
+
+    /** Not where a column depends on others, or on more than its part: with FINAL, pending deletes, or computed and virtual columns. */
+    @Override
+    public Optional<Granules> granules(ScanRequest request, QueryContext context) {
+        if (request.isFinal() || request.columns().stream().anyMatch(name -> meaning.layout().column(name) == null)) {
+            return Optional.empty();
+        }
+        FillGate.await(replica, definition, context);
+        PartSnapshot snapshot = snapshot(context);
+        try {
+            if (!new PendingDeletes(this, snapshot, context).isEmpty()
+                    || added.computesAny(request.columns(), snapshot.parts())) {
+                snapshot.close();
+                return Optional.empty();
+            }
+            IndexPruner pruner = indexPruner(request, !snapshot.parts().isEmpty(), context);
+            return Optional.of(new PartGranules(snapshot,
+                    snapshot.scan(readRequest(request.columns(), snapshot.parts(), pruner)).granules()));
+        } catch (RuntimeException | Error e) {
+            snapshot.close();
+            throw e;
+        }
+    }
+
+    private IndexPruner indexPruner(ScanRequest request, boolean checksForced, QueryContext context) {
+        IndexPruner indexes = new IndexPruner(pruner(request, meaning.layout(), _ -> true), meaning.layout(), request,
+                context, _ -> true);
+        if (checksForced) {
+            indexes.requireForced(request, context);
+        }
+        return indexes;
+    }
+
+    @Override
+    public Optional<ScanEstimate> estimate(ScanRequest request, QueryContext context) {
+        FillGate.await(replica, definition, context);
+        try (PartSnapshot snapshot = snapshot(context)) {
+            ScanRequest adjusted = new PendingDeletes(this, snapshot, context).adjust(request);
+            return Optional.of(new ScanEstimator(this, snapshot.parts(), context).estimate(adjusted));
+        }
+    }
+
+    private PartSnapshot snapshot(QueryContext context) {
+        return context.settingLong("select_sequential_consistency", 0) == 0 ? replica.storage().snapshot()
+                : SequentialRead.snapshot(definition.fullName(), replica);
+    }
+
+    /** For the wanted columns, and those that older parts compute them from. */
+    ReadRequest readRequest(List<String> wanted, List<VisiblePart> parts, GranulePruner pruner) {
+        List<TableColumn> columns = added.withRequired(wanted, parts)
+                .stream()
+                .map(name -> Objects.requireNonNull(meaning.layout().column(name), name))
+                .toList();
+        return new ReadRequest(columns, pruner, added.constants());
+    }
+
+    /** @param isUsable whether the ranges of a column may decide */
+    static GranulePruner pruner(ScanRequest request, TableLayout layout, Predicate<String> isUsable) {
+        if (request.predicate().isEmpty()) {
+            return GranulePruner.NONE;
+        }
+        ScanPredicate predicate = request.predicate().get();
+        List<TableColumn> looked = layout.columns()
+                .stream()
+                .filter(c -> predicate.columns().contains(c.name()) && isUsable.test(c.name()))
+                .toList();
+        return new RangePruner(predicate, looked);
+    }
+
+    /** Owned by the query's thread. */
+    private static final class Stream implements BlockStream {
+        private final PartSnapshot snapshot;
+        private final TableScan scan;
+        private final ScannedColumns wanted;
+        private final AddedColumns added;
+        private final PendingDeletes deletes;
+        private final QueryContext context;
+        private boolean isClosed;
+
+        Stream(PartSnapshot snapshot, TableScan scan, ScannedColumns wanted, AddedColumns added, PendingDeletes deletes,
+                QueryContext context) {
+            this.snapshot = snapshot;
+            this.scan = scan;
+            this.wanted = wanted;
+            this.added = added;
+            this.deletes = deletes;
+            this.context = context;
+        }
+
+        @Override
+        public Schema schema() {
+            return wanted.schema();
+        }
+
+        @Override
+        public @Nullable Block next() {
+            context.checkRunning();
+            for (Block block = scan.next(); block != null; block = scan.next()) {
+                context.addRead(block.rowCount(), block.sizeBytes());
+                Block left = deletes.apply(added.complete(block, scan.part().manifest(), wanted.stored()), scan.part(),
+                        scan.granule(), 0);
+                if (left.rowCount() > 0) {
+                    return wanted.complete(left, scan.part().fact());
+                }
+                context.allowance().nextBatch();
+            }
+            return null;
+        }
+
+        @Override
+        public void close() {
+            if (!isClosed) {
+                isClosed = true;
+                snapshot.close();
+            }
+        }
+    }
+}

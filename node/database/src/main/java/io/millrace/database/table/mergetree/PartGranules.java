@@ -1,0 +1,46 @@
+package io.millrace.database.table.mergetree;
+
+import io.millrace.sql.table.Granules;
+import io.millrace.storage.table.GranuleList;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.values.column.Column;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+
+/** The granules of a scan, and the snapshot that keeps their parts readable. Any thread. */
+record PartGranules(PartSnapshot snapshot, GranuleList list) implements Granules {
+    @Override
+    public int count() {
+        return list.count();
+    }
+
+    @Override
+    public int rowCount(int granule) {
+        return list.rowCount(granule);
+    }
+
+    @Override
+    public long estimatedBytes(int granule) {
+        return list.estimatedBytes(granule);
+    }
+
+    @Override
+    public Column read(int granule, int column) {
+        return list.read(granule, column);
+    }
+
+    @Override
+    public IntPredicate search(int column, long value) {
+        return list.search(column, value);
+    }
+
+    @Override
+    public Optional<Column> bounds(int column, boolean isGreatest) {
+        return list.bounds(column, isGreatest);
+    }
+
+    @Override
+    public void close() {
+        snapshot.close();
+    }
+}

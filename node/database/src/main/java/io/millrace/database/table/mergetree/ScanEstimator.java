@@ -1,0 +1,62 @@
+package io.millrace.database.table.mergetree;
+
+import io.millrace.database.table.index.IndexPruner;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.ScanEstimate;
+import io.millrace.sql.table.ScanRequest;
+import io.millrace.storage.part.TableLayout;
+import io.millrace.storage.table.GranulePruner;
+import io.millrace.storage.table.VisiblePart;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.IntSummaryStatistics;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/** Counts what the indexes leave of a table, for EXPLAIN. It reads no rows. */
+record ScanEstimator(MergeTreeSource table, List<VisiblePart> parts, QueryContext context) {
+    ScanEstimate estimate(ScanRequest request) {
+        return new ScanEstimate(amount(GranulePruner.NONE),
+                request.isFinal() ? List.of(finalStage(request)) : stages(request));
+    }
+
+    private List<ScanEstimate.Stage> stages(ScanRequest request) {
+        TableLayout layout = table.meaning().layout();
+        GranulePruner byRanges = MergeTreeSource.pruner(request, layout, _ -> true);
+        IndexPruner byIndexes = new IndexPruner(byRanges, layout, request, context, _ -> true);
+        List<ScanEstimate.Stage> stages = new ArrayList<>();
+        request.predicate().ifPresent(predicate -> stages.add(stage("Min-Max", predicate.columns(), byRanges)));
+        if (!byIndexes.usedNames().isEmpty()) {
+            stages.add(stage("Skip", byIndexes.usedNames(), byIndexes));
+        }
+        return stages;
+    }
+
+    private ScanEstimate.Stage stage(String kind, Collection<String> names, GranulePruner pruner) {
+        return new ScanEstimate.Stage(kind + " (" + String.join(", ", new TreeSet<>(names)) + ")", amount(pruner));
+    }
+
+    private ScanEstimate.Stage finalStage(ScanRequest request) {
+        return new ScanEstimate.Stage("Final", FinalScan.groups(table, parts, request, context)
+                .stream()
+                .flatMap(group -> group.parts().stream())
+                .map(selection -> amount(selection.part(), IntStream.of(selection.granules())))
+                .reduce(ScanEstimate.Amount.NONE, ScanEstimate.Amount::plus));
+    }
+
+    private ScanEstimate.Amount amount(GranulePruner pruner) {
+        return parts.stream()
+                .filter(pruner::mayMatch)
+                .map(part -> amount(part,
+                        IntStream.range(0, part.manifest().granuleCount())
+                                .filter(granule -> pruner.mayMatch(part, granule))))
+                .reduce(ScanEstimate.Amount.NONE, ScanEstimate.Amount::plus);
+    }
+
+    private ScanEstimate.Amount amount(VisiblePart part, IntStream granules) {
+        context.allowance().nextBatch();
+        IntSummaryStatistics rows = granules.map(part.manifest()::granuleRows).summaryStatistics();
+        return new ScanEstimate.Amount(Math.min(1, rows.getCount()), rows.getCount(), rows.getSum());
+    }
+}

@@ -1,0 +1,219 @@
+package io.millrace.database.table.outbox;
+
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.SupersededException;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Task;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.ingest.settings.ViewDelivery;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The thread {@code outbox-<table>}: it finds or creates the outbox, and then sends. Its package-private methods are for any thread. */
+final class OutboxWorker {
+    private static final Logger LOG = LoggerFactory.getLogger(OutboxWorker.class);
+    private static final Duration IDLE = Duration.ofSeconds(1);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration PROBE_INTERVAL = Duration.ofMinutes(1);
+    private static final Retry PAUSES = Retry.doubling(Duration.ofMillis(100), Duration.ofSeconds(10));
+    /** After this many failures in a row, another node may try. */
+    private static final int FAILURES_WITH_LEASE = 5;
+
+    /** Why there can be no outbox, and when to look again. */
+    private record Obstacle(String reason, OutboxTopic topic, Deadline expiry) {}
+
+    private final Outbox outbox;
+    private final TableServices services;
+    private final ReplicaContext node;
+    private final ClusterLevel level;
+    private final Bell changes;
+    private final Bell stops;
+    private final AtomicReference<@Nullable CompletableFuture<Optional<String>>> question = new AtomicReference<>();
+    private volatile @Nullable Task thread;
+    private volatile @Nullable Obstacle obstacle;
+    private volatile @Nullable LeasedSender sender;
+    private volatile String lastError = "";
+    private int failureCount;
+    /** The first parcel at the last round. */
+    private Optional<Long> head = Optional.empty();
+
+    OutboxWorker(Outbox outbox, TableServices services) {
+        this.outbox = outbox;
+        this.services = services;
+        this.node = services.inserter().context();
+        this.level = new ClusterLevel(node.znodes(), node.members());
+        this.changes = node.threads().newBell();
+        this.stops = node.threads().newBell();
+    }
+
+    void start() {
+        thread = node.threads().start("outbox-" + outbox.topic().table(), this::run);
+    }
+
+    /** Rung when there may be work, or parcels have left. */
+    Bell changes() {
+        return changes;
+    }
+
+    /** Has the outbox created. The answer says why that is not possible; a known reason is given at once, and checked again later. */
+    CompletableFuture<Optional<String>> create() {
+        Obstacle known = obstacle;
+        if (known == null || !known.topic().equals(outbox.topic())
+                || known.topic().delivery() == ViewDelivery.EXACTLY_ONCE) {
+            return ask();
+        }
+        if (known.expiry().isPassed()) {
+            var _ = ask(); // for later inserts
+        }
+        return CompletableFuture.completedFuture(Optional.of(known.reason()));
+    }
+
+    private CompletableFuture<Optional<String>> ask() {
+        var answer = Objects.requireNonNull(
+                question.updateAndGet(open -> open == null || open.isDone() ? new CompletableFuture<>() : open));
+        changes.ring();
+        return answer;
+    }
+
+    Optional<String> obstacle() {
+        return Optional.ofNullable(obstacle).map(Obstacle::reason);
+    }
+
+    boolean isSender() {
+        LeasedSender now = sender;
+        return now != null && now.isSender();
+    }
+
+    String lastError() {
+        return lastError;
+    }
+
+    private void run() {
+        try {
+            while (stops.rings() == 0) {
+                round();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException | Error e) {
+            node.faults().fault("sending the outbox of " + outbox.topic().table(), e);
+        } finally {
+            resign();
+        }
+    }
+
+    private void round() throws InterruptedException {
+        long seen = changes.rings();
+        CompletableFuture<Optional<String>> asked = question.get();
+        try {
+            if (outbox.table().isEmpty() && node.znodes().exists(outbox.path().log())) {
+                outbox.open();
+            }
+            if (asked != null && !asked.isDone()) {
+                asked.complete(outbox.table().isPresent() ? Optional.empty() : tryToCreate());
+            }
+            if (!outbox.table().map(this::send).orElse(false) && stops.rings() == 0) {
+                changes.awaitBeyond(seen, IDLE);
+            }
+        } catch (SupersededException e) {
+            throw e;
+        } catch (RuntimeException e) { // any round can be repeated, so even a fault of the Kafka client must not stop the node
+            if (asked != null) {
+                asked.completeExceptionally(e);
+            }
+            backOff(e, seen);
+        }
+    }
+
+    private Optional<String> tryToCreate() {
+        OutboxTopic topic = outbox.topic();
+        boolean hasLevel = level.has(FormatLevel.FOURTH);
+        Optional<String> reason = hasLevel
+                ? topic.probeTransactions(OutboxTable.ID_PREFIX + "test-" + outbox.id() + "-" + services.node())
+                : Optional.of("not all nodes are upgraded to format level 4");
+        if (reason.isEmpty()) {
+            outbox.open();
+        } else if (obstacle == null) {
+            LOG.warn("Views cannot write to {} exactly once: {}", topic.table(), reason.get());
+        }
+        obstacle = reason.map(
+                text -> new Obstacle(text, topic, Deadline.after(services.ticker(), hasLevel ? PROBE_INTERVAL : IDLE)))
+                .orElse(null);
+        return reason;
+    }
+
+    private boolean send(OutboxTable table) {
+        Optional<Long> first = table.parcels().stream().findFirst().map(OutboxQueue.Parcel::index);
+        if (!first.equals(head)) {
+            head = first;
+            failureCount = 0;
+            lastError = "";
+        }
+        if (first.isEmpty()) {
+            return false;
+        }
+        LeasedSender now = sender;
+        if (now == null || !now.isFor(outbox.topic())) {
+            resign();
+            now = new LeasedSender(table, outbox.topic(), services);
+            sender = now;
+        }
+        return now.doWork();
+    }
+
+    private void backOff(RuntimeException failure, long seen) throws InterruptedException {
+        boolean isExpected = failure instanceof RetriableException || failure instanceof UserException
+                || failure instanceof UnknownOutcomeException;
+        String error = isExpected ? String.valueOf(failure.getMessage()) : failure.toString();
+        if (!error.equals(lastError) && stops.rings() == 0) {
+            LOG.atWarn()
+                    .setCause(isExpected ? null : failure)
+                    .log("The outbox of {} waits: {}", outbox.topic().table(), error);
+        }
+        lastError = error;
+        if (outbox.table().isEmpty()) {
+            changes.awaitBeyond(seen, IDLE);
+            return;
+        }
+        if (failureCount >= FAILURES_WITH_LEASE) {
+            resign();
+        }
+        stops.awaitBeyond(0, PAUSES.pauseAfter(failureCount++));
+    }
+
+    private void resign() {
+        LeasedSender now = sender;
+        sender = null;
+        if (now != null) {
+            now.close();
+        }
+    }
+
+    /** Does not interrupt the thread: it may be reading a part's file. */
+    void stop() {
+        stops.ring();
+        changes.ring();
+        Task running = thread;
+        try {
+            if (running != null && !running.join(STOP_TIMEOUT)) {
+                LOG.info("The outbox of {} still waits for another server; it will stop in the background",
+                        outbox.topic().table());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,8 @@
+/**
+ * The tables that run on this node. {@link io.millrace.database.table.LiveTables} keeps one open engine for each attached entry of the
+ * catalog, and starts the consumers of Kafka tables that have views. Engines are in {@code engine}, the way of a block in {@code insert}.
+ */
+@NullMarked
+package io.millrace.database.table;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,167 @@
+package io.millrace.database.table.ttl;
+
+import io.millrace.coordination.thread.Bell;
+import io.millrace.coordination.thread.Task;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TtlClauses;
+import io.millrace.database.ddl.CurrentCatalog;
+import io.millrace.database.table.definition.TableRetention;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.mergetree.AddedColumns;
+import io.millrace.database.table.mergetree.MergeTreeDefinition;
+import io.millrace.storage.background.Merges;
+import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.merge.MergeRecipe;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The tables with a TTL on this node, and the thread {@code ttl} that looks for expired rows. Any thread. */
+public final class Retention implements TableRetention, AutoCloseable {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Retention.class);
+    private static final Duration INTERVAL = Duration.ofSeconds(3);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+    private final ReplicaContext context;
+    private final Merges merges;
+    private final CurrentCatalog catalog;
+    private final Map<UUID, ExpiringTable> tables = new ConcurrentHashMap<>();
+    private final Set<UUID> stopped = ConcurrentHashMap.newKeySet();
+    private final Bell closing;
+    private volatile boolean isClosed;
+    private volatile @Nullable Task thread;
+    private volatile @Nullable Allowance round;
+
+    /** @param context its clock decides what is expired */
+    public Retention(ReplicaContext context, Merges merges, CurrentCatalog catalog) {
+        this.context = context;
+        this.merges = merges;
+        this.catalog = catalog;
+        this.closing = context.threads().newBell();
+    }
+
+    @Override
+    public Supplier<MergeRecipe> open(TableEntry entry, TableReplica replica, MergeRecipe plain,
+            TableServices services) {
+        if (!TtlClauses.of(entry).isEmpty()) {
+            try {
+                TableTtl ttl = new TableTtl(entry, MergeTreeDefinition.of(entry, services.macros()),
+                        services.contexts());
+                ExpiringTable table = new ExpiringTable(this, entry, ttl, plain,
+                        new AddedColumns(entry, plain.layout(), services.contexts()), replica.storage().index());
+                tables.put(entry.uuid(), table);
+                return table::recipe;
+            } catch (UserException e) {
+                // An early release stored the TTL of an added column unchecked.
+                LOG.warn("Table {} runs without its TTL: {}", entry.name(), e.describe());
+            }
+        }
+        tables.remove(entry.uuid());
+        return () -> plain;
+    }
+
+    @Override
+    public void forget(UUID table) {
+        tables.remove(table);
+        stopped.remove(table);
+    }
+
+    /** While it is stopped, this node applies the table's TTL only in {@link #materialize}. */
+    public void setStopped(UUID table, boolean isStopped) {
+        if (isStopped) {
+            stopped.add(table);
+        } else {
+            stopped.remove(table);
+        }
+    }
+
+    /**
+     * Applies the TTL to all that was inserted before the call, on the caller's thread. Throws as {@link TableMerges} does.
+     *
+     * @param partition empty for all
+     * @param patience  how long to wait, each time, for ZooKeeper, running merges and missing parts
+     */
+    public void materialize(TableEntry entry, Optional<String> partition, Duration patience, Allowance allowance) {
+        ExpiringTable table = tables.get(entry.uuid());
+        Optional<TableMerges> open = merges.find(entry.uuid());
+        if (table == null || open.isEmpty()) {
+            throw new UserException(ErrorCode.INCORRECT_QUERY,
+                    "Cannot MATERIALIZE TTL: table " + entry.name() + " has no valid TTL");
+        }
+        table.materialize(open.get(), partition, patience, allowance);
+    }
+
+    public CurrentCatalog catalog() {
+        return catalog;
+    }
+
+    boolean isStopped(UUID table) {
+        return isClosed || stopped.contains(table);
+    }
+
+    long nowSeconds() {
+        return context.clock().instant().getEpochSecond();
+    }
+
+    Deadline deadline(Duration timeout) {
+        return Deadline.after(context.ticker(), timeout);
+    }
+
+    /** Starts the thread. */
+    public void start() {
+        thread = context.threads().start("ttl", this::run);
+    }
+
+    private void run() {
+        try {
+            long seen = closing.rings();
+            while (!isClosed) {
+                closing.awaitBeyond(seen, INTERVAL);
+                doWork();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException | Error e) {
+            context.faults().fault("applying TTL", e);
+        }
+    }
+
+    /** One round of the thread. */
+    void doWork() {
+        tables.forEach((id, table) -> merges.find(id).ifPresent(open -> {
+            try (Allowance allowance = merges.newAllowance()) {
+                round = allowance;
+                table.expireDue(open, allowance);
+            }
+        }));
+    }
+
+    @Override
+    public void close() {
+        isClosed = true;
+        closing.ring();
+        Optional.ofNullable(round).ifPresent(Allowance::cancel);
+        Task running = thread;
+        try {
+            if (running != null && !running.join(STOP_TIMEOUT)) {
+                LOG.info("A TTL merge still waits for another server; it will end in the background");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

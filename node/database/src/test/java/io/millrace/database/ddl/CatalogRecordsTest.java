@@ -1,0 +1,72 @@
+package io.millrace.database.ddl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogCodec;
+import io.millrace.database.catalog.Catalogs;
+import io.millrace.storage.memory.MemoryDisk;
+import io.millrace.storage.store.MetaSpace;
+import io.millrace.storage.store.PartStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+final class CatalogRecordsTest {
+    private static final Catalog LARGE = Catalogs.after(
+            IntStream.range(0, CatalogRecords.MAX_ADDITIONS).mapToObj(i -> create("t" + i)).toArray(String[]::new));
+
+    private final PartStore store = PartStore.open(new MemoryDisk().open(), Failpoints.NONE, InstantSource.system());
+    private final MetaSpace space = store.space("catalog");
+    private final CatalogRecords records = new CatalogRecords(space, () -> true);
+
+    private static String create(String table) {
+        return "CREATE TABLE " + table + " (a UInt8) ENGINE = Memory";
+    }
+
+    @AfterEach
+    void close() {
+        store.close();
+    }
+
+    @Test
+    void aNewTableIsStoredAlone() throws IOException {
+        records.save(LARGE);
+        records.save(Catalogs.after(LARGE, create("added")));
+        try (InputStream golden = getClass().getResourceAsStream("catalog-3.golden")) {
+            assertThat(new String(space.get("catalog"), StandardCharsets.UTF_8))
+                    .isEqualTo(new String(golden.readAllBytes(), StandardCharsets.UTF_8).strip());
+        }
+        space.delete("base");
+        assertThatThrownBy(records::load).isInstanceOf(CorruptionException.class);
+    }
+
+    @Test
+    void everyChangeIsFoundAfterARestart() {
+        Catalog catalog = LARGE;
+        for (String statement : List.of(create("a"), create("b"), "CREATE DATABASE d", create("d.c"), "DROP TABLE b",
+                "DROP TABLE t1", create("t1"), "DETACH TABLE t2", create("e"), "RENAME TABLE t3 TO f", create("g"),
+                "DROP DATABASE d")) {
+            catalog = Catalogs.after(catalog, statement);
+            records.save(catalog);
+            assertThat(new CatalogRecords(space, () -> true).load()).as(statement).contains(catalog);
+        }
+    }
+
+    @Test
+    void staysWholeDuringAnUpgrade() {
+        CatalogRecords older = new CatalogRecords(space, () -> false);
+        Catalog next = Catalogs.after(LARGE, create("added"));
+        older.save(LARGE);
+        older.save(next);
+        assertThat(CatalogCodec.decode(space.get("catalog"))).isEqualTo(next);
+    }
+}

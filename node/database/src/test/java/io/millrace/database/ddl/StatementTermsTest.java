@@ -1,0 +1,106 @@
+package io.millrace.database.ddl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.ddl.LoggedStatement;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogCodec;
+import io.millrace.database.catalog.CatalogColumn;
+import io.millrace.database.catalog.CatalogStep;
+import io.millrace.database.catalog.Catalogs;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class StatementTermsTest {
+    private final Cluster cluster = new Cluster();
+    private final Cluster.Node a = cluster.node("a").following();
+
+    private LoggedStatement lastLogged() {
+        return a.log.read(a.catalog().ddlIndex() - 1, 1).getFirst().statement();
+    }
+
+    @Test
+    void anAlterThatAnotherOvertookIsCheckedAgain() {
+        a.run("CREATE TABLE t (k UInt8, v UInt8) ENGINE = Null");
+        a.log.append(LoggedStatement.of("other", "b", "ALTER TABLE default.t ADD COLUMN w UInt8", Map.of()),
+                Deadline.after(cluster, Duration.ofSeconds(1)));
+        a.run("ALTER TABLE t DROP COLUMN v");
+        assertThat(Catalogs.table(a.catalog(), "t").columns()).extracting(CatalogColumn::name)
+                .containsExactly("k", "w");
+        assertThat(lastLogged().attributes())
+                .isEqualTo(Map.of("expects", Catalogs.table(a.catalog(), "t").uuid() + "/1"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"Null, 1", "Memory, 4", "Kafka, 4"})
+    void theLevelOfAnAddedColumnDependsOnTheEngine(String engine, int level) {
+        a.run("CREATE TABLE t (k UInt8) ENGINE = " + engine);
+        a.run("ALTER TABLE t ADD COLUMN v UInt8");
+        assertThat(lastLogged().formatLevel()).isEqualTo(level);
+    }
+
+    @Test
+    void aKafkaTableKeepsItsGroupAndGetsNoDefault() {
+        a.run("CREATE TABLE t (k UInt8) ENGINE = Kafka");
+        assertThatThrownBy(() -> a.run("ALTER TABLE t MODIFY SETTING kafka_group_name = 'g'"))
+                .hasMessageContaining("only in CREATE TABLE");
+        assertThatThrownBy(() -> a.run("ALTER TABLE t ADD COLUMN v UInt8 DEFAULT 1")).hasMessageContaining("DEFAULT");
+    }
+
+    private List<UUID> deleted() {
+        return a.caughtUp().tables.effects.stream()
+                .filter(CatalogStep.Effect.Dropped.class::isInstance)
+                .map(effect -> ((CatalogStep.Effect.Dropped) effect).table().uuid())
+                .toList();
+    }
+
+    @Test
+    void aDroppedTableGoesAfterItsTimeAndItsSuccessorStays() {
+        a.run("CREATE TABLE t (k UInt8) ENGINE = Null");
+        UUID old = Catalogs.table(a.catalog(), "t").uuid();
+        a.run("DROP TABLE t");
+        assertThat(lastLogged().formatLevel()).isEqualTo(FormatLevel.FOURTH);
+        a.run("CREATE TABLE t (k UInt8) ENGINE = Null");
+        a.service.freeExpired(Instant.now().plusSeconds(400));
+        assertThat(deleted()).isEmpty();
+        a.service.freeExpired(Instant.now().plusSeconds(481));
+        assertThat(deleted()).containsExactly(old);
+        assertThat(a.catalog().tables()).hasSize(1);
+    }
+
+    @Test
+    void anUndropThatIsLoggedFirstWins() {
+        a.run("CREATE TABLE t (k UInt8) ENGINE = Null");
+        a.run("DROP TABLE t");
+        a.log.append(LoggedStatement.of("other", "b", "UNDROP TABLE default.t", Map.of()),
+                Deadline.after(cluster, Duration.ofSeconds(1)));
+        a.service.freeExpired(Instant.now().plusSeconds(481));
+        assertThat(deleted()).isEmpty();
+        assertThat(a.catalog().tables()).hasSize(1);
+    }
+
+    @Test
+    void catalogFormatTwoIsAsInTheGoldenFile() throws IOException {
+        Catalog altered = Catalogs.after("CREATE TABLE t (v Nullable(UInt8)) ENGINE = Memory",
+                "ALTER TABLE t MODIFY COLUMN v UInt16 DEFAULT 7");
+        Catalog dropped = StatementTerms.keepingUntil(1000)
+                .apply(altered, Catalogs.parse("DROP TABLE default.t"))
+                .next();
+        try (InputStream file = StatementTermsTest.class.getResourceAsStream("catalog-2.golden")) {
+            byte[] golden = file.readAllBytes();
+            assertThat(CatalogCodec.decode(golden)).isEqualTo(dropped);
+            assertThat(CatalogCodec.encode(dropped)).isEqualTo(golden);
+        }
+    }
+}

@@ -1,0 +1,450 @@
+package io.millrace.database.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.coordination.commit.Committer;
+import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.ephemeral.Ephemerals;
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.ledger.Ledgers;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.member.Members;
+import io.millrace.coordination.memory.MemoryZnodes;
+import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.meter.Counter;
+import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogMachine;
+import io.millrace.database.catalog.CatalogStep;
+import io.millrace.database.catalog.Catalogs;
+import io.millrace.database.catalog.DroppedTables;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.ddl.CurrentCatalog;
+import io.millrace.database.gauge.TableGauges;
+import io.millrace.database.meter.MeterList;
+import io.millrace.database.meter.PrometheusText;
+import io.millrace.database.system.NodeFacts;
+import io.millrace.database.table.definition.Macros;
+import io.millrace.database.table.definition.MergeServices;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.insert.TableFixture;
+import io.millrace.database.table.insert.TableWriter;
+import io.millrace.database.table.mergetree.BackPressure;
+import io.millrace.database.table.mergetree.InsertLimits;
+import io.millrace.database.table.ttl.Retention;
+import io.millrace.ingest.consume.KafkaTableConsumer;
+import io.millrace.ingest.settings.KafkaSection;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.background.MergeLimits;
+import io.millrace.storage.background.Merges;
+import io.millrace.storage.medium.IncomingFile;
+import io.millrace.storage.memory.MemoryDisk;
+import io.millrace.storage.merge.MergeSettings;
+import io.millrace.storage.part.SortKey;
+import io.millrace.storage.replica.BlockInserter;
+import io.millrace.storage.replica.InsertTarget;
+import io.millrace.storage.replica.PreparedParts;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.replica.ReplicaPhase;
+import io.millrace.storage.replica.Replicas;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.store.PartStore;
+import io.millrace.storage.table.InsertRows;
+import io.millrace.storage.table.PartitionIds;
+import io.millrace.storage.table.RowPartitions;
+import io.millrace.storage.table.TableStorage;
+import io.millrace.storage.transfer.PartTransfers;
+import io.millrace.storage.transfer.PeerAddress;
+import io.millrace.storage.transfer.RefusedException;
+import io.millrace.storage.transfer.TableState;
+import io.millrace.values.allowance.MemoryBudget;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
+import io.millrace.values.type.Block;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The start of a node's tables over a disk in memory. */
+@Timeout(300)
+final class LiveTablesTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private final MemoryZooKeeper zooKeeper = new MemoryZooKeeper(InstantSource.system());
+    private final MemoryDisk disk = new MemoryDisk();
+    /** The configuration's section. */
+    private volatile KafkaSection kafka = KafkaSection.EMPTY;
+
+    /** One run of the node, as far as tables need it. */
+    private final class Run implements AutoCloseable {
+        private final MemoryZnodes znodes = zooKeeper.connect();
+        private final PartStore store = PartStore.open(disk.open(), Failpoints.NONE, InstantSource.system());
+        private final Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofMillis(200), Threads.PLATFORM);
+        private final Replicas replicas;
+        private final Merges merges;
+        private final BlockInserter inserter;
+        private final LiveTables tables;
+
+        Run() {
+            this(TableFixture.CONTEXTS);
+        }
+
+        /** @param contexts what definitions are compiled with */
+        Run(Supplier<QueryContext> contexts) {
+            WriterFence fence = WriterFence.open(znodes, Ticker.SYSTEM, "n1", "inst", UUID.randomUUID().toString(),
+                    TIMEOUT);
+            ReplicaContext context = new ReplicaContext(store, znodes, fence,
+                    new Committer(znodes, fence, TIMEOUT, Failpoints.NONE), ephemerals,
+                    new Members(znodes, ephemerals), new NoPeers(), Ticker.SYSTEM, Threads.PLATFORM,
+                    InstantSource.system(), TableStorage.randomPartIds(), Failpoints.NONE, (where, failure) -> {
+                    });
+            replicas = new Replicas(context);
+            MergeLimits limits = MergeLimits.ofMachine();
+            merges = new Merges(context, limits, MemoryBudget.ofHeap());
+            inserter = new BlockInserter(context, TIMEOUT);
+            tables = new LiveTables(new TableServices("n1", "process", Path.of("user_files"), replicas, inserter,
+                    new Macros(Map.of("shard", "01", "replica", "n1")),
+                    new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()),
+                    FormatSettings.defaults(TableFixture.ZONE), () -> kafka,
+                    new KafkaTableSettings.SessionDefaults(false, TIMEOUT, TIMEOUT, 1000, 1000), 100,
+                    TableFixture.ZONE, contexts, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
+                    MergeServices.of(merges, limits, new ClusterLevel(znodes), Meters.NONE), new Retention(context,
+                            merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY))));
+        }
+
+        @Override
+        public void close() {
+            tables.close();
+            merges.close();
+            replicas.close();
+            ephemerals.close();
+            znodes.close();
+            store.close();
+        }
+    }
+
+    private static final class NoPeers implements PartTransfers {
+        @Override
+        public PartHeader fetchPart(PeerAddress peer, PartId part, IncomingFile file, HeaderCheck check)
+                throws RefusedException {
+            throw new RefusedException(RefusedException.Reason.NOT_HERE, "nobody is there");
+        }
+
+        @Override
+        public TableState fetchState(PeerAddress peer, UUID table) throws RefusedException {
+            throw new RefusedException(RefusedException.Reason.NOT_HERE, "nobody is there");
+        }
+    }
+
+    private static void await(BooleanSupplier condition) {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(120);
+        while (!condition.getAsBoolean()) {
+            assertThat(System.nanoTime()).as("the condition within 120 s").isLessThan(deadline);
+            Thread.onSpinWait();
+        }
+    }
+
+    @Test
+    void tooManyPartsMakeAConsumerOfferItsBlockAgain() {
+        Catalog catalog = Catalogs.after("CREATE TABLE default.a (x UInt64) ENGINE = MergeTree ORDER BY x");
+        TableEntry entry = Catalogs.table(catalog, "a");
+        try (Run run = new Run()) {
+            run.tables.start(catalog);
+            TableWriter writer = run.tables.writer(entry, new TableWriter.Options(false, "", 0, false, TIMEOUT));
+            writer.write(TableFixture.row(Map.of("x", 1L)), null);
+            writer.write(TableFixture.row(Map.of("x", 2L)), null);
+            BackPressure pressure = new BackPressure("default.a",
+                    run.replicas.find(entry.uuid()).orElseThrow().storage().index(),
+                    new MergeSettings(100, 1 << 20, 0, 0, 2),
+                    new MergeServices(run.merges, MergeLimits.ofMachine(), () -> true, new Counter(), new Counter()),
+                    Ticker.SYSTEM);
+            assertThatThrownBy(() -> pressure.admit(List.of(PartitionIds.ALL), InsertLimits.NONE, true))
+                    .isInstanceOf(RetriableException.class)
+                    .hasMessageContaining("Too many parts (2)");
+        }
+    }
+
+    @Test
+    void anInsertWithoutEnoughReplicasOrRoomLeavesNothing() {
+        Catalog catalog = Catalogs.after("CREATE TABLE default.a (x UInt64) ENGINE = ReplicatedMergeTree ORDER BY x");
+        TableEntry entry = Catalogs.table(catalog, "a");
+        try (Run run = new Run()) {
+            run.tables.start(catalog);
+            Consumer<String> insert = quorum -> run.tables
+                    .writer(entry, new TableWriter.Options(false, "", 0, false, TIMEOUT, true,
+                            InsertLimits
+                                    .of(name -> name.equals("insert_quorum") ? Optional.of(quorum) : Optional.empty())))
+                    .write(TableFixture.row(Map.of("x", 1L)), null);
+            insert.accept("auto");
+            assertThatThrownBy(() -> insert.accept("2")).isInstanceOfSatisfying(UserException.class,
+                    e -> assertThat(e.code()).isEqualTo(ErrorCode.TOO_FEW_LIVE_REPLICAS));
+            run.replicas.diskRoom().keepFree(Long.MAX_VALUE);
+            assertThatThrownBy(() -> insert.accept("0")).isInstanceOfSatisfying(UserException.class,
+                    e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_ENOUGH_SPACE));
+            TableStorage storage = run.replicas.find(entry.uuid()).orElseThrow().storage();
+            assertThat(storage.rowCount()).isEqualTo(1);
+            assertThat(storage.prepared()).isEmpty();
+        }
+    }
+
+    @Test
+    void aStartOnAFullDiskGoesOnWhenThereIsRoom() {
+        Catalog catalog = Catalogs.after("CREATE TABLE default.a (x UInt64) ENGINE = MergeTree ORDER BY x",
+                "CREATE TABLE default.b (x UInt64) ENGINE = MergeTree ORDER BY x");
+        TableEntry b = Catalogs.table(catalog, "b");
+        PartId part;
+        try (Run run = new Run()) {
+            run.tables.start(catalog);
+            TableReplica table = run.replicas.find(b.uuid()).orElseThrow();
+            await(() -> table.view().appliedIndex() >= -1 && table.view().lastError().isEmpty()
+                    && table.view().phase() == ReplicaPhase.FOLLOWING);
+            Block block = TableFixture.row(Map.of("x", 1L));
+            try (PreparedParts insert = run.inserter.prepare("t",
+                    List.of(new InsertTarget(table,
+                            new InsertRows(block, RowPartitions.single(PartitionIds.ALL),
+                                    SortKey.of(block, List.of("x")), List.of()),
+                            "", 0, Optional.empty())))) {
+                insert.commit(List.of());
+            }
+            part = table.storage().partSet().getFirst().partId();
+        }
+        disk.lose(part); // to be noted by the next start, which takes room
+        try (Run run = new Run()) {
+            disk.setFull(true);
+            assertThatThrownBy(() -> run.tables.start(catalog)).isInstanceOf(RetriableException.class);
+            disk.setFull(false);
+            run.tables.start(catalog);
+            assertThat(run.replicas.all()).extracting(TableReplica::tableId)
+                    .containsExactlyInAnyOrder(b.uuid(), Catalogs.table(catalog, "a").uuid());
+        }
+    }
+
+    @Test
+    void aClosedTableLosesItsPartsWhenItIsDropped() {
+        Catalog catalog = Catalogs.after("CREATE TABLE default.a (x UInt64) ENGINE = MergeTree ORDER BY x");
+        TableEntry table = Catalogs.table(catalog, "a");
+        try (Run run = new Run()) {
+            run.tables.start(catalog);
+            run.tables.writer(table, new TableWriter.Options(false, "", 0, false, TIMEOUT))
+                    .write(TableFixture.row(Map.of("x", 1L)), null);
+            CatalogStep kept = DroppedTables.keep(CatalogMachine.apply(catalog, Catalogs.parse("DROP TABLE default.a")),
+                    0);
+            run.tables.follow(kept);
+            assertThat(run.store.records(table.uuid())).hasSize(1);
+            run.tables.follow(DroppedTables.free(kept.next(), _ -> true));
+            assertThat(run.store.records(table.uuid())).isEmpty();
+        }
+    }
+
+    private static String reason(Run run, Catalog catalog, String table) {
+        return run.tables.reason(Catalogs.table(catalog, table)).orElse("");
+    }
+
+    @Test
+    void aViewIsThereWheneverItsTablesAre() {
+        Catalog whole = Catalogs.after("CREATE TABLE default.b (x UInt64) ENGINE = Memory",
+                "CREATE VIEW default.a AS SELECT x FROM default.b");
+        try (Run run = new Run()) {
+            run.tables.start(whole); // the view comes first
+            assertThat(reason(run, whole, "a")).isEmpty();
+            CatalogStep drop = CatalogMachine.apply(whole, Catalogs.parse("DROP TABLE default.b"));
+            run.tables.follow(drop);
+            assertThat(reason(run, drop.next(), "a")).contains("default.b");
+        }
+    }
+
+    @Test
+    void aTableThatCannotBeOpenedSaysWhyAndIsDroppedAllTheSame() {
+        Catalog catalog = Catalogs.after("CREATE TABLE default.a (x UInt64) ENGINE = "
+                + "ReplicatedMergeTree('/t/{gone}', '{replica}') ORDER BY x",
+                "CREATE TABLE default.b (x UInt64) ENGINE = Memory");
+        try (Run run = new Run()) {
+            run.tables.start(catalog);
+            assertThat(reason(run, catalog, "a")).contains("No macro 'gone'");
+            assertThat(reason(run, catalog, "b")).isEmpty();
+            CatalogStep drop = CatalogMachine.apply(catalog, Catalogs.parse("DROP TABLE default.a"));
+            run.tables.follow(drop);
+            assertThat(run.tables.table("default", "a")).isEmpty();
+        }
+    }
+
+    @Test
+    void aBugThatOneDefinitionMeetsTakesAwayThatTableAlone() {
+        Catalog catalog = Catalogs.after(
+                "CREATE TABLE default.a (x UInt64, y UInt64 DEFAULT x + 1) ENGINE = MergeTree ORDER BY x",
+                "CREATE TABLE default.b (x UInt64) ENGINE = Memory");
+        try (Run run = new Run(() -> {
+            throw new IndexOutOfBoundsException("a bug");
+        })) {
+            run.tables.start(catalog);
+            assertThat(reason(run, catalog, "a")).contains("a bug");
+            assertThat(reason(run, catalog, "b")).isEmpty();
+        }
+    }
+
+    @Test
+    void aTableThatNoNodeCouldOpenIsRefusedBeforeItIsLogged() {
+        try (Run run = new Run()) {
+            run.tables.start(Catalog.EMPTY);
+            CatalogStep create = CatalogMachine.apply(Catalog.EMPTY,
+                    Catalogs.parse("CREATE TABLE default.a UUID '00000000-0000-0000-0000-000000000001' (x UInt8, "
+                            + "y UInt8 DEFAULT throwIf(rand() >= 0)) "
+                            + "ENGINE = MergeTree ORDER BY x"));
+            assertThatThrownBy(() -> run.tables.check(Catalog.EMPTY, create)).isInstanceOf(UserException.class);
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void aliasesThatGrowWithoutEndAreRefused() {
+        StringBuilder columns = new StringBuilder("x UInt64, a0 UInt64 ALIAS x");
+        for (int i = 1; i < 60; i++) {
+            columns.append(", a%d UInt64 ALIAS a%d + a%d".formatted(i, i - 1, i - 1));
+        }
+        try (Run run = new Run()) {
+            run.tables.start(Catalog.EMPTY);
+            CatalogStep create = CatalogMachine.apply(Catalog.EMPTY,
+                    Catalogs.parse("CREATE TABLE default.a UUID '00000000-0000-0000-0000-000000000001' (" + columns
+                            + ") ENGINE = MergeTree ORDER BY x"));
+            assertThatThrownBy(() -> run.tables.check(Catalog.EMPTY, create)).isInstanceOf(UserException.class)
+                    .hasMessageContaining("has more than 50000 elements");
+        }
+    }
+
+    @Test
+    void aDefaultMayReadAColumnThatIsNotStored() {
+        Catalog catalog = Catalogs.after("CREATE TABLE default.a (e String EPHEMERAL, s String DEFAULT upper(e)) "
+                + "ENGINE = MergeTree ORDER BY s");
+        try (Run run = new Run()) {
+            run.tables.start(catalog);
+            assertThat(reason(run, catalog, "a")).isEmpty();
+        }
+    }
+
+    @Test
+    void consumersBeginAnewWhenTheConfigurationTellsThemSomethingElse() {
+        Catalog catalog = Catalogs.after("CREATE TABLE default.queue (x UInt64) ENGINE = "
+                + "Kafka('127.0.0.1:1', 'topic', 'group', 'JSONEachRow')",
+                "CREATE TABLE default.b (x UInt64) ENGINE = Memory",
+                "CREATE MATERIALIZED VIEW default.v TO default.b AS SELECT x FROM default.queue");
+        TableEntry queue = Catalogs.table(catalog, "queue");
+        try (Run run = new Run()) {
+            run.tables.start(catalog);
+            KafkaTableConsumer first = run.tables.consumption().require(queue);
+
+            run.tables.followConfiguration();
+            assertThat(run.tables.consumption().require(queue)).as("nothing has changed").isSameAs(first);
+
+            kafka = section(Map.of("security_protocol", "sasl_plaintext", "sasl_mechanism", "PLAIN", "sasl_username",
+                    "ann", "sasl_password", "new"));
+            run.tables.followConfiguration();
+            KafkaTableConsumer second = run.tables.consumption().require(queue);
+            assertThat(second).isNotSameAs(first);
+
+            for (Map<String, String> useless : List.of(Map.of("no_such_setting", "1"), Map.of("auto_offset_reset", "x"),
+                    Map.of("ssl_ca_location", "/no/such/file"))) {
+                kafka = section(useless);
+                run.tables.followConfiguration();
+                assertThat(run.tables.consumption().require(queue)).as("%s cannot be used", useless).isSameAs(second);
+            }
+        }
+    }
+
+    @Test
+    void aMissingCertificateIsNoReasonNotToOpenTheOtherTables() {
+        Catalog catalog = Catalogs.after("CREATE TABLE default.queue (x UInt64) ENGINE = "
+                + "Kafka('127.0.0.1:1', 'topic', 'group', 'JSONEachRow')",
+                "CREATE TABLE default.b (x UInt64) ENGINE = Memory",
+                "CREATE MATERIALIZED VIEW default.v TO default.b AS SELECT x FROM default.queue");
+        kafka = section(Map.of("ssl_ca_location", "/no/such/file"));
+        try (Run run = new Run()) {
+            run.tables.start(catalog);
+            assertThat(reason(run, catalog, "b")).isEmpty();
+            // tries until the file is there
+            assertThat(run.tables.consumption().require(Catalogs.table(catalog, "queue"))).isNotNull();
+        }
+    }
+
+    @Test
+    void whoReadsTheMetersAsksForWhatIsFetchedAsOftenForManyTablesAsForOne() {
+        List<Integer> questions = new ArrayList<>();
+        for (int tables : List.of(1, 5)) {
+            Catalog catalog = Catalogs.after(IntStream.range(0, tables)
+                    .mapToObj(i -> "CREATE TABLE default.t" + i + " (x UInt64) ENGINE = MergeTree ORDER BY x")
+                    .toArray(String[]::new));
+            try (Run run = new Run()) {
+                run.tables.start(catalog);
+                AtomicInteger asked = new AtomicInteger();
+                NodeFacts node = (NodeFacts) Proxy.newProxyInstance(NodeFacts.class.getClassLoader(),
+                        new Class<?>[] {NodeFacts.class}, (_, method, arguments) -> switch (method.getName()) {
+                            case "catalog" -> catalog;
+                            case "replica" -> run.replicas.find((UUID) arguments[0]);
+                            case "fetches" -> {
+                                asked.incrementAndGet();
+                                yield run.replicas.fetches();
+                            }
+                            default -> throw new UnsupportedOperationException(method.getName());
+                        });
+                MeterList meters = new MeterList();
+                TableGauges.showIn(meters, node, Ticker.SYSTEM);
+                assertThat(PrometheusText.of(meters, _ -> true))
+                        .contains("millrace_replication_delay_seconds{database=\"default\",table=\"t0\"} 0\n");
+                questions.add(asked.get());
+            }
+        }
+        assertThat(questions.get(1)).isEqualTo(questions.get(0));
+    }
+
+    @Test
+    void aTableThatIsBeingDroppedLeavesTheOthersMeters() {
+        Catalog catalog = Catalogs.after("CREATE TABLE default.a (x UInt64) ENGINE = MergeTree ORDER BY x",
+                "CREATE TABLE default.b (x UInt64) ENGINE = MergeTree ORDER BY x");
+        try (Run run = new Run()) {
+            run.tables.start(catalog);
+            Map<UUID, TableReplica> replicas = run.replicas.all()
+                    .stream()
+                    .collect(Collectors.toMap(TableReplica::tableId, Function.identity()));
+            run.replicas.close(Catalogs.table(catalog, "a").uuid());
+            NodeFacts node = (NodeFacts) Proxy.newProxyInstance(NodeFacts.class.getClassLoader(),
+                    new Class<?>[] {NodeFacts.class}, (_, method, arguments) -> switch (method.getName()) {
+                        case "catalog" -> catalog;
+                        case "replica" -> Optional.of(replicas.get((UUID) arguments[0]));
+                        default -> List.of();
+                    });
+            MeterList meters = new MeterList();
+            TableGauges.showIn(meters, node, Ticker.SYSTEM);
+            assertThat(PrometheusText.of(meters, _ -> true))
+                    .contains("millrace_table_rows{database=\"default\",table=\"b\"} 0\n")
+                    .doesNotContain("millrace_table_rows{database=\"default\",table=\"a\"}");
+        }
+    }
+
+    private static KafkaSection section(Map<String, String> values) {
+        return new KafkaSection(new KafkaSection.Level(values, List.of()), KafkaSection.Level.EMPTY,
+                KafkaSection.Level.EMPTY);
+    }
+}

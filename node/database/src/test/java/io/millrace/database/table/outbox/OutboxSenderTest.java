@@ -1,0 +1,240 @@
+package io.millrace.database.table.outbox;
+
+import io.millrace.coordination.failpoint.DeclaredFailpoints;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.ingest.produce.TopicTransactions;
+import io.millrace.ingest.produce.TopicTransactions.Progress;
+import io.millrace.values.column.LongColumn;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.number.NumberType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Three senders without a lease. At each step one may crash, or stand still while the others run. */
+final class OutboxSenderTest {
+    private static final int SEEDS = 300;
+    private static final Schema INDEX = new Schema(List.of(new Field("index", NumberType.UINT64)));
+
+    /** Something that the protocol needs, taken away. */
+    enum Flaw {
+        NONE, NO_FENCE, NO_PROGRESS, NO_SYNC, HIDES_MISSING_PARCELS
+    }
+
+    private static final class Model {
+        private final Random random;
+        private final Flaw flaw;
+        private final List<Replica> replicas = List.of(new Replica(), new Replica(), new Replica());
+        private final List<Long> inserted = new ArrayList<>();
+        private final NavigableSet<Long> outbox = new TreeSet<>();
+        private final List<Long> topic = new ArrayList<>();
+        private final Set<String> crashes = new TreeSet<>();
+        private Optional<Progress> progress = Optional.empty();
+        private int epoch;
+        private boolean isCalm;
+
+        Model(long seed, Flaw flaw) {
+            this.random = new Random(seed);
+            this.flaw = flaw;
+        }
+
+        boolean deliversOnce() {
+            for (int i = 0; i < 200; i++) {
+                event();
+            }
+            return drains();
+        }
+
+        /** Whether the topic has each parcel once, after the faults have ended. */
+        boolean drains() {
+            isCalm = true;
+            for (int i = 0; i < 1000 && !outbox.isEmpty(); i++) {
+                replicas.getFirst().follow();
+                replicas.getFirst().work();
+            }
+            return outbox.isEmpty() && topic.equals(inserted);
+        }
+
+        private void event() {
+            Replica replica = replicas.get(random.nextInt(replicas.size()));
+            switch (random.nextInt(8)) {
+                case 0 -> {
+                    inserted.add((long) inserted.size());
+                    outbox.add(inserted.getLast());
+                }
+                case 1 -> replica.follow();
+                case 2 -> { // the group's offset expires
+                    if (outbox.floor(progress.map(Progress::index).orElse(-1L)) == null) {
+                        progress = Optional.empty();
+                    }
+                }
+                default -> {
+                    replica.work();
+                    replica.work();
+                }
+            }
+        }
+
+        private void reach(String place) {
+            while (!isCalm && random.nextInt(5) == 0) {
+                event();
+            }
+            if (!isCalm && random.nextInt(15) == 0) {
+                crashes.add(place);
+                throw new RetriableException(place);
+            }
+        }
+
+        private final class Replica implements OutboxQueue {
+            private final OutboxSender sender = new OutboxSender(this, Client::new, Model.this::reach);
+            private List<Parcel> seen = List.of();
+            private boolean isWorking;
+
+            void work() {
+                if (!isWorking) {
+                    isWorking = true;
+                    try {
+                        sender.doWork();
+                    } catch (RetriableException crashed) {
+                        // It starts again in a later event.
+                    }
+                    isWorking = false;
+                }
+            }
+
+            void follow() {
+                seen = outbox.stream()
+                        .map(index -> new Parcel(index, "m" + index, 3 << 20, isCalm || random.nextInt(5) > 0))
+                        .filter(parcel -> parcel.isHere() || flaw != Flaw.HIDES_MISSING_PARCELS)
+                        .toList();
+            }
+
+            @Override
+            public List<Parcel> parcels() {
+                return seen;
+            }
+
+            @Override
+            public int largestMessageBytes(Parcel parcel) {
+                return (int) (parcel.index() % 7 / 6);
+            }
+
+            @Override
+            public void read(Parcel parcel, Consumer<Block> to) {
+                assertThat(parcel.isHere()).isTrue();
+                to.accept(new Block(INDEX, List.of(new LongColumn(new long[] {parcel.index()}, 0, 1)), 1));
+            }
+
+            @Override
+            public long sync() {
+                reach("sync");
+                if (flaw != Flaw.NO_SYNC) {
+                    follow();
+                }
+                return inserted.size() - 1L;
+            }
+
+            @Override
+            public void dropUpTo(long index) {
+                outbox.headSet(index, true).clear();
+                reach("reply to a drop");
+                follow();
+            }
+        }
+
+        private final class Client implements TopicTransactions {
+            private final int ownEpoch = ++epoch;
+            private final int largestBytes;
+            private final List<Long> open = new ArrayList<>();
+
+            Client(int largestBytes) {
+                this.largestBytes = largestBytes;
+            }
+
+            @Override
+            public Optional<Progress> readProgress() {
+                return flaw == Flaw.NO_PROGRESS ? Optional.empty() : progress;
+            }
+
+            @Override
+            public boolean isFor(int messageBytes) {
+                return messageBytes <= largestBytes;
+            }
+
+            @Override
+            public void send(Block packed) {
+                open.add(((LongColumn) packed.column(0)).valueAt(0));
+                reach("send");
+            }
+
+            @Override
+            public void commit(Progress next) {
+                if (ownEpoch != epoch && flaw != Flaw.NO_FENCE) {
+                    throw new RetriableException("fenced");
+                }
+                topic.addAll(open);
+                open.clear();
+                progress = Optional.of(next);
+                reach("reply to a commit");
+            }
+
+            @Override
+            public void close() {
+                open.clear();
+            }
+        }
+    }
+
+    @Test
+    void eachParcelArrivesOnceAndInOrder() {
+        Set<String> crashes = new TreeSet<>();
+        for (int seed = 0; seed < SEEDS; seed++) {
+            Model model = new Model(seed, Flaw.NONE);
+            assertThat(model.deliversOnce()).as("seed %d: %s", seed, model.topic).isTrue();
+            crashes.addAll(model.crashes);
+        }
+        assertThat(crashes).containsAll(DeclaredFailpoints.in(OutboxFailpoints.class));
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
+    void aFlawIsNoticed(Flaw flaw) {
+        assertThat(IntStream.range(0, SEEDS).allMatch(seed -> new Model(seed, flaw).deliversOnce())).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500, ''", "500, other", "1, other"})
+    void aProgressFromBeforeARestoreDropsNothing(long index, String mark) {
+        Model model = new Model(0, Flaw.NONE);
+        model.inserted.addAll(List.of(0L, 1L, 2L));
+        model.outbox.addAll(model.inserted);
+        model.progress = Optional.of(new Progress(index, mark));
+        assertThat(model.drains()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"m1", ""})
+    void aProgressOfThisLogHoldsAlsoWithoutAMark(String mark) {
+        Model model = new Model(0, Flaw.NONE);
+        model.inserted.addAll(List.of(0L, 1L, 2L));
+        model.outbox.addAll(model.inserted);
+        model.topic.addAll(List.of(0L, 1L));
+        model.progress = Optional.of(new Progress(1, mark));
+        assertThat(model.drains()).isTrue();
+    }
+}

@@ -1,0 +1,398 @@
+package io.millrace.database.table.ttl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.commit.Committer;
+import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.ddl.LoggedStatement;
+import io.millrace.coordination.ephemeral.Ephemerals;
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.log.MutationCommand;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.member.Members;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.memory.MemoryZnodes;
+import io.millrace.coordination.memory.MemoryZooKeeper;
+import io.millrace.coordination.meter.Meters;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogMachine;
+import io.millrace.database.catalog.CatalogStep;
+import io.millrace.database.catalog.Catalogs;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.ddl.CurrentCatalog;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.Macros;
+import io.millrace.database.table.definition.MergeServices;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.insert.TableFixture;
+import io.millrace.database.table.insert.TableWriter;
+import io.millrace.database.table.mutation.MutationPlanner;
+import io.millrace.ingest.settings.KafkaSection;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.execution.SelectResult;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.AlterAction;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.storage.background.MergeFailpoints;
+import io.millrace.storage.background.MergeLimits;
+import io.millrace.storage.background.Merges;
+import io.millrace.storage.background.MutationFailpoints;
+import io.millrace.storage.background.TableMerges;
+import io.millrace.storage.background.TableMutations;
+import io.millrace.storage.memory.MemoryDisk;
+import io.millrace.storage.merge.MergeRule;
+import io.millrace.storage.replica.BlockInserter;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.replica.Replicas;
+import io.millrace.storage.store.PartStore;
+import io.millrace.storage.table.TableStorage;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.allowance.MemoryBudget;
+import io.millrace.values.column.StringInput;
+import io.millrace.values.type.Block;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The background work of one node, round by round, with a clock that the test sets. */
+@Timeout(120)
+final class RetentionTest {
+
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final long DAY = 86_400;
+
+    private volatile long nowSeconds = 1;
+    private final InstantSource clock = () -> Instant.ofEpochSecond(nowSeconds);
+    /** Each runs once. */
+    private final Map<String, Runnable> atStep = new ConcurrentHashMap<>();
+    private final MemoryZnodes znodes = new MemoryZooKeeper(clock).connect();
+    private final MemoryDisk disk = new MemoryDisk();
+    private final PartStore store = PartStore.open(disk.open(), Failpoints.NONE, clock);
+    private final Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofMillis(200), Threads.PLATFORM);
+    private final WriterFence fence = WriterFence.open(znodes, Ticker.SYSTEM, "n1", "disk", "run", TIMEOUT);
+    private final Members members = new Members(znodes, ephemerals);
+    private final ReplicaContext context = new ReplicaContext(store, znodes, fence,
+            new Committer(znodes, fence, TIMEOUT, Failpoints.NONE), ephemerals, members, null, Ticker.SYSTEM,
+            Threads.PLATFORM, clock, TableStorage.randomPartIds(),
+            step -> Optional.ofNullable(atStep.remove(step)).ifPresent(Runnable::run), (where, failure) -> {
+                throw new AssertionError(where, failure);
+            });
+    private final Replicas replicas = new Replicas(context);
+    private final MergeLimits limits = MergeLimits.of(1, 64 << 20);
+    private final Merges merges = new Merges(context, limits, MemoryBudget.ofHeap());
+    private final DdlLog log = new DdlLog(znodes, fence);
+    private volatile Catalog catalog = Catalog.EMPTY;
+    private final Retention retention = new Retention(context, merges, new CurrentCatalog(log, fence, () -> catalog));
+    private final LiveTables tables = new LiveTables(
+            new TableServices("n1", "process", Path.of("user_files"), replicas, new BlockInserter(context, TIMEOUT),
+                    new Macros(Map.of("shard", "01", "replica", "n1")), null, null, () -> KafkaSection.EMPTY, null, 100,
+                    TableFixture.ZONE, TableFixture.CONTEXTS, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
+                    MergeServices.of(merges, limits, new ClusterLevel(znodes, members), Meters.NONE), retention));
+
+    @AfterEach
+    void close() {
+        tables.close();
+        merges.close();
+        replicas.close();
+        ephemerals.close();
+        znodes.close();
+        store.close();
+    }
+
+    /** Without ordinary merges, so that only the TTL changes parts. */
+    private void create(String columns, String ttl, String settings) {
+        catalog = Catalogs.after("CREATE TABLE t (k UInt64, d DateTime" + columns + ") ENGINE = MergeTree ORDER BY k "
+                + ttl + " SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0" + settings).at(DdlLog.START);
+        tables.start(catalog);
+    }
+
+    private TableEntry table() {
+        return Catalogs.table(catalog, "t");
+    }
+
+    private TableMerges tableMerges() {
+        return merges.find(table().uuid()).orElseThrow();
+    }
+
+    private Block select(String query) {
+        try (SelectResult result = SelectExecutor.execute(
+                ((Statement.SelectStatement) SqlParser.parse(query).statement()).query(), TableFixture.CONTEXTS.get(),
+                tables)) {
+            return result.next();
+        }
+    }
+
+    private void insert(String query) {
+        tables.writer(table(), new TableWriter.Options(false, "", 100, true, TIMEOUT)).write(select(query), null);
+    }
+
+    private void insertAt(long... seconds) {
+        insert("SELECT toUInt64(arrayJoin(" + Arrays.toString(seconds) + ")) AS k, toDateTime(k) AS d");
+    }
+
+    private String value(String aggregate) {
+        return StringInput.of(select("SELECT toString(" + aggregate + ") FROM default.t").column(0)).string(0);
+    }
+
+    /** Runs a round, and returns the rows that are left. */
+    private long roundAt(long seconds) {
+        nowSeconds = seconds;
+        retention.doWork();
+        return Long.parseLong(value("count()"));
+    }
+
+    private List<Integer> levels() {
+        return replicas.find(table().uuid())
+                .orElseThrow()
+                .storage()
+                .partSet()
+                .stream()
+                .map(part -> part.fact().level())
+                .toList();
+    }
+
+    private long logElsewhere(String statement) {
+        return log.append(LoggedStatement.of(statement, "n2", statement, Map.of()),
+                Deadline.after(Ticker.SYSTEM, TIMEOUT));
+    }
+
+    private void apply(String statement, long index) {
+        CatalogStep step = CatalogMachine.apply(catalog.at(index), Catalogs.parse(statement));
+        catalog = step.next();
+        tables.follow(step);
+    }
+
+    @Test
+    void expiredKeysOfEmbeddedRocksDbAreHiddenAndThenDeleted() {
+        catalog = Catalogs.after("CREATE TABLE t (k UInt64, d DateTime) ENGINE = EmbeddedRocksDB(100) PRIMARY KEY k")
+                .at(DdlLog.START);
+        tables.start(catalog);
+        insertAt(1); // in 1970, while queries have the real time
+        assertThat(roundAt(101)).isZero();
+        assertThat(levels()).hasSize(1);
+        roundAt(102);
+        assertThat(levels()).isEmpty();
+    }
+
+    @Test
+    void aDictionaryIsLoadedAgainAfterItsLifetimeAndOutlastsAFailure() {
+        catalog = Catalogs.after("CREATE TABLE t (k UInt64, d DateTime) ENGINE = Log",
+                "CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(TABLE t WHERE 'NOT throwIf(k = 3)')) LIFETIME(MIN 100 MAX 100) LAYOUT(HASHED())")
+                .at(DdlLog.START);
+        tables.start(catalog);
+        String known = "sum(dictHas('default.d', k))";
+        insertAt(1);
+        assertThat(value(known)).isEqualTo("1");
+        insertAt(2);
+        nowSeconds = 100;
+        assertThat(value(known)).isEqualTo("1");
+        nowSeconds = 101;
+        assertThat(value(known)).isEqualTo("2");
+        insertAt(3, 4);
+        nowSeconds = 300;
+        assertThat(value(known)).isEqualTo("2");
+    }
+
+    @Test
+    void aPartIsNotDroppedWhileAnUpdateOfItsTimeIsPending() {
+        create("", "TTL d + INTERVAL 1 DAY", "");
+        insertAt(100);
+        MutationPlanner planner = new MutationPlanner(table(),
+                replicas.find(table().uuid()).orElseThrow().storage().layout(), Set.of("k"),
+                TableFixture.CONTEXTS.get(), tables);
+        planner.update(Optional.empty(),
+                List.of(new AlterAction.Assignment("d", SqlParser.parseExpression("d + INTERVAL 9 DAY"))),
+                SqlParser.parseExpression("1"));
+        atStep.put(MutationFailpoints.AFTER_SEARCH, () -> roundAt(2 * DAY));
+        TableMutations mutations = tableMerges().mutations();
+        mutations.await(mutations.submit(new MutationCommand(List.of("UPDATE"), List.of(), table().schemaVersion(),
+                false, planner.program(Map.of(), (_, _, _) -> {})), TIMEOUT), 1);
+        assertThat(roundAt(2 * DAY)).isEqualTo(1);
+        assertThat(roundAt(11 * DAY)).isZero();
+    }
+
+    @Test
+    void anExpiredPartIsDroppedOnTimeWithoutBeingReadAgain() {
+        create("", "TTL d + INTERVAL 10 DAY", ", ttl_only_drop_parts = 1");
+        insertAt(100, 200);
+        assertThat(roundAt(10 * DAY + 199)).isEqualTo(2);
+        disk.setReadsFail(true);
+        assertThat(roundAt(10 * DAY + 200)).isZero();
+    }
+
+    @Test
+    void aPartThatIsFarFromDueIsNotRead() {
+        create("", "TTL toDate(d) + INTERVAL 10 DAY", "");
+        insertAt(100);
+        disk.setReadsFail(true);
+        nowSeconds = 8 * DAY;
+        retention.materialize(table(), Optional.empty(), TIMEOUT, Allowance.unlimited());
+        nowSeconds = 10 * DAY;
+        assertThatThrownBy(() -> retention.materialize(table(), Optional.empty(), TIMEOUT, Allowance.unlimited()))
+                .isInstanceOf(RetriableException.class);
+    }
+
+    @Test
+    void rewritesWaitForTheTimeoutAndDropsDoNot() {
+        create("", "TTL d", ", merge_with_ttl_timeout = 50");
+        insertAt(100, 110, 160);
+        assertThat(roundAt(99)).isEqualTo(3);
+        assertThat(roundAt(100)).isEqualTo(2);
+        assertThat(roundAt(149)).isEqualTo(2);
+        assertThat(roundAt(150)).isEqualTo(1);
+        assertThat(roundAt(160)).isZero();
+    }
+
+    @Test
+    void aPartIsRecompressedOnceForEachRuleWhenAllItsRowsAreDue() {
+        create("", "TTL d + 100 RECOMPRESS CODEC(ZSTD(9)), d RECOMPRESS CODEC(ZSTD(3))",
+                ", merge_with_recompression_ttl_timeout = 0");
+        insertAt(100, 110);
+        List<Integer> seen = new ArrayList<>();
+        for (long seconds : new long[] {109, 110, 209, 210, DAY}) {
+            assertThat(roundAt(seconds)).isEqualTo(2);
+            seen.addAll(levels());
+        }
+        assertThat(seen).containsExactly(0, 1, 1, 2, 2);
+    }
+
+    @Test
+    void rowsThatNeverExpireKeepTheirPart() {
+        create("", "TTL d WHERE k != 7", "");
+        insertAt(0, 5);
+        insertAt(6, 7);
+        roundAt(DAY);
+        roundAt(2 * DAY);
+        assertThat(value("arraySort(groupArray(k))")).isEqualTo("[0,7]");
+        assertThat(levels()).containsExactly(1, 1);
+    }
+
+    @Test
+    void columnsAreResetOnce() {
+        create(", s LowCardinality(String) TTL d, n Nullable(UInt64) DEFAULT nullIf(k, 1) TTL d", "", "");
+        insert("SELECT number AS k, toDateTime(if(k < 2, 10, 1000000)) AS d, toLowCardinality('x') AS s, toNullable(k + 7) AS n FROM numbers(3)");
+        roundAt(DAY);
+        roundAt(2 * DAY);
+        assertThat(value("groupArray((s, n))")).isEqualTo("[('',0),('',NULL),('x',9)]");
+        assertThat(levels()).containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 8192, 8193, 20_000})
+    void groupsSpanGranulesAndAreJoinedOnce(int groupRows) {
+        create(", v UInt64", "TTL d GROUP BY k SET v = sum(v)", "");
+        insert("SELECT intDiv(number, " + groupRows
+                + ") AS k, toDateTime(if(k % 3 = 2, 1000000, 10)) AS d, number AS v FROM numbers(30000)");
+        String rows = value("uniqExactIf(k, k % 3 != 2) + countIf(k % 3 = 2)");
+        String sum = value("sum(v * (k + 1))");
+        roundAt(DAY);
+        assertThat(roundAt(2 * DAY)).hasToString(rows);
+        assertThat(value("sum(v * (k + 1))")).isEqualTo(sum);
+        assertThat(levels()).containsExactly(1);
+    }
+
+    @Test
+    void nothingExpiresWhileStopped() {
+        create("", "TTL d", "");
+        insertAt(10);
+        retention.setStopped(table().uuid(), true);
+        assertThat(roundAt(20)).isEqualTo(1);
+        retention.setStopped(table().uuid(), false);
+        assertThat(roundAt(21)).isZero();
+    }
+
+    @Test
+    void aLaggingNodeDoesNotDeleteByTheOldRule() {
+        create("", "TTL d", "");
+        insertAt(10);
+        insertAt(10, 1000);
+        String statement = "ALTER TABLE default.t MODIFY TTL d + 100";
+        long index = logElsewhere(statement);
+        assertThat(roundAt(20)).isEqualTo(3);
+        apply(statement, index);
+        assertThat(roundAt(109)).isEqualTo(3);
+        assertThat(roundAt(110)).isEqualTo(1);
+    }
+
+    private void removeTtlAt(String step) {
+        String statement = "ALTER TABLE default.t REMOVE TTL";
+        atStep.put(step,
+                () -> { apply(statement, logElsewhere(statement)); tableMerges().revokeConfirmations(TIMEOUT); });
+    }
+
+    @Test
+    void aRuleThatIsRemovedJustBeforeADropDeletesNothing() {
+        create("", "TTL d", "");
+        insertAt(10);
+        removeTtlAt(MergeFailpoints.AFTER_CHOICE);
+        assertThat(roundAt(20)).isEqualTo(1);
+        assertThat(atStep).isEmpty();
+    }
+
+    @Test
+    void aRuleThatIsRemovedJustBeforeAMergeCommitsDeletesNothing() {
+        create("", "TTL d", "");
+        insertAt(10, 1000);
+        nowSeconds = 20;
+        removeTtlAt(MergeFailpoints.AFTER_CHECK);
+        PartId part = replicas.find(table().uuid()).orElseThrow().storage().partSet().getFirst().partId();
+        assertThatThrownBy(() -> tableMerges().merge(List.of(part), MergeRule.KEEP_ALL, Allowance.unlimited()))
+                .hasMessageContaining("was changed");
+        assertThat(value("count()")).isEqualTo("2");
+    }
+
+    @Test
+    void anInsertDuringADropStays() {
+        create("", "", "");
+        insertAt(1);
+        atStep.put(MergeFailpoints.BEFORE_CHOICE, () -> insertAt(2));
+        tableMerges().drops().dropPartition(Optional.empty(), "TRUNCATE", TIMEOUT);
+        assertThat(value("groupArray(k)")).isEqualTo("[2]");
+    }
+
+    @Test
+    void truncateTakesSeveralStepsForManyPartitions() {
+        create("", "PARTITION BY k", "");
+        for (int from = 0; from <= 1000; from += 100) {
+            insertAt(LongStream.range(from, from + 100).toArray());
+        }
+        assertThat(levels()).hasSize(1100);
+        tableMerges().drops().dropPartition(Optional.empty(), "TRUNCATE", TIMEOUT);
+        assertThat(levels()).isEmpty();
+    }
+
+    @Test
+    void nothingIsDeletedWhileAnOlderNodeRuns() {
+        try (var _ = members.register(new NodeInfo("old", "other", "run", "0.1.0", FormatLevel.SECOND, 0,
+                new TreeMap<>(), new TreeMap<>()))) {
+            create("", "TTL d", "");
+            insertAt(10);
+            assertThatThrownBy(() -> tableMerges().drops().dropPartition(Optional.empty(), "TRUNCATE", TIMEOUT))
+                    .hasMessageContaining("upgraded");
+            assertThat(roundAt(20)).isEqualTo(1);
+        }
+    }
+}

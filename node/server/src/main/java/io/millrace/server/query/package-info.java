@@ -1,8 +1,0 @@
-/**
- * One statement in, one result out: what every face of the node (HTTP, the SQL client, tests) calls, and what the statement
- * runner implements. Knows no wire format.
- */
-@NullMarked
-package io.millrace.server.query;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Kafka tables: their settings, and the clients that read and write their topics. */
-@NullMarked
-package io.millrace.server.table.kafka;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tables of the MergeTree family: what their definition means, the keys of their rows, and how queries read their parts. */
-@NullMarked
-package io.millrace.server.table.mergetree;
-
-import org.jspecify.annotations.NullMarked;

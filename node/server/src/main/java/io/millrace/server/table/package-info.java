@@ -1,8 +1,0 @@
-/**
- * The tables that run on this node. {@link io.millrace.server.table.LiveTables} keeps one open engine for each attached entry of the
- * catalog, and starts the consumers of Kafka tables that have views. Engines are in {@code engine}, the way of a block in {@code insert}.
- */
-@NullMarked
-package io.millrace.server.table;
-
-import org.jspecify.annotations.NullMarked;

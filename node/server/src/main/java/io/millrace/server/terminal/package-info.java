@@ -1,5 +1,0 @@
-/** What all commands share: reading a command line and printing a table. */
-@NullMarked
-package io.millrace.server.terminal;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Reading and writing many values of a column at once, whatever its physical shape. */
-@NullMarked
-package io.millrace.sql.value;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,222 @@
+package io.millrace.storage.background;
+
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
+import io.millrace.coordination.member.NodeBehind;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.storage.merge.MergeRecipe;
+import io.millrace.storage.merge.MergeRule;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.storage.table.TableStorage;
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Merges and drops of one table on this node. For any thread; a call does its work on the caller's thread.
+ *
+ * <p>Calls that change parts throw {@link UserException} (ABORTED if merges are stopped or the table closes, SUPPORT_IS_DISABLED
+ * during an upgrade, TIMEOUT_EXCEEDED, and what the allowance throws), {@link RetriableException} if the change was not made, and
+ * {@link UnknownOutcomeException} if it may have been.
+ */
+public final class TableMerges implements AutoCloseable {
+    /** Changes that come within this time cause one look at the table partition. */
+    private static final Duration LOOK_DELAY = Duration.ofMillis(100);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration STOP_POLL = Duration.ofMillis(5);
+
+    private final MergeContext context;
+    private final TableReplica replica;
+    private final Supplier<MergeRecipe> recipe;
+    private final Consumer<TableMerges> onClose;
+    private final MergeClaims claims = new MergeClaims();
+    private final MergeRunner runner;
+    private final MergeScheduler scheduler;
+    private final MutationScheduler mutations;
+
+    TableMerges(MergeContext context, TableReplica replica, Supplier<MergeRecipe> recipe,
+            Consumer<TableMerges> onClose) {
+        this.context = context;
+        this.replica = replica;
+        this.recipe = recipe;
+        this.onClose = onClose;
+        this.runner = new MergeRunner(context, replica, recipe, claims);
+        this.scheduler = new MergeScheduler(context, replica, recipe, claims, runner);
+        this.mutations = new MutationScheduler(replica,
+                new MutationWork(context, replica, recipe, claims, runner, scheduler),
+                new MutationPurge(context, replica, claims));
+    }
+
+    /**
+     * Merges each table partition of the request into one part, in several rounds if needed.
+     *
+     * @param allowance the statement's: it limits the memory and cancels
+     * @return whether there was anything to merge
+     */
+    public boolean optimize(OptimizeRequest request, Allowance allowance) {
+        requireLevel();
+        return new Optimization(context, replica, recipe, claims, runner, request, allowance).run();
+    }
+
+    /**
+     * Rewrites one part, or merges neighbours, with the table's rule and then {@code extraRule}.
+     *
+     * @return false if that is not possible now: a part is being merged, is gone, or is not on this and another live replica yet
+     */
+    public boolean merge(List<PartId> sources, MergeRule extraRule, Allowance allowance) {
+        requireLevel();
+        return runner.run(RunningMerge.Reason.REQUESTED, sources, extraRule,
+                allowance) == MergeRunner.Outcome.COMMITTED;
+    }
+
+    /**
+     * Drops the parts that match, also those that are not here. It sees every insert that was committed before the call, and no merge
+     * brings the rows back. Many thousands of parts take several log entries. Works while merges are stopped.
+     *
+     * @param which  may be asked several times about a part
+     * @param reason for people who read the log
+     * @return the dropped parts
+     */
+    public List<PartFact> drop(Predicate<PartFact> which, String reason, Duration timeout) {
+        return drop(which, () -> {}, reason, timeout);
+    }
+
+    /** @param confirmation as {@link MergeRecipe#confirm} */
+    public List<PartFact> drop(Predicate<PartFact> which, Runnable confirmation, String reason, Duration timeout) {
+        requireLevel();
+        return publisher(timeout).drop(which, confirmation, reason);
+    }
+
+    public TableMutations mutations() {
+        return new TableMutations(context, replica, claims);
+    }
+
+    /** For a merge that starts now. */
+    MergeRecipe recipe() {
+        return recipe.get();
+    }
+
+    /** Rewrites the parts that have these skip indexes without them. */
+    public void clearIndexes(Set<String> names, Optional<String> partition, Duration patience, Allowance allowance) {
+        new IndexClearing(context, this, replica.storage().index(), names, allowance).run(partition, patience);
+    }
+
+    public PartRepairs repairs() {
+        return new PartRepairs(this::publisher, runner);
+    }
+
+    public PartDrops drops() {
+        return new PartDrops(context, replica, this);
+    }
+
+    /** As {@link #merge} for one part, by a recipe of the caller's. */
+    public boolean rewrite(PartId part, MergeRecipe by, Allowance allowance) {
+        requireLevel();
+        return runner.run(RunningMerge.Reason.REQUESTED, List.of(part), by, allowance) == MergeRunner.Outcome.COMMITTED;
+    }
+
+    /** Applies all that was committed before this call. Returns the applied log index. */
+    public long sync(Duration timeout) {
+        publisher(timeout).sync();
+        return replica.view().appliedIndex();
+    }
+
+    /** Makes the merges and drops of all replicas {@linkplain MergeRecipe#confirm confirm} again before they commit. */
+    public void revokeConfirmations(Duration timeout) {
+        publisher(timeout).raiseStructureVersions();
+    }
+
+    private MergePublisher publisher(Duration timeout) {
+        return new MergePublisher(context, replica, timeout, () -> { claims.requireOpen(); Allowance.checkCurrent(); });
+    }
+
+    private void requireLevel() {
+        if (!context.level().has(MergeContext.FORMAT_LEVEL)) {
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
+                    "Parts cannot be merged or dropped until these nodes are upgraded: "
+                            + String.join(", ",
+                                    context.level()
+                                            .behind(MergeContext.FORMAT_LEVEL)
+                                            .stream()
+                                            .map(NodeBehind::node)
+                                            .toList()));
+        }
+    }
+
+    /** Whether this replica is the first choice for background work in the table partition. May ask ZooKeeper. */
+    public boolean isExecutorOf(String partition) {
+        return scheduler.rank(partition) == 0;
+    }
+
+    /** Cancels the running merges and starts no others on this node, until {@link #start}. Other replicas take over. */
+    public void stop() {
+        claims.setStopped(true);
+        awaitIdle();
+    }
+
+    public void start() {
+        claims.setStopped(false);
+        reconsider();
+    }
+
+    public boolean isStopped() {
+        return !claims.isRunning();
+    }
+
+    /** Looks at all table partitions again. Call it when the merge settings have changed. */
+    public void reconsider() {
+        replica.storage().index().partitions().forEach(this::changed);
+        changed(TableStorage.MUTATIONS);
+    }
+
+    /** The number of active parts in the table partition that has most. Cheap enough to ask before each insert. */
+    public int mostPartsInPartition() {
+        return replica.storage().index().mostPartsInPartition();
+    }
+
+    void changed(String partition) {
+        context.load().add(replica.storage().takeInsertedBytes(), context.nowNs());
+        plan(partition, partition.equals(TableStorage.MUTATIONS) ? Duration.ZERO : LOOK_DELAY);
+        if (mutations.hasWork()) {
+            plan(TableStorage.MUTATIONS, LOOK_DELAY);
+        }
+    }
+
+    void visit(String partition) {
+        Optional<Duration> next = partition.equals(TableStorage.MUTATIONS) ? mutations.visit()
+                : scheduler.visit(partition);
+        next.ifPresent(delay -> plan(partition, delay));
+    }
+
+    private void plan(String partition, Duration delay) {
+        context.agenda().plan(new MergeAgenda.Visit(replica.tableId(), partition), delay);
+    }
+
+    void cancel() {
+        claims.close();
+    }
+
+    private void awaitIdle() {
+        Deadline deadline = context.deadline(STOP_TIMEOUT);
+        while (claims.hasClaims()) {
+            if (deadline.isPassed() || !deadline.sleep(STOP_POLL)) {
+                return; // a merge waits for another server, and sees the cancellation afterwards
+            }
+        }
+    }
+
+    /** Cancels the running merges and waits briefly for them. */
+    @Override
+    public void close() {
+        cancel();
+        onClose.accept(this);
+        awaitIdle();
+    }
+}
