@@ -17,7 +17,7 @@ final class LocalLayout {
             "-XX:Tier4InvocationThreshold=50000", "-XX:Tier4MinInvocationThreshold=6000",
             "-XX:Tier4CompileThreshold=150000", "-XX:Tier4BackEdgeThreshold=400000",
             "-XX:+UseCountedLoopSafepoints", "-XX:LoopStripMiningIter=1000");
-    private static final long SERIAL_GC_MAX_HEAP_MB = 1536;
+    private static final long SERIAL_GC_MAX_HEAP_MB = 8192;
 
     private final Path directory;
     private final Path java;

@@ -2,7 +2,7 @@ package io.millrace.deploy.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.server.config.ConfigFiles;
+import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.NodeConfigParser;
 import io.millrace.server.config.ZooKeeperSection;
@@ -77,6 +77,6 @@ class LocalLayoutTest {
         assertThat(layout.command(512, List.of("-Da=b"), "Main", List.of("server")))
                 .contains("-Xmx512m", "-XX:+UseSerialGC", "-Da=b")
                 .endsWith("-cp", "x.jar", "io.millrace.deploy.local.Supervised", "Main", "server");
-        assertThat(layout.command(4096, List.of(), "Main", List.of())).contains("-XX:+UseG1GC");
+        assertThat(layout.command(16384, List.of(), "Main", List.of())).contains("-XX:+UseG1GC");
     }
 }
