@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * tools, passing a gap. Runs on the consumer's thread; each call is bounded by the timeouts of broker and ledger.
  */
 final class Acquisition {
-    private final ConsumerSetup setup;
+    private final Subscription subscription;
+    private final Timing timing;
     private final RecordSource source;
     private final Assignment assignment;
     private final ConsumerLog log;
@@ -37,15 +38,16 @@ final class Acquisition {
     /** Refused repeatedly by a broker that knows less than the newest leader. Each further try comes after a pause. */
     private final Set<TopicPartition> putOff = new HashSet<>();
 
-    Acquisition(ConsumerSetup setup, RecordSource source, Assignment assignment, ConsumerLog log,
+    Acquisition(Subscription subscription, Timing timing, RecordSource source, Assignment assignment, ConsumerLog log,
             LedgerIdentity identity,
             String owner) {
-        this.setup = setup;
+        this.subscription = subscription;
+        this.timing = timing;
         this.source = source;
         this.assignment = assignment;
         this.log = log;
         this.identity = identity;
-        this.clusterLedger = new ClusterLedger(setup.ledgers(), log, owner);
+        this.clusterLedger = new ClusterLedger(subscription.ledgers(), log, owner);
         this.owner = owner;
     }
 
@@ -64,13 +66,13 @@ final class Acquisition {
         Map<String, Optional<String>> topicIds = new HashMap<>();
         String cluster;
         try {
-            cluster = setup.topicIds().lookupCluster();
+            cluster = subscription.topicIds().lookupCluster();
             Set<TopicPartition> names = new HashSet<>();
             wanted.forEach(p -> names.add(p.topicPartition()));
-            committed = source.committed(names, setup.tuning().brokerTimeout());
+            committed = source.committed(names, timing.tuning().brokerTimeout());
             for (TopicPartition name : names) {
                 if (!topicIds.containsKey(name.topic())) {
-                    topicIds.put(name.topic(), setup.topicIds().lookup(name.topic()));
+                    topicIds.put(name.topic(), subscription.topicIds().lookup(name.topic()));
                 }
             }
         } catch (RuntimeException e) {
@@ -97,7 +99,7 @@ final class Acquisition {
     private void acquire(OwnedPartition partition, String cluster, String topicId,
             @Nullable OffsetAndMetadata ofGroup) {
         TopicPartition tp = partition.topicPartition();
-        LedgerState found = setup.ledgers().read(partition.key()).map(Versioned::value).orElse(null);
+        LedgerState found = subscription.ledgers().read(partition.key()).map(Versioned::value).orElse(null);
         if (found != null && LostTopicId.isLost(found)) {
             found = identity.restore(partition, take(partition, topicId, 0)).value();
         }
@@ -112,14 +114,14 @@ final class Acquisition {
         if (found != null && TableSeek.isWaiting(found)) {
             // The seek wins over the group's offset. Once the ledger is taken, a foreign offset would look like a reset.
             committed = new OffsetAndMetadata(found.nextOffset(), StartPosition.metadata(found.epoch()));
-            source.commitSync(Map.of(tp, committed), setup.tuning().brokerTimeout());
+            source.commitSync(Map.of(tp, committed), timing.tuning().brokerTimeout());
         }
         Versioned<LedgerState> held;
         switch (StartPosition.decide(found, committed, topicId)) {
             case StartPosition.Ledger start -> held = take(partition, topicId, start.offset());
             case StartPosition.Group start -> held = take(partition, topicId, start.offset());
             case StartPosition.ByPolicy none -> {
-                if (!setup.positions().canStart()) {
+                if (!subscription.positions().canStart()) {
                     lost(partition,
                             "the group has no committed offset and auto_offset_reset does not allow choosing one");
                     return;
@@ -131,11 +133,11 @@ final class Acquisition {
                 held = follow(partition, held, reset);
             }
             case StartPosition.TopicRecreated recreated -> {
-                if (setup.positions().atGap() == ResetPolicy.FAIL) {
+                if (subscription.positions().atGap() == ResetPolicy.FAIL) {
                     lost(partition,
                             "TOPIC_RECREATED: the ledger belongs to topic id " + recreated.oldTopicId() + " at offset "
                                     + recreated.oldOffset() + ", the topic's id is " + topicId
-                                    + ", and " + setup.positions().gapSetting() + " does not allow continuing");
+                                    + ", and " + subscription.positions().gapSetting() + " does not allow continuing");
                     return;
                 }
                 held = take(partition, topicId, 0);
@@ -149,7 +151,7 @@ final class Acquisition {
             source.commitSync(
                     Map.of(tp, new OffsetAndMetadata(held.value().nextOffset(),
                             StartPosition.metadata(held.value().epoch()))),
-                    setup.tuning().brokerTimeout());
+                    timing.tuning().brokerTimeout());
         }
         partition.acquired(held);
         partition.become(PartitionPhase.RUNNING,
@@ -162,7 +164,7 @@ final class Acquisition {
      * have stood still in between; whoever takes the ledger from now on makes the write fail.
      */
     private void requireStill(String topic, String topicId) {
-        Optional<String> now = setup.topicIds().lookup(topic);
+        Optional<String> now = subscription.topicIds().lookup(topic);
         if (!now.equals(Optional.of(topicId))) {
             throw new RetriableException("the id of topic " + topic + " was " + topicId + " and is "
                     + now.orElse("none") + " after taking the ledger; retrying");
@@ -179,15 +181,15 @@ final class Acquisition {
         if (committed != null) {
             return OptionalLong.of(committed.offset());
         }
-        return setup.positions().canStart() ? OptionalLong.of(byPolicy(tp)) : OptionalLong.empty();
+        return subscription.positions().canStart() ? OptionalLong.of(byPolicy(tp)) : OptionalLong.empty();
     }
 
     private Versioned<LedgerState> take(OwnedPartition partition, String topicId, long initialOffset) {
-        return setup.ledgers().takeOwnership(partition.key(), owner, topicId, initialOffset);
+        return subscription.ledgers().takeOwnership(partition.key(), owner, topicId, initialOffset);
     }
 
     private long byPolicy(TopicPartition tp) {
-        return setup.positions().startOffset(source, tp, setup.tuning().brokerTimeout());
+        return subscription.positions().startOffset(source, tp, timing.tuning().brokerTimeout());
     }
 
     private Versioned<LedgerState> follow(OwnedPartition partition, Versioned<LedgerState> held,
@@ -210,11 +212,11 @@ final class Acquisition {
         }
         requireStill(partition.topicPartition().topic(), topicId);
         long next = clusterLedger.countedInShared(partition.key(), topicId)
-                .orElseGet(() -> setup.positions()
-                        .offsetInRecreatedTopic(source, partition.topicPartition(), setup.tuning().brokerTimeout()));
+                .orElseGet(() -> subscription.positions()
+                        .offsetInRecreatedTopic(source, partition.topicPartition(), timing.tuning().brokerTimeout()));
         String why = new TopicChange(state.topicId(), state.nextOffset(), topicId, cluster).reason();
         log.record(partition.key() + ": " + why);
-        return setup.ledgers()
+        return subscription.ledgers()
                 .replace(partition.key(), held.version(), with(state, topicId, next, why, 0));
     }
 
@@ -223,26 +225,28 @@ final class Acquisition {
             String why) {
         long missing = Math.max(0, to - held.value().nextOffset());
         log.lost(missing);
-        return setup.ledgers().replace(partition.key(), held.version(), with(held.value(), topicId, to, why, missing));
+        return subscription.ledgers()
+                .replace(partition.key(), held.version(), with(held.value(), topicId, to, why, missing));
     }
 
     private LedgerState with(LedgerState state, String topicId, long nextOffset, String why, long missing) {
         List<Gap> gaps = new ArrayList<>(state.gaps());
-        gaps.add(new Gap(nextOffset - missing, nextOffset, why, setup.clock().millis()));
+        gaps.add(new Gap(nextOffset - missing, nextOffset, why, timing.clock().millis()));
         List<String> former = new ArrayList<>(state.formerTopicIds());
         if (TopicIds.areOfTwo(state.topicId(), topicId)) {
             former.add(state.topicId());
         }
         return new LedgerState(topicId.equals(TopicIds.UNTOLD) ? state.topicId() : topicId, nextOffset, -1,
                 state.owner(), state.epoch(),
-                state.counters().plus(new Counters(missing, 0, 0, 0, 0, missing)), gaps, setup.ledgers().newToken(),
+                state.counters().plus(new Counters(missing, 0, 0, 0, 0, missing)), gaps,
+                subscription.ledgers().newToken(),
                 former);
     }
 
     /** An operator's seek; a ledger that is not ours yet is taken. Nothing may be uncommitted. A failure is recorded only. */
     void seek(OwnedPartition partition, long to) {
         try {
-            Optional<String> topicId = setup.topicIds().lookup(partition.topicPartition().topic());
+            Optional<String> topicId = subscription.topicIds().lookup(partition.topicPartition().topic());
             if (topicId.isEmpty()) {
                 throw new RetriableException("no topic " + partition.topicPartition().topic());
             }
@@ -259,7 +263,7 @@ final class Acquisition {
             }
             long missing = isSameTopic ? Math.max(0, to - held.value().nextOffset()) : 0;
             log.lost(missing);
-            partition.acquired(setup.ledgers()
+            partition.acquired(subscription.ledgers()
                     .replace(partition.key(), held.version(),
                             with(held.value(), topicId.get(), to, why, missing)));
             run(partition, why);
@@ -289,16 +293,17 @@ final class Acquisition {
         TopicPartition tp = partition.topicPartition();
         Versioned<LedgerState> held = partition.heldLedger();
         long at = held.value().nextOffset();
-        Long begin = source.beginningOffsets(List.of(tp), setup.tuning().brokerTimeout()).get(tp);
-        Long end = source.endOffsets(List.of(tp), setup.tuning().brokerTimeout()).get(tp);
+        Long begin = source.beginningOffsets(List.of(tp), timing.tuning().brokerTimeout()).get(tp);
+        Long end = source.endOffsets(List.of(tp), timing.tuning().brokerTimeout()).get(tp);
         // Retention is plain to see. Anything else may be the word of a leader that was replaced and does not know it.
-        Optional<LeaderLog> newest = begin != null && at < begin ? Optional.empty() : setup.topicIds().lookupLog(tp);
+        Optional<LeaderLog> newest = begin != null && at < begin ? Optional.empty()
+                : subscription.topicIds().lookupLog(tp);
         if (newest.isPresent()) {
             begin = newest.get().bounds().startOffset();
             end = newest.get().bounds().endOffsetExclusive();
         }
         // Asked after the offsets: if the id is still the ledger's, they are of that topic.
-        Optional<String> topicId = setup.topicIds().lookup(tp.topic());
+        Optional<String> topicId = subscription.topicIds().lookup(tp.topic());
         if (topicId.isEmpty()) {
             throw new RetriableException("no topic " + tp.topic());
         }
@@ -319,13 +324,13 @@ final class Acquisition {
         long divergent = partition.divergentOffset();
         if (at < begin) {
             String why = "OFFSET_GAP: offsets [" + at + ", " + begin + ") are gone from the topic";
-            pass(partition, held, setup.positions().atGap() == ResetPolicy.LATEST ? end : begin, why);
+            pass(partition, held, subscription.positions().atGap() == ResetPolicy.LATEST ? end : begin, why);
         } else if (at > end || divergent >= 0 && divergent < at) {
             long to = divergent >= 0 && divergent < at ? divergent : end;
             String why = "LOG_TRUNCATED: offsets [" + to + ", " + at
                     + ") were consumed and have been lost by the broker";
-            pass(partition, held, setup.positions().atGap() == ResetPolicy.LATEST ? Math.max(to, end) : to, why);
-        } else if (partition.retries(at, setup.ticker().nanoTime())) {
+            pass(partition, held, subscription.positions().atGap() == ResetPolicy.LATEST ? Math.max(to, end) : to, why);
+        } else if (partition.retries(at, timing.nowNs())) {
             run(partition, "the offset is in the topic again");
         } else if (held.value().leaderEpoch() < 0) {
             if (newest.isPresent() && putOff.add(tp)) {
@@ -344,8 +349,8 @@ final class Acquisition {
 
     private void pass(OwnedPartition partition, Versioned<LedgerState> held, long to, String why) {
         log.record(partition.key() + ": " + why);
-        if (setup.positions().atGap() == ResetPolicy.FAIL) {
-            lost(partition, why + ", and " + setup.positions().gapSetting() + " does not allow skipping it");
+        if (subscription.positions().atGap() == ResetPolicy.FAIL) {
+            lost(partition, why + ", and " + subscription.positions().gapSetting() + " does not allow skipping it");
         } else {
             moveTo(partition, held, to, why);
         }
@@ -370,11 +375,11 @@ final class Acquisition {
     /** Someone else has the ledger. */
     void fenced(OwnedPartition partition) {
         partition.become(PartitionPhase.FENCED, "another consumer has taken the ledger");
-        partition.sleepUntil(setup.inNs(partition.fencedBackoff(setup).nextPause()));
+        partition.sleepUntil(timing.inNs(partition.fencedBackoff(timing).nextPause()));
     }
 
     private void later(OwnedPartition partition, String what, RuntimeException e) {
         log.failed(partition.topicPartition() + ": " + what, e);
-        partition.sleepUntil(setup.inNs(partition.backoff().nextPause()));
+        partition.sleepUntil(timing.inNs(partition.backoff().nextPause()));
     }
 }

@@ -23,13 +23,17 @@ final class Assignment {
     private static final Comparator<TopicPartition> ORDER = Comparator.comparing(TopicPartition::topic)
             .thenComparingInt(TopicPartition::partition);
 
-    private final ConsumerSetup setup;
+    private final Subscription subscription;
+    private final Timing timing;
+    private final PauseSwitch pauses;
     private final RecordSource source;
     private final Map<TopicPartition, OwnedPartition> owned = new TreeMap<>(ORDER);
     private final Set<TopicPartition> paused = new HashSet<>();
 
-    Assignment(ConsumerSetup setup, RecordSource source) {
-        this.setup = setup;
+    Assignment(Subscription subscription, Timing timing, PauseSwitch pauses, RecordSource source) {
+        this.subscription = subscription;
+        this.timing = timing;
+        this.pauses = pauses;
         this.source = source;
     }
 
@@ -38,8 +42,9 @@ final class Assignment {
         for (TopicPartition partition : partitions) {
             owned.put(partition,
                     new OwnedPartition(partition,
-                            new LedgerKey(setup.group(), partition.topic(), partition.partition()), setup.newBackoff(),
-                            setup.ticker().nanoTime()));
+                            new LedgerKey(subscription.group(), partition.topic(), partition.partition()),
+                            timing.newBackoff(),
+                            timing.nowNs()));
         }
         source.pause(partitions);
         paused.addAll(partitions);
@@ -106,7 +111,7 @@ final class Assignment {
         for (OwnedPartition partition : owned.values()) {
             TopicPartition tp = partition.topicPartition();
             boolean waits = everythingWaits || partition.phase() != PartitionPhase.RUNNING
-                    || setup.pauses().isPausedAlone(tp);
+                    || pauses.isPausedAlone(tp);
             if (waits && paused.add(tp)) {
                 toPause.add(tp);
             } else if (!waits && paused.remove(tp)) {
@@ -123,13 +128,13 @@ final class Assignment {
 
     /** @param retentions for how many milliseconds a topic keeps its messages, if that is known */
     List<ConsumerStatus.Assignment> describe(Function<String, OptionalLong> retentions) {
-        long nowMs = setup.clock().millis();
+        long nowMs = timing.clock().millis();
         List<ConsumerStatus.Assignment> out = new ArrayList<>();
         for (OwnedPartition p : owned.values()) {
             TopicPartition tp = p.topicPartition();
             Optional<Long> committed = p.ledger().map(held -> held.value().nextOffset());
             OptionalLong lag = p.phase() == PartitionPhase.ACQUIRING ? OptionalLong.empty() : source.lag(tp);
-            out.add(new ConsumerStatus.Assignment(tp.topic(), tp.partition(), p.phase(), setup.pauses().isPaused(tp),
+            out.add(new ConsumerStatus.Assignment(tp.topic(), tp.partition(), p.phase(), pauses.isPaused(tp),
                     p.readOffset(), committed.map(OptionalLong::of).orElse(OptionalLong.empty()), lag,
                     p.ledger().map(held -> held.value().epoch()).orElse(0L), p.ledger().map(_ -> p.key()),
                     standing(p, nowMs, retentions.apply(tp.topic()))));

@@ -32,7 +32,9 @@ final class BlockFiller {
     /** Each unknown schema id costs requests. After this long with them, the consumer's other work has its turn. */
     private static final long ASKING_NS = 250_000_000;
 
-    private final ConsumerSetup setup;
+    private final BlockRules blocks;
+    private final Subscription subscription;
+    private final Timing timing;
     private final Assignment assignment;
     private final ConsumerLog log;
     private final ConsumerMemory memory;
@@ -58,14 +60,17 @@ final class BlockFiller {
     /** The next message is expected to be like the last. */
     private int lastMessageBytes;
 
-    BlockFiller(ConsumerSetup setup, Assignment assignment, ConsumerLog log, ConsumerMemory memory) {
+    BlockFiller(BlockRules blocks, Subscription subscription, Timing timing, Assignment assignment, ConsumerLog log,
+            ConsumerMemory memory) {
         this.memory = memory;
-        this.setup = setup;
+        this.blocks = blocks;
+        this.subscription = subscription;
+        this.timing = timing;
         this.assignment = assignment;
         this.log = log;
-        this.decoder = setup.decoders().get();
-        this.rows = new BlockBuilder(setup.schema(), LEAST_EXPECTED_ROWS);
-        this.virtualColumns = new VirtualColumns(virtuals, setup.table(), LEAST_EXPECTED_ROWS);
+        this.decoder = blocks.decoders().get();
+        this.rows = new BlockBuilder(blocks.schema(), LEAST_EXPECTED_ROWS);
+        this.virtualColumns = new VirtualColumns(virtuals, blocks.table(), LEAST_EXPECTED_ROWS);
         this.open = newBlock();
     }
 
@@ -83,12 +88,12 @@ final class BlockFiller {
 
     /** Ends the open block and begins the next. */
     ClosedBlock cut() {
-        log.filled(open.ageNs(setup.ticker().nanoTime()), decodeNs);
+        log.filled(open.ageNs(timing.nowNs()), decodeNs);
         long sizeBytes = Math.max(open.sizeBytes(), rows.sizeBytes());
         builderBytes = Math.max(builderBytes, sizeBytes);
-        ClosedBlock closed = open.close(setup.ledgers().newToken(), setup.group(), spare);
+        ClosedBlock closed = open.close(subscription.ledgers().newToken(), subscription.group(), spare);
         spare = new SpareArrays();
-        if (memory.cut(sizeBytes) || rows.sizeBytes() > 2 * setup.limits().maxBytes()) {
+        if (memory.cut(sizeBytes) || rows.sizeBytes() > 2 * blocks.limits().maxBytes()) {
             renewBuilders(); // a giant message is no reason to hold so much for ever
         }
         open = newBlock();
@@ -144,14 +149,14 @@ final class BlockFiller {
             renewEmpty();
         } else {
             spare = new SpareArrays();
-            open = new OpenBlock(rows, virtualColumns, tracing.newTrace(), setup.limits(), setup.ticker().nanoTime());
+            open = new OpenBlock(rows, virtualColumns, tracing.newTrace(), blocks.limits(), timing.nowNs());
         }
     }
 
     /** A decoder refers to the builders and to the whole answer that its last message came in. */
     private void renewDecoder() {
         try {
-            decoder = setup.decoders().get();
+            decoder = blocks.decoders().get();
         } catch (UserException e) {
             log.failed("the format's schema cannot be read again, so the one that was read before stays in use", e);
         }
@@ -164,8 +169,8 @@ final class BlockFiller {
         }
         builderBytes = 0;
         spare = new SpareArrays();
-        rows = new BlockBuilder(setup.schema(), LEAST_EXPECTED_ROWS);
-        virtualColumns = new VirtualColumns(virtuals, setup.table(), LEAST_EXPECTED_ROWS);
+        rows = new BlockBuilder(blocks.schema(), LEAST_EXPECTED_ROWS);
+        virtualColumns = new VirtualColumns(virtuals, blocks.table(), LEAST_EXPECTED_ROWS);
     }
 
     /** The block before gave out copies, so its builders serve again. */
@@ -177,17 +182,17 @@ final class BlockFiller {
             virtualColumns.clear();
         } else {
             virtuals = wanted;
-            virtualColumns = new VirtualColumns(virtuals, setup.table(), LEAST_EXPECTED_ROWS);
+            virtualColumns = new VirtualColumns(virtuals, blocks.table(), LEAST_EXPECTED_ROWS);
         }
-        return new OpenBlock(rows, virtualColumns, tracing.newTrace(), setup.limits(), setup.ticker().nanoTime());
+        return new OpenBlock(rows, virtualColumns, tracing.newTrace(), blocks.limits(), timing.nowNs());
     }
 
     /** The virtual columns that the views want now. */
     private Set<VirtualColumn> askedFor() {
         Set<VirtualColumn> wanted = EnumSet.noneOf(VirtualColumn.class);
         try {
-            for (String name : setup.sink().requiredColumns()) {
-                if (setup.schema().indexOf(name) < 0) {
+            for (String name : blocks.sink().requiredColumns()) {
+                if (blocks.schema().indexOf(name) < 0) {
                     VirtualColumn.byName(name).filter(this::exists).ifPresent(wanted::add);
                 }
             }
@@ -200,7 +205,7 @@ final class BlockFiller {
     }
 
     private boolean exists(VirtualColumn column) {
-        return setup.errorMode() == ErrorMode.STREAM || !column.isErrorColumn();
+        return blocks.errorMode() == ErrorMode.STREAM || !column.isErrorColumn();
     }
 
     /** Takes polled records until there are none or the open block is full. */
@@ -211,7 +216,7 @@ final class BlockFiller {
         long messages = open.messageCount();
         long rows = open.rowCount();
         long bytes = open.payloadBytes();
-        long startNs = setup.ticker().nanoTime();
+        long startNs = timing.nowNs();
         fillStartNs = startNs;
         isOverdue = false;
         while (!open.isFull() && !isOverdue && !memory.isShort()) {
@@ -234,7 +239,7 @@ final class BlockFiller {
             }
         }
         if (open.messageCount() > messages) {
-            decodeNs += setup.ticker().nanoTime() - startNs;
+            decodeNs += timing.nowNs() - startNs;
             log.read(open.messageCount() - messages, open.rowCount() - rows, open.payloadBytes() - bytes);
         }
     }
@@ -293,12 +298,12 @@ final class BlockFiller {
 
     /** Tries a message alone, so that it cannot fail a block again. If it fails, its topic partition waits at it. */
     private boolean passesViews(Message message, OwnedPartition partition) {
-        MessageRows alone = new MessageRows(decoder, setup.schema(), askedFor(), setup.table(),
-                setup.errorMode() == ErrorMode.STREAM);
+        MessageRows alone = new MessageRows(decoder, blocks.schema(), askedFor(), blocks.table(),
+                blocks.errorMode() == ErrorMode.STREAM);
         KeptMessage kept = alone.add(KeptMessage.copyOf(partition.topicPartition().topic(),
                 partition.topicPartition().partition(), message, 0));
         try {
-            setup.sink().check(kept, alone.build());
+            blocks.sink().check(kept, alone.build());
             return true;
         } catch (RuntimeException e) {
             String why = e instanceof PoisonException ? String.valueOf(e.getMessage())
@@ -316,7 +321,7 @@ final class BlockFiller {
         if (unknown == null) {
             return false;
         }
-        long nowNs = setup.ticker().nanoTime();
+        long nowNs = timing.nowNs();
         Duration pause = partition.schemaDoubt()
                 .pauseAfter(unknown, message.offset(), assignment.logEndExclusive(partition), nowNs);
         if (pause.isZero()) {
@@ -328,23 +333,23 @@ final class BlockFiller {
                 + SchemaDoubt.PATIENCE.toSeconds() + " s: " + unknown.getMessage();
         log.record(why);
         partition.become(PartitionPhase.DECODER_UNAVAILABLE, why);
-        partition.sleepUntil(setup.inNs(pause));
+        partition.sleepUntil(timing.inNs(pause));
         return true;
     }
 
     /** A message that cannot be parsed; the open block is as before it. False if its topic partition waits at it. */
     private boolean broken(Message message, OwnedPartition partition, UserException e) {
         log.broken();
-        if (setup.errorMode() == ErrorMode.STREAM) {
+        if (blocks.errorMode() == ErrorMode.STREAM) {
             open.addBroken(message, String.valueOf(e.getMessage()));
             return true;
         }
-        if (setup.errorMode() == ErrorMode.DEAD_LETTER_QUEUE) {
+        if (blocks.errorMode() == ErrorMode.DEAD_LETTER_QUEUE) {
             log.record("dead letter: " + open.addDeadLetter(message, e).error());
             return true;
         }
         UserException named = named(partition.topicPartition(), message, e);
-        if (open.brokenCount() < setup.skipBroken()) {
+        if (open.brokenCount() < blocks.skipBroken()) {
             open.skipBroken(message);
             log.record("skipped: " + named.describe());
             return true;
@@ -356,7 +361,7 @@ final class BlockFiller {
 
     private void waitAtMessage(OwnedPartition partition, PartitionPhase phase, String why) {
         partition.become(phase, why);
-        partition.sleepUntil(setup.inNs(partition.backoff().nextPause()));
+        partition.sleepUntil(timing.inNs(partition.backoff().nextPause()));
     }
 
     /** As ClickHouse names the message that broke its parser. */

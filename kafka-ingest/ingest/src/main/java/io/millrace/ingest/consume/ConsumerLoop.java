@@ -36,6 +36,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     private static final Duration COMMIT_WAIT = Duration.ofMillis(50);
 
     private final ConsumerSetup setup;
+    private final Timing timing;
     private final RecordSource source;
     private final CommitPipeline pipeline;
     private final TopicWatch topicWatch;
@@ -57,26 +58,28 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     ConsumerLoop(ConsumerSetup setup, RecordSource source, CommitPipeline pipeline, TopicWatch topicWatch,
             ConsumerLog log, SeekRequests seeks, String owner) {
         this.setup = setup;
+        this.timing = setup.timing();
         this.source = source;
         this.pipeline = pipeline;
         this.topicWatch = topicWatch;
         this.log = log;
         this.seeks = seeks;
-        this.assignment = new Assignment(setup, source);
-        this.identity = new LedgerIdentity(setup, log);
-        this.acquisition = new Acquisition(setup, source, assignment, log, identity, owner);
+        this.assignment = new Assignment(setup.subscription(), timing, setup.pauses(), source);
+        this.identity = new LedgerIdentity(setup.subscription(), timing, log);
+        this.acquisition = new Acquisition(setup.subscription(), timing, source, assignment, log, identity, owner);
         this.memory = new ConsumerMemory(setup.memory(), source::rouse);
-        this.filler = new BlockFiller(setup, assignment, log, memory);
-        this.turns = new MemoryTurns(memory, source, assignment, filler, pipeline, setup.ticker().nanoTime());
-        this.steering = new Steering(setup, assignment, acquisition, filler, log, seeks);
-        this.display = new StateDisplay(setup, source, assignment, topicWatch, log);
-        this.blockBackoff = setup.newBackoff();
+        this.filler = new BlockFiller(setup.blocks(), setup.subscription(), timing, assignment, log, memory);
+        this.turns = new MemoryTurns(memory, source, assignment, filler, pipeline, timing.nowNs());
+        this.steering = new Steering(setup.subscription(), timing, setup.pauses(), assignment, acquisition, filler, log,
+                seeks);
+        this.display = new StateDisplay(timing, setup.pauses(), source, assignment, topicWatch, log);
+        this.blockBackoff = timing.newBackoff();
     }
 
     void start() {
         source.useMemory(memory);
         steering.start(source::rouse);
-        source.subscribe(setup.topics(), this);
+        source.subscribe(setup.subscription().topics(), this);
     }
 
     /**
@@ -86,7 +89,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
      */
     void step() {
         settle();
-        long nowNs = setup.ticker().nanoTime();
+        long nowNs = timing.nowNs();
         wakeUp(nowNs);
         turns.attend(backingOff || steering.forbidsFetching(), nowNs);
         filler.fill();
@@ -104,7 +107,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         log.polled();
         setup.failpoints().reach(ConsumerFailpoints.AFTER_POLL);
         filler.fill();
-        nowNs = setup.ticker().nanoTime();
+        nowNs = timing.nowNs();
         settle();
         if (!handOver(nowNs) && isFull && pipeline.isBusy()) {
             pipeline.await(COMMIT_WAIT);
@@ -118,9 +121,9 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
 
     private Duration pollTimeout(long nowNs) {
         if (isResting()) {
-            return setup.tuning().restingPoll(nowNs);
+            return timing.tuning().restingPoll(nowNs);
         }
-        long ns = Math.min(setup.pollTimeout().toNanos(), filler.open().dueInNs(nowNs));
+        long ns = Math.min(timing.pollTimeout().toNanos(), filler.open().dueInNs(nowNs));
         ns = Math.min(ns, turns.longestPollNs());
         if (backingOff) {
             ns = Math.min(ns, backOffUntilNs - nowNs);
@@ -227,7 +230,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
                     && memory.canShrinkBlocks() -> {
                 log.record("a block is read again in smaller ones: " + e.describe());
                 dropBoth();
-                turns.startOver(setup.ticker().nanoTime());
+                turns.startOver(timing.nowNs());
             }
             case Result.Failed f -> failed("a block of " + block.counts().messages() + " messages failed", f.cause());
             case Result.TopicRecreated r -> recreated(r.topic());
@@ -277,7 +280,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     private void failed(String what, @Nullable Throwable cause) {
         dropBoth();
         Duration pause = blockBackoff.nextPause();
-        backOffUntilNs = setup.inNs(pause);
+        backOffUntilNs = timing.inNs(pause);
         backingOff = true;
         if (cause == null) {
             log.record(what);
@@ -325,7 +328,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
                 }
                 partition.become(PartitionPhase.OFFSET_GAP,
                         "the broker does not have offset " + partition.readOffset());
-                partition.sleepUntil(setup.ticker().nanoTime());
+                partition.sleepUntil(timing.nowNs());
             }
         });
     }
@@ -336,7 +339,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
             return false;
         }
         settle();
-        if (filler.open().hasProgress() && deadlineNs - setup.ticker().nanoTime() > 0) {
+        if (filler.open().hasProgress() && deadlineNs - timing.nowNs() > 0) {
             submit();
             if (!await(deadlineNs)) {
                 return false;
@@ -347,7 +350,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
     }
 
     private boolean await(long deadlineNs) {
-        return pipeline.await(Duration.ofNanos(Math.max(0, deadlineNs - setup.ticker().nanoTime())));
+        return pipeline.await(Duration.ofNanos(Math.max(0, deadlineNs - timing.nowNs())));
     }
 
     @Override
@@ -368,7 +371,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
         boolean isConcerned = filler.open().holdsAny(partitions)
                 || pipeline.unsettled().filter(block -> partitions.stream().anyMatch(block::holds)).isPresent();
         if (isConcerned) {
-            flush(setup.inNs(setup.tuning().revokeDeadline()));
+            flush(timing.inNs(timing.tuning().revokeDeadline()));
         }
         setup.failpoints().reach(ConsumerFailpoints.AFTER_REVOKE_FLUSH);
         forget(partitions);
@@ -408,7 +411,7 @@ final class ConsumerLoop implements ConsumerRebalanceListener {
             isClosing = true;
             memory.close();
             steering.close();
-            long leftNs = Math.max(Duration.ofMillis(500).toNanos(), deadlineNs - setup.ticker().nanoTime());
+            long leftNs = Math.max(Duration.ofMillis(500).toNanos(), deadlineNs - timing.nowNs());
             source.close(Duration.ofNanos(leftNs), departure);
             log.show(List.of());
         }

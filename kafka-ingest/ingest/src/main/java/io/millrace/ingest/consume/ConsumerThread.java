@@ -33,6 +33,7 @@ final class ConsumerThread implements Runnable {
     /** A client that has lived so long has got past whatever ended the one before it. */
     private static final Duration PROVEN = Duration.ofSeconds(10);
     private final ConsumerSetup setup;
+    private final Timing timing;
     private final RecordSources connection;
     private final ConsumerLog log;
     private final SeekRequests seeks;
@@ -62,20 +63,24 @@ final class ConsumerThread implements Runnable {
     ConsumerThread(ConsumerSetup setup, RecordSources connection, ConsumerLog log, SeekRequests seeks, int index,
             int generation) {
         this.setup = setup;
+        this.timing = setup.timing();
         this.connection = connection;
         this.log = log;
         this.seeks = seeks;
         this.index = index;
-        this.owner = setup.owner() + "/" + setup.database() + "." + setup.table() + "/" + index + "/" + generation;
-        this.name = "kafka-" + setup.database() + "." + setup.table() + "-" + index;
+        this.owner = setup.identity().node() + "/" + setup.identity().process() + "/" + setup.tableName() + "/" + index
+                + "/" + generation;
+        this.name = "kafka-" + setup.tableName() + "-" + index;
         this.commits = new Worker(setup.threads(), name + "-commit");
-        this.pipeline = new CommitPipeline(setup.sink(), setup.topicIds(), commits, setup.threads().newBell(),
-                setup.ticker(), setup.newBackoff(), log);
-        this.topicWatch = new TopicWatch(setup.topicIds(), setup.topics(), commits, setup.ticker(),
-                setup.tuning().topicCheck(), log);
-        this.backoff = setup.newBackoff();
-        this.clientBackoff = setup.newBackoff();
-        this.lastRoundNs = setup.ticker().nanoTime();
+        this.pipeline = new CommitPipeline(setup.blocks().sink(), setup.subscription().topicIds(), commits,
+                setup.threads().newBell(),
+                timing.ticker(), timing.newBackoff(), log);
+        this.topicWatch = new TopicWatch(setup.subscription().topicIds(), setup.subscription().topics(), commits,
+                timing.ticker(),
+                timing.tuning().topicCheck(), log);
+        this.backoff = timing.newBackoff();
+        this.clientBackoff = timing.newBackoff();
+        this.lastRoundNs = timing.nowNs();
     }
 
     void start() {
@@ -107,7 +112,7 @@ final class ConsumerThread implements Runnable {
             return;
         }
         source = opened;
-        openedNs = setup.ticker().nanoTime();
+        openedNs = timing.nowNs();
         isProven = false;
         @Nullable
         RuntimeException failure = null;
@@ -164,7 +169,7 @@ final class ConsumerThread implements Runnable {
     private void end(RecordSource opened, @Nullable ConsumerLoop loop) {
         Stop asked = isRetired ? null : stop;
         Departure departure = asked == null ? Departure.RETURN : asked.departure();
-        long deadlineNs = asked == null ? setup.inNs(setup.tuning().revokeDeadline()) : asked.deadlineNs();
+        long deadlineNs = asked == null ? timing.inNs(timing.tuning().revokeDeadline()) : asked.deadlineNs();
         try {
             if (loop == null) {
                 opened.close(Duration.ofMillis(500), departure);
@@ -183,7 +188,7 @@ final class ConsumerThread implements Runnable {
             }
             loop.step();
             backoff.reset();
-            if (!isProven && setup.ticker().nanoTime() - openedNs >= PROVEN.toNanos()) {
+            if (!isProven && timing.nowNs() - openedNs >= PROVEN.toNanos()) {
                 isProven = true;
                 clientBackoff.reset();
                 log.excluded("");
@@ -194,7 +199,7 @@ final class ConsumerThread implements Runnable {
         } catch (RetriableException e) {
             pause("Kafka", e);
         }
-        lastRoundNs = setup.ticker().nanoTime();
+        lastRoundNs = timing.nowNs();
     }
 
     /** What only a new client can mend. */
@@ -220,14 +225,14 @@ final class ConsumerThread implements Runnable {
             evict();
         }
         // A member that took our name is another process of this node. Joining at once would throw it out in turn.
-        Duration pause = e instanceof FencedInstanceIdException ? setup.tuning().longestPause()
+        Duration pause = e instanceof FencedInstanceIdException ? timing.tuning().longestPause()
                 : clientBackoff.nextPause();
         pause("the Kafka client failed and is replaced", e, pause);
     }
 
     private String whyExcluded() {
         Optional<Roster> roster = Optional.empty();
-        Optional<OutsideView> view = connection.newView(setup.topics());
+        Optional<OutsideView> view = connection.newView(setup.subscription().topics());
         try {
             roster = view.map(OutsideView::roster).filter(told -> !told.assignor().isEmpty());
         } catch (KafkaException | IllegalStateException e) { // the second: the table was stopped meanwhile
@@ -235,7 +240,7 @@ final class ConsumerThread implements Runnable {
         } finally {
             view.ifPresent(OutsideView::close);
         }
-        return "group " + setup.group() + " has other consumers, with "
+        return "group " + setup.subscription().group() + " has other consumers, with "
                 + roster.map(told -> "the assignor " + told.assignor() + " (client ids: "
                         + told.members()
                                 .stream()
@@ -262,11 +267,11 @@ final class ConsumerThread implements Runnable {
 
     private void pause(String what, RuntimeException e, Duration pause) {
         log.failed(what + ", retrying in " + pause.toMillis() + " ms", e);
-        long endNs = setup.inNs(pause);
-        while (stop == null && !isRetired && endNs - setup.ticker().nanoTime() > 0) {
-            lastRoundNs = setup.ticker().nanoTime();
+        long endNs = timing.inNs(pause);
+        while (stop == null && !isRetired && endNs - timing.nowNs() > 0) {
+            lastRoundNs = timing.nowNs();
             try {
-                setup.ticker().sleep(Duration.ofMillis(50));
+                timing.ticker().sleep(Duration.ofMillis(50));
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
                 return;
@@ -278,7 +283,7 @@ final class ConsumerThread implements Runnable {
     boolean isHanging() {
         Task running = thread;
         return running != null && running.isAlive()
-                && setup.ticker().nanoTime() - lastRoundNs > setup.tuning().hangTimeout().toNanos();
+                && timing.nowNs() - lastRoundNs > timing.tuning().hangTimeout().toNanos();
     }
 
     /** Gives the thread up: it ends when its client lets it. What it may still commit is fenced by its successor. */
@@ -303,7 +308,7 @@ final class ConsumerThread implements Runnable {
     /** Waits for the end after {@link #stop}; interrupts a thread that is late. False if it goes on nevertheless. */
     boolean awaitEnd(long deadlineNs) throws InterruptedException {
         Task running = thread;
-        if (running == null || running.join(Duration.ofNanos(Math.max(0, deadlineNs - setup.ticker().nanoTime())))) {
+        if (running == null || running.join(Duration.ofNanos(Math.max(0, deadlineNs - timing.nowNs())))) {
             return true;
         }
         retire();

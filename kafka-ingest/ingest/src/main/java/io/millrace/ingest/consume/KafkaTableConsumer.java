@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -118,17 +117,17 @@ public final class KafkaTableConsumer implements AutoCloseable {
         this.connection = connection;
         Supplier<RecordDecoder> decoders = decoders(identity.schema(), settings, environment.baseFormat());
         Objects.requireNonNull(decoders.get()); // tells now what is wrong with the format
-        this.setup = new ConsumerSetup(identity.database(), identity.table(),
-                identity.node() + "/" + identity.process(), settings.group(), settings.topics(), identity.schema(),
-                settings.errorMode(), settings.skipBrokenMessages(),
-                new BlockLimits(settings.maxBlockRows(), environment.tuning().maxBlockBytes(),
-                        settings.flushInterval()),
-                settings.pollTimeout(), settings.reschedule(), PositionPolicy.of(resetPolicy, settings.positions()),
-                environment.tuning(), decoders,
-                sink,
-                environment.ledgers(), topicIds, environment.threads(), environment.ticker(), environment.clock(),
-                environment.random(),
-                environment.failpoints(), new PauseSwitch(), environment.memory());
+        Tuning tuning = environment.tuning();
+        this.setup = new ConsumerSetup(identity,
+                new Subscription(settings.group(), settings.topics(),
+                        PositionPolicy.of(resetPolicy, settings.positions()), environment.ledgers(), topicIds),
+                new BlockRules(identity.table(), identity.schema(), decoders, settings.errorMode(),
+                        settings.skipBrokenMessages(),
+                        new BlockLimits(settings.maxBlockRows(), tuning.maxBlockBytes(), settings.flushInterval()),
+                        sink),
+                new Timing(environment.ticker(), environment.clock(), environment.random(), settings.pollTimeout(),
+                        settings.reschedule(), tuning),
+                new PauseSwitch(), environment.threads(), environment.failpoints(), environment.memory());
         ConsumerMeters meters = ConsumerMeters.of(environment.meters());
         for (int i = 0; i < settings.consumerCount(); i++) {
             ConsumerLog log = new ConsumerLog(identity.database(), identity.table(), i, connection.clientId(i),
@@ -166,12 +165,12 @@ public final class KafkaTableConsumer implements AutoCloseable {
     }
 
     private String watchName() {
-        return "kafka-watch-" + setup.database() + "." + setup.table();
+        return "kafka-watch-" + setup.tableName();
     }
 
     private void watch() {
-        long wantedMs = Math.min(setup.tuning().hangTimeout().toMillis() / 4,
-                setup.tuning().stallPatience().toMillis() / 5);
+        Tuning tuning = setup.timing().tuning();
+        long wantedMs = Math.min(tuning.hangTimeout().toMillis() / 4, tuning.stallPatience().toMillis() / 5);
         Duration interval = Duration.ofMillis(Math.clamp(wantedMs, 10, LAG_INTERVAL.toMillis()));
         try {
             while (!isStopped) {
@@ -218,7 +217,7 @@ public final class KafkaTableConsumer implements AutoCloseable {
     private synchronized void replaceHanging() {
         for (Slot slot : slots) {
             if (!isStopped && slot.thread.isHanging()) {
-                slot.log.record("the Kafka client has not returned for " + setup.tuning().hangTimeout()
+                slot.log.record("the Kafka client has not returned for " + setup.timing().tuning().hangTimeout()
                         + "; it was replaced with a new client");
                 slot.log.rebuilt();
                 slot.thread.retire();
@@ -314,9 +313,9 @@ public final class KafkaTableConsumer implements AutoCloseable {
                 slots.forEach(slot -> threads.add(slot.thread));
             }
         }
-        long deadlineNs = setup.inNs(timeout);
+        long deadlineNs = setup.timing().inNs(timeout);
         // The last part of the time is for the client to take leave.
-        long flushByNs = setup.inNs(timeout.minus(timeout.dividedBy(4)));
+        long flushByNs = setup.timing().inNs(timeout.minus(timeout.dividedBy(4)));
         threads.forEach(thread -> thread.stop(flushByNs, departure));
         for (ConsumerThread thread : threads) {
             try {
@@ -337,6 +336,6 @@ public final class KafkaTableConsumer implements AutoCloseable {
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "KafkaTableConsumer[%s.%s]", setup.database(), setup.table());
+        return "KafkaTableConsumer[" + setup.tableName() + "]";
     }
 }

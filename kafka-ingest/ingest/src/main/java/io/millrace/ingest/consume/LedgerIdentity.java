@@ -21,30 +21,32 @@ import org.apache.kafka.common.TopicPartition;
 final class LedgerIdentity {
     private static final Duration ASK_AGAIN = Duration.ofSeconds(1);
 
-    private final ConsumerSetup setup;
+    private final Subscription subscription;
+    private final Timing timing;
     private final ConsumerLog log;
     /** Topic partitions of which only ledgers of other topics were found, and since when. */
     private final Map<TopicPartition, Long> strangeSinceNs = new HashMap<>();
 
-    LedgerIdentity(ConsumerSetup setup, ConsumerLog log) {
-        this.setup = setup;
+    LedgerIdentity(Subscription subscription, Timing timing, ConsumerLog log) {
+        this.subscription = subscription;
+        this.timing = timing;
         this.log = log;
     }
 
     /** Finds the topic partition's ledger. False if that is to be tried again later. */
     boolean locate(OwnedPartition partition, String cluster, String topicId) {
         TopicPartition tp = partition.topicPartition();
-        Optional<LedgerKey> key = setup.ledgers()
+        Optional<LedgerKey> key = subscription.ledgers()
                 .names()
-                .claim(cluster, setup.group(), tp.topic(), tp.partition(),
+                .claim(cluster, subscription.group(), tp.topic(), tp.partition(),
                         // Not by former ids: these are told by a lagging broker, for a moment, or where another cluster took the ledgers.
                         ledger -> !TopicIds.areOfTwo(ledger.topicId(), topicId), isStrangeForLong(tp));
         if (key.isEmpty()) {
-            strangeSinceNs.putIfAbsent(tp, setup.ticker().nanoTime());
-            log.record(tp + ": the ledgers of group " + setup.group()
+            strangeSinceNs.putIfAbsent(tp, timing.nowNs());
+            log.record(tp + ": the ledgers of group " + subscription.group()
                     + " belong to another topic of that name; if no consumer claims them within "
                     + patience().toSeconds() + " s, they are treated as another Kafka cluster's");
-            partition.sleepUntil(setup.inNs(ASK_AGAIN));
+            partition.sleepUntil(timing.inNs(ASK_AGAIN));
             return false;
         }
         partition.countIn(key.get());
@@ -53,11 +55,11 @@ final class LedgerIdentity {
 
     /** Consumers that still use a ledger notice within one check that their topic was created again. */
     private Duration patience() {
-        return setup.tuning().topicCheck().multipliedBy(2);
+        return timing.tuning().topicCheck().multipliedBy(2);
     }
 
     private boolean isStrangeForLong(TopicPartition tp) {
-        long nowNs = setup.ticker().nanoTime();
+        long nowNs = timing.nowNs();
         return nowNs - strangeSinceNs.getOrDefault(tp, nowNs) >= patience().toNanos();
     }
 
@@ -77,13 +79,13 @@ final class LedgerIdentity {
         String either = lags
                 + "; or another Kafka cluster has a group and a topic of these names, and a node of an older release"
                 + " took the ledger for it";
-        List<NodeBehind> behind = setup.ledgers().names().nodesThatKnowNoClusters();
+        List<NodeBehind> behind = subscription.ledgers().names().nodesThatKnowNoClusters();
         if (!behind.isEmpty()) {
             throw new RetriableException(either + ". In that case reading resumes when these nodes are upgraded: "
                     + behind.stream().map(NodeBehind::toString).collect(Collectors.joining(", ")));
         }
         if (takenIn.isEmpty() && !isStrangeForLong(partition.topicPartition())) {
-            strangeSinceNs.putIfAbsent(partition.topicPartition(), setup.ticker().nanoTime());
+            strangeSinceNs.putIfAbsent(partition.topicPartition(), timing.nowNs());
             throw new RetriableException(either + ". This is assumed after " + patience().toSeconds() + " s");
         }
         log.record(partition.key() + ": another Kafka cluster has taken the ledger, for topic id " + ledger.topicId());
@@ -97,7 +99,7 @@ final class LedgerIdentity {
      */
     void requireStillOurs(OwnedPartition partition, String cluster) {
         TopicPartition tp = partition.topicPartition();
-        LedgerKey now = setup.ledgers().names().find(cluster, setup.group(), tp.topic(), tp.partition());
+        LedgerKey now = subscription.ledgers().names().find(cluster, subscription.group(), tp.topic(), tp.partition());
         if (!now.equals(partition.key())) {
             throw new RetriableException("while ledger " + partition.key() + " was taken it was replaced by " + now);
         }
@@ -106,9 +108,10 @@ final class LedgerIdentity {
 
     /** Gives a ledger back the id that it lost; {@code held} is ours. */
     Versioned<LedgerState> restore(OwnedPartition partition, Versioned<LedgerState> held) {
-        LedgerState next = LostTopicId.restore(held.value(), setup.ledgers().newToken(), setup.clock().millis());
+        LedgerState next = LostTopicId.restore(held.value(), subscription.ledgers().newToken(),
+                timing.clock().millis());
         log.record(partition.key() + ": " + next.gaps().getLast().reason());
-        return setup.ledgers().replace(partition.key(), held.version(), next);
+        return subscription.ledgers().replace(partition.key(), held.version(), next);
     }
 
     /** A ledger without an id takes the first that the brokers tell; {@code held} is ours. */
@@ -117,10 +120,11 @@ final class LedgerIdentity {
         if (!state.topicId().equals(TopicIds.UNTOLD) || topicId.equals(TopicIds.UNTOLD)) {
             return held;
         }
-        return setup.ledgers()
+        return subscription.ledgers()
                 .replace(partition.key(), held.version(),
                         new LedgerState(topicId, state.nextOffset(), state.leaderEpoch(), state.owner(), state.epoch(),
-                                state.counters(), state.gaps(), setup.ledgers().newToken(), state.formerTopicIds()));
+                                state.counters(), state.gaps(), subscription.ledgers().newToken(),
+                                state.formerTopicIds()));
     }
 
     /** The same while it is read; no block with messages of it may be on its way. */

@@ -90,9 +90,9 @@ final class OwnedPartition {
     }
 
     /** Grows over the whole assignment: two consumers that both think it theirs must not take turns for ever. */
-    Retry fencedBackoff(ConsumerSetup setup) {
+    Retry fencedBackoff(Timing timing) {
         if (fencedBackoff == null) {
-            fencedBackoff = setup.newFencedBackoff();
+            fencedBackoff = timing.newFencedBackoff();
         }
         return fencedBackoff;
     }

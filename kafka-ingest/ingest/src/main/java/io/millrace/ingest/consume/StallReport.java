@@ -39,6 +39,7 @@ final class StallReport implements AutoCloseable {
     private static final Duration LONGEST_REBALANCE_PAUSE = Duration.ofMinutes(5);
 
     private final ConsumerSetup setup;
+    private final Timing timing;
     private final OutsideView view;
     private final StallWatch stalls;
     private final OwnerWatch owners;
@@ -51,11 +52,12 @@ final class StallReport implements AutoCloseable {
 
     /** Takes ownership of the view. {@code rejoin} starts a rebalance. */
     StallReport(ConsumerSetup setup, OutsideView view, Runnable rejoin) {
-        Duration patience = setup.tuning().stallPatience();
+        Duration patience = setup.timing().tuning().stallPatience();
         this.setup = setup;
+        this.timing = setup.timing();
         this.view = view;
-        this.stalls = new StallWatch(view, patience, setup.limits().maxAge());
-        this.owners = new OwnerWatch(view, Retry.doubling(setup.tuning().topicCheck(), LONGEST_REBALANCE_PAUSE));
+        this.stalls = new StallWatch(view, patience, setup.blocks().limits().maxAge());
+        this.owners = new OwnerWatch(view, Retry.doubling(timing.tuning().topicCheck(), LONGEST_REBALANCE_PAUSE));
         this.rejoin = rejoin;
     }
 
@@ -68,7 +70,7 @@ final class StallReport implements AutoCloseable {
             ConsumerStatus.Counts counts = consumer.counts();
             changeCount += counts.clientRebuilds() + counts.rebalanceAssignments() + counts.rebalanceRevocations();
         }
-        long nowMs = TimeUnit.NANOSECONDS.toMillis(setup.ticker().nanoTime());
+        long nowMs = TimeUnit.NANOSECONDS.toMillis(timing.nowNs());
         Set<TopicPartition> elsewhere = new HashSet<>(seen.keySet());
         elsewhere.removeAll(held.keySet());
         seen.keySet().removeIf(setup.pauses()::isPaused);
@@ -79,8 +81,8 @@ final class StallReport implements AutoCloseable {
         }
         Set<TopicPartition> ownerless = owners.look(elsewhere, changeCount, nowMs);
         if (!ownerless.isEmpty()) {
-            LOG.warn("{}.{}: group {} has given {} to nobody; asking for a rebalance", setup.database(), setup.table(),
-                    setup.group(), ownerless);
+            LOG.warn("{}: group {} has given {} to nobody; asking for a rebalance", setup.tableName(),
+                    setup.subscription().group(), ownerless);
             rejoin.run();
         }
     }
@@ -117,11 +119,11 @@ final class StallReport implements AutoCloseable {
                 .collect(Collectors.toSet());
         List<Stall> begun = now.stream().filter(stall -> !before.contains(stall.partition())).toList();
         if (!begun.isEmpty()) {
-            LOG.warn("{}.{} is stalled: {}", setup.database(), setup.table(), describe(begun));
+            LOG.warn("{} is stalled: {}", setup.tableName(), describe(begun));
         } else if (now.isEmpty() && !before.isEmpty()) {
-            LOG.info("{}.{} is no longer stalled", setup.database(), setup.table());
+            LOG.info("{} is no longer stalled", setup.tableName());
         }
-        long unixMs = setup.clock().millis();
+        long unixMs = timing.clock().millis();
         found = now.stream()
                 .map(stall -> new Found(stall, unixMs - stall.duration().toMillis()))
                 .collect(Collectors.groupingBy(each -> Optional.ofNullable(held.get(each.stall().partition()))

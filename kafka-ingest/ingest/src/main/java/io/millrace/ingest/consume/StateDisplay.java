@@ -10,7 +10,7 @@ final class StateDisplay {
     private static final long SHOW_EVERY_NS = 200_000_000;
     private static final long UNREACHABLE_AFTER_NS = 3_000_000_000L;
 
-    private final ConsumerSetup setup;
+    private final PauseSwitch pauses;
     private final RecordSource source;
     private final Assignment assignment;
     private final TopicWatch topicWatch;
@@ -21,14 +21,14 @@ final class StateDisplay {
     /** Why brokers refused us last; empty once they have given us something to do. */
     private String refusal = "";
 
-    StateDisplay(ConsumerSetup setup, RecordSource source, Assignment assignment, TopicWatch topicWatch,
+    StateDisplay(Timing timing, PauseSwitch pauses, RecordSource source, Assignment assignment, TopicWatch topicWatch,
             ConsumerLog log) {
-        this.setup = setup;
+        this.pauses = pauses;
         this.source = source;
         this.assignment = assignment;
         this.topicWatch = topicWatch;
         this.log = log;
-        this.connectedNs = setup.ticker().nanoTime();
+        this.connectedNs = timing.nowNs();
         this.shownNs = connectedNs - SHOW_EVERY_NS;
     }
 
@@ -59,7 +59,7 @@ final class StateDisplay {
         if (!assignment.isEmpty()) {
             refusal = "";
         }
-        if (setup.pauses().isEverythingPaused()) {
+        if (pauses.isEverythingPaused()) {
             log.become(ConsumerState.PAUSED, "");
         } else if (isBackingOff) {
             log.become(ConsumerState.BACKING_OFF, "a block failed; it is read again soon");

@@ -21,7 +21,9 @@ final class Steering implements AutoCloseable {
     /** ZooKeeper's notice of a seek can be lost. */
     private static final Duration LOOK_ANYWAY = Duration.ofMinutes(1);
 
-    private final ConsumerSetup setup;
+    private final Subscription subscription;
+    private final Timing timing;
+    private final PauseSwitch pauses;
     private final Assignment assignment;
     private final Acquisition acquisition;
     private final BlockFiller filler;
@@ -36,22 +38,25 @@ final class Steering implements AutoCloseable {
     /** The last command after which nothing was left to commit. */
     private volatile long quietAt;
 
-    Steering(ConsumerSetup setup, Assignment assignment, Acquisition acquisition, BlockFiller filler, ConsumerLog log,
+    Steering(Subscription subscription, Timing timing, PauseSwitch pauses, Assignment assignment,
+            Acquisition acquisition, BlockFiller filler, ConsumerLog log,
             SeekRequests seeks) {
-        this.setup = setup;
+        this.subscription = subscription;
+        this.timing = timing;
+        this.pauses = pauses;
         this.assignment = assignment;
         this.acquisition = acquisition;
         this.filler = filler;
         this.log = log;
         this.seeks = seeks;
-        this.seen = setup.pauses().commands();
-        this.nextLookNs = setup.inNs(LOOK_ANYWAY);
+        this.seen = pauses.commands();
+        this.nextLookNs = timing.inNs(LOOK_ANYWAY);
     }
 
     /** {@code rouse} makes a resting consumer look at a seek. */
     void start(Runnable rouse) {
-        setup.pauses().add(this);
-        watch = setup.ledgers().watchMoves(setup.group(), () -> {
+        pauses.add(this);
+        watch = subscription.ledgers().watchMoves(subscription.group(), () -> {
             isNotified.set(true);
             rouse.run();
         });
@@ -60,7 +65,7 @@ final class Steering implements AutoCloseable {
     /** Once in each round, before the poll. */
     void follow(boolean hasBlockInFlight) {
         hasWork = hasBlockInFlight || !assignment.isEmpty(); // before the commands are read, so that whoever gives one sees it
-        PauseSwitch.Commands now = setup.pauses().commands();
+        PauseSwitch.Commands now = pauses.commands();
         if (now.lastDrop() > seen.count()) {
             dropOpenBlock();
         }
@@ -127,13 +132,13 @@ final class Steering implements AutoCloseable {
         if (!isNotified.getAndSet(false) && nowNs - nextLookNs < 0) {
             return List.of();
         }
-        nextLookNs = setup.inNs(LOOK_ANYWAY);
+        nextLookNs = timing.inNs(LOOK_ANYWAY);
         List<OwnedPartition> held = assignment.all()
                 .stream()
                 .filter(each -> each.phase() != PartitionPhase.ACQUIRING)
                 .toList();
         try {
-            Map<LedgerKey, LedgerState> ledgers = setup.ledgers()
+            Map<LedgerKey, LedgerState> ledgers = subscription.ledgers()
                     .readAll(held.stream().map(OwnedPartition::key).toList());
             return held.stream()
                     .filter(each -> Optional.ofNullable(ledgers.get(each.key()))
@@ -149,7 +154,7 @@ final class Steering implements AutoCloseable {
 
     @Override
     public void close() {
-        setup.pauses().remove(this);
+        pauses.remove(this);
         if (watch != null) {
             watch.close();
         }

@@ -84,12 +84,15 @@ final class LoopFixture {
                 node + world.tokens().incrementAndGet(), Duration.ofSeconds(5));
         this.sink = new StoreSink(world.store(),
                 new Committer(znodes, fence, Duration.ofSeconds(2), Failpoints.NONE));
-        ConsumerSetup setup = new ConsumerSetup("db", "queue", node, "group", List.of(TOPIC), TestNode.SCHEMA, mode,
-                skipBroken, limits, Duration.ofMillis(500), Duration.ofMillis(500),
-                PositionPolicy.of(policy, PositionSettings.NONE), TUNING,
-                () -> new RecordDecoder(decoder, 0), sink, ledgers,
-                topicIds, Threads.PLATFORM, world.ticker(), InstantSource.fixed(Instant.EPOCH), random,
-                Failpoints.NONE, pauses, world.memory());
+        ConsumerSetup setup = new ConsumerSetup(
+                new KafkaTableConsumer.Identity(node, "process", "db", "queue", TestNode.SCHEMA),
+                new Subscription("group", List.of(TOPIC), PositionPolicy.of(policy, PositionSettings.NONE), ledgers,
+                        topicIds),
+                new BlockRules("queue", TestNode.SCHEMA, () -> new RecordDecoder(decoder, 0), mode, skipBroken, limits,
+                        sink),
+                new Timing(world.ticker(), InstantSource.fixed(Instant.EPOCH), random, Duration.ofMillis(500),
+                        Duration.ofMillis(500), TUNING),
+                pauses, Threads.PLATFORM, Failpoints.NONE, world.memory());
         this.log = new ConsumerLog("db", "queue", 0, "client", InstantSource.fixed(Instant.EPOCH));
         Executor executor = task -> {
             if (isByHand) {
@@ -99,7 +102,7 @@ final class LoopFixture {
             }
         };
         this.pipeline = new CommitPipeline(sink, topicIds, executor, new FakeBell(world.ticker()), world.ticker(),
-                setup.newBackoff(), log);
+                setup.timing().newBackoff(), log);
         TopicWatch topicWatch = new TopicWatch(topicIds, List.of(TOPIC), executor, world.ticker(),
                 TUNING.topicCheck(), log);
         this.loop = new ConsumerLoop(setup, source, pipeline, topicWatch, log, seeks, node + "/0");
