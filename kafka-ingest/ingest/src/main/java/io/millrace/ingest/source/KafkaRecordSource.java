@@ -1,8 +1,6 @@
 package io.millrace.ingest.source;
 
-import io.millrace.ingest.budget.ConsumerMemory;
 import io.millrace.ingest.fetch.BrokerFetcher;
-import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.ingest.fetch.MessageRun;
 import io.millrace.ingest.settings.TopicPattern;
 import java.nio.ByteBuffer;
@@ -32,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * A {@link RecordSource} on Kafka's own client, which is the member of the group, and a {@link BrokerFetcher}, which fetches. Owned
  * by the consumer's thread, but for {@link #wakeup}. Used for the consumer protocol, for old brokers, and when {@code group_member} says so.
  */
-final class KafkaRecordSource implements RecordSource {
+final class KafkaRecordSource implements FetchingSource {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaRecordSource.class);
     /** While messages may come the member looks after its group so often. */
     private static final long GROUP_EVERY_MS = 20;
@@ -168,13 +166,8 @@ final class KafkaRecordSource implements RecordSource {
     }
 
     @Override
-    public OptionalLong lag(TopicPartition partition) {
-        return fetcher.lag(partition);
-    }
-
-    @Override
-    public Optional<LogBounds> bounds(TopicPartition partition) {
-        return fetcher.bounds(partition);
+    public BrokerFetcher fetcher() {
+        return fetcher;
     }
 
     @Override
@@ -203,21 +196,6 @@ final class KafkaRecordSource implements RecordSource {
     @Override
     public void rejoin() {
         client.enforceRebalance("a topic partition has no owner");
-    }
-
-    @Override
-    public void useMemory(ConsumerMemory memory) {
-        fetcher.useMemory(memory);
-    }
-
-    @Override
-    public void forgetFetched() {
-        fetcher.forgetFetched();
-    }
-
-    @Override
-    public boolean isAnswerWaiting() {
-        return fetcher.isAnswerWaiting();
     }
 
     @Override

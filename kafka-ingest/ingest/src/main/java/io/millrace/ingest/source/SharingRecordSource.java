@@ -2,11 +2,9 @@ package io.millrace.ingest.source;
 
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.thread.Threads;
-import io.millrace.ingest.budget.ConsumerMemory;
 import io.millrace.ingest.connection.KnownBrokers;
 import io.millrace.ingest.connection.RefusedAnswers;
 import io.millrace.ingest.fetch.BrokerFetcher;
-import io.millrace.ingest.fetch.LogBounds;
 import io.millrace.ingest.fetch.MessageRun;
 import io.millrace.ingest.fetch.SideChannel;
 import io.millrace.ingest.group.GroupMember;
@@ -19,7 +17,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
@@ -35,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * A {@link RecordSource} on shared connections. It has connections of its own only for fetching, and only while messages come. Owned by
  * the consumer's thread, but for {@link #wakeup} and {@link #rouse}.
  */
-final class SharingRecordSource implements RecordSource {
+final class SharingRecordSource implements FetchingSource {
     /** A topic partition that could not be asked about is tried again so often. */
     private static final long RETRY_MS = 20;
 
@@ -189,13 +186,8 @@ final class SharingRecordSource implements RecordSource {
     }
 
     @Override
-    public OptionalLong lag(TopicPartition partition) {
-        return fetcher.lag(partition);
-    }
-
-    @Override
-    public Optional<LogBounds> bounds(TopicPartition partition) {
-        return fetcher.bounds(partition);
+    public BrokerFetcher fetcher() {
+        return fetcher;
     }
 
     @Override
@@ -211,21 +203,6 @@ final class SharingRecordSource implements RecordSource {
     @Override
     public void rejoin() {
         member().rejoin();
-    }
-
-    @Override
-    public void useMemory(ConsumerMemory memory) {
-        fetcher.useMemory(memory);
-    }
-
-    @Override
-    public void forgetFetched() {
-        fetcher.forgetFetched();
-    }
-
-    @Override
-    public boolean isAnswerWaiting() {
-        return fetcher.isAnswerWaiting();
     }
 
     @Override
