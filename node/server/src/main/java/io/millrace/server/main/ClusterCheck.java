@@ -83,7 +83,7 @@ final class ClusterCheck implements Runnable {
         fence.rescue()
                 .enterIfFound(znodes, () -> replicas.get()
                         .stream()
-                        .flatMap(replica -> replica.foreignLog().stream())
+                        .flatMap(replica -> replica.standing().foreignLog().stream())
                         .findFirst()
                         .filter(_ -> log.lastIndex().orElse(DdlLog.START) <= catalog.get().ddlIndex()));
     }
@@ -136,7 +136,7 @@ final class ClusterCheck implements Runnable {
 
     private static void compare(TableReplica replica) {
         try {
-            replica.compareWithLog();
+            replica.standing().compareWithLog();
         } catch (CorruptionException e) {
             // One table that cannot be read stands still by itself; it must not keep all others from ZooKeeper.
             LOG.warn("The log of {} cannot be compared with this node's disk: {}", replica.path(), e.getMessage());

@@ -157,7 +157,7 @@ final class Readiness implements NodeHealth {
         if (view.phase() != ReplicaPhase.GONE) {
             return true;
         }
-        isStuck = replica.foreignLog().isEmpty(); // else rescue mode or a DROP follows in a moment
+        isStuck = replica.standing().foreignLog().isEmpty(); // else rescue mode or a DROP follows in a moment
         waitingFor = name(catalog, replica.tableId()) + " takes no rows: " + view.lastError();
         return false;
     }

@@ -238,7 +238,7 @@ public final class PartitionChanges {
 
     /** See {@link Backups#freeze}. */
     public void freeze(PartChoice choice, String name, String definition) {
-        boolean isOnItsOwn = table.replica().isOnItsOwn();
+        boolean isOnItsOwn = table.replica().standing().isOnItsOwn();
         try (PartSnapshot held = isOnItsOwn ? command.holdLocal(table, choice) : command.hold(table, choice)) {
             // Without the table's znode nothing proves whose parts they are, so their columns will be matched by name.
             String origin = isOnItsOwn ? table.replica().tableId() + "/stranded" : origin();

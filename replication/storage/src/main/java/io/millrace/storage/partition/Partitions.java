@@ -32,7 +32,7 @@ public final class Partitions {
             }
         });
         try {
-            if (!table.replica().isOnItsOwn()) { // else only FREEZE and UNFREEZE can succeed, which need no settling
+            if (!table.replica().standing().isOnItsOwn()) { // else only FREEZE and UNFREEZE can succeed, which need no settling
                 command.detachedOf(table)
                         .settle(token -> command.jointCommit(table, token).settle(command.deadline()));
             }

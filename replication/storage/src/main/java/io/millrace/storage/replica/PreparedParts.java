@@ -62,7 +62,7 @@ public final class PreparedParts implements AutoCloseable {
 
         void loggedAt(long logIndex) {
             ids().forEach(part -> target.table().storage().loggedAt(part, logIndex));
-            target.table().committed(logIndex);
+            target.table().comparison().committed(logIndex);
             judgeAt(logIndex);
         }
 
@@ -296,7 +296,7 @@ public final class PreparedParts implements AutoCloseable {
         for (OfTarget t : wanted) {
             ReplicaSummary view = t.target().table().view();
             boolean isIn = view.phase() == ReplicaPhase.FOLLOWING || view.phase() == ReplicaPhase.CLONING;
-            if (!isIn || t.target().table().isStranded()) {
+            if (!isIn || t.target().table().standing().isStranded()) {
                 return "table at " + t.target().table().path() + " cannot take rows, it is " + view.phase()
                         + (view.lastError().isEmpty() ? "" : ": " + view.lastError());
             }
@@ -344,7 +344,7 @@ public final class PreparedParts implements AutoCloseable {
                     .rescue()
                     .enterIfFound(context.znodes(), () -> context.fence()
                             .readSettled(() -> wanted.stream()
-                                    .flatMap(each -> each.target().table().lostCommit().stream())
+                                    .flatMap(each -> each.target().table().comparison().lostCommit().stream())
                                     .findFirst()));
         } catch (RetriableException | SupersededException e) {
             throw new UnknownOutcomeException("ZooKeeper took the commit, but was lost before this node could show the"

@@ -18,7 +18,6 @@ import io.millrace.coordination.rescue.RescueModeException;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.time.Deadline;
-import io.millrace.coordination.znode.ConfirmedRead;
 import io.millrace.storage.part.TableLayout;
 import io.millrace.storage.store.StoredPart;
 import io.millrace.storage.table.TableStorage;
@@ -61,15 +60,12 @@ public final class TableReplica {
     private final ReplicaPresence presence;
     private final LookPace pace;
     private final LogComparison comparison;
+    private final LogStanding standing;
 
     // Written by the owner thread alone.
     private volatile ReplicaPhase phase = ReplicaPhase.REGISTERING;
     private volatile String lastError = "";
     private volatile long logReadAtMs;
-    /** The log does not reach back to the applied index, and no peer has given its state yet. */
-    private volatile boolean awaitsPeer;
-    /** Set once, by any thread. */
-    private volatile Optional<String> foreignLog = Optional.empty();
 
     TableReplica(ReplicaSpec spec, ReplicaContext context, FetchQueue fetches, LookPace pace) {
         this.pace = pace;
@@ -93,6 +89,7 @@ public final class TableReplica {
         this.presence = new ReplicaPresence(spec, context, registry, log);
         this.losses = new PartLosses(spec, context);
         this.comparison = new LogComparison(spec, context.znodes(), state);
+        this.standing = new LogStanding(spec, context, comparison, () -> phase);
         context.store().damageReports().listen(spec.tableId(), part -> {
             context.meters().damaged.increment();
             inbox.damaged(part);
@@ -157,48 +154,12 @@ public final class TableReplica {
         return new ReplicaSummary(at, now.appliedIndex(), now.stateHash(), reason, storage.knownPartCount(), lastError);
     }
 
-    /** Whether it is in doubt that the replica will reach the end of its log. New rows might never show here. */
-    public boolean isStranded() {
-        return awaitsPeer || hasNoLog();
+    public LogStanding standing() {
+        return standing;
     }
 
-    /** Whether what it has is all that it can get: it has no log, or no live replica to clone. May ask ZooKeeper. */
-    public boolean isOnItsOwn() {
-        return hasNoLog() || (awaitsPeer
-                && registry.list().stream().noneMatch(other -> other.isAlive() && !other.replica().equals(replica())));
-    }
-
-    private boolean hasNoLog() {
-        return phase == ReplicaPhase.GONE || foreignLog.isPresent() || context.fence().rescue().isOn();
-    }
-
-    /**
-     * Compares the log with what was applied, and stops following it for good if it is another. Whether ZooKeeper has lost data, or the
-     * table was dropped and created again, only the DDL log can tell.
-     *
-     * @throws RetriableException not known now
-     */
-    public void compareWithLog() {
-        if (foreignLog.isEmpty()) {
-            ConfirmedRead.of(context.znodes(), comparison::difference)
-                    .filter(_ -> phase != ReplicaPhase.CLOSED) // last: a closed table looks empty
-                    .ifPresent(finding -> foreignLog = Optional.of(finding));
-        }
-    }
-
-    /** What {@link #compareWithLog} has found. */
-    public Optional<String> foreignLog() {
-        return foreignLog;
-    }
-
-    /** See {@link LogComparison#lostCommit}. */
-    Optional<String> lostCommit() {
-        return comparison.lostCommit();
-    }
-
-    /** An insert of this process has got this index. Any thread. */
-    void committed(long logIndex) {
-        comparison.committed(logIndex);
+    LogComparison comparison() {
+        return comparison;
     }
 
     /** A later schema of the table. */
@@ -291,7 +252,7 @@ public final class TableReplica {
         try {
             int done = inbox.takeArrived()
                     + inbox.takeDamaged(lost -> fetches.add(this, lost.fact(), lost.origin(), -1));
-            foreignLog.filter(_ -> phase.next().contains(ReplicaPhase.GONE)).ifPresent(this::giveUp);
+            standing.foreignLog().filter(_ -> phase.next().contains(ReplicaPhase.GONE)).ifPresent(this::giveUp);
             switch (phase) {
                 case REGISTERING -> done += register();
                 case FOLLOWING -> done += followIfDue();
@@ -307,7 +268,7 @@ public final class TableReplica {
             }
             return done;
         } catch (LogTruncatedException e) {
-            awaitsPeer = state.progress().appliedIndex() != TableLog.START;
+            standing.setAwaitsPeer(state.progress().appliedIndex() != TableLog.START);
             become(ReplicaPhase.CLONING,
                     "the log starts at " + e.firstKeptIndex() + ", applied is " + state.progress().appliedIndex());
             return 1;
@@ -339,15 +300,13 @@ public final class TableReplica {
 
     private int register() {
         // Before anything is created: an empty log in its place would have every index again that was applied here.
-        if (ConfirmedRead.of(context.znodes(), () -> Optional.of(spec.path()).filter(_ -> comparison.isTableMissing()))
-                .isPresent()) {
-            giveUp("ZooKeeper has no such table at " + spec.path() + ", although this node has applied its log."
-                    + " Unless the table is being dropped, the node's macros have changed, its data directory is"
-                    + " another shard's, or the znodes were deleted: see \"Rescue mode\" in docs/operate/recovery.md");
+        Optional<String> missing = standing.findMissingTable();
+        if (missing.isPresent()) {
+            giveUp(missing.get());
             return 1;
         }
-        compareWithLog();
-        if (foreignLog.isPresent()) {
+        standing.compareWithLog();
+        if (standing.foreignLog().isPresent()) {
             return 1;
         }
         Optional<ReplicaState> published = presence.enter(this::lookSoon);
@@ -357,7 +316,7 @@ public final class TableReplica {
             return 0;
         }
         long appliedIndex = state.progress().appliedIndex();
-        awaitsPeer = appliedIndex != TableLog.START && log.firstKeptIndex() > appliedIndex + 1;
+        standing.setAwaitsPeer(appliedIndex != TableLog.START && log.firstKeptIndex() > appliedIndex + 1);
         noteOlderDisk(published.get().appliedIndex());
         firstFill.join(() -> context.fence().readSettled(undecided::endOfLog));
         requeueKnown();
@@ -381,7 +340,7 @@ public final class TableReplica {
                 + " The parts in between must come from other replicas or from Kafka", spec.replica(), spec.path(),
                 publishedIndex, appliedIndex);
         // Without the entries in between it may have nobody to clone, and must stay readable.
-        if (!awaitsPeer) {
+        if (!standing.awaitsPeer()) {
             firstFill.refill(publishedIndex);
         }
     }
@@ -405,7 +364,7 @@ public final class TableReplica {
         }
         try {
             int done = follow();
-            awaitsPeer = false;
+            standing.setAwaitsPeer(false);
             logReadAtMs = context.clock().millis();
             if (!reader.isAtEnd() || undecided.hasLeftovers()) {
                 pace.lookSoon();
@@ -424,7 +383,7 @@ public final class TableReplica {
         List<IndexedEntry> entries = isJudging
                 ? context.fence().readSettled(() -> reader.read(state.progress().appliedIndex(), BATCH))
                 : reader.read(state.progress().appliedIndex(), BATCH);
-        if (foreignLog.isPresent()) {
+        if (standing.foreignLog().isPresent()) {
             return 1; // found by the check of the connection that this read went over
         }
         if (entries.isEmpty()) {
@@ -452,7 +411,7 @@ public final class TableReplica {
     private int cloneState() {
         return switch (clone.attempt(this)) {
             case StateClone.Outcome.Taken taken -> {
-                awaitsPeer = false;
+                standing.setAwaitsPeer(false);
                 become(ReplicaPhase.FOLLOWING, "took the state of a peer at " + taken.appliedIndex() + " with "
                         + taken.partCount() + " parts");
                 requeueKnown();
@@ -460,7 +419,7 @@ public final class TableReplica {
             }
             case StateClone.Outcome.NotNow later -> {
                 lastError = later.why();
-                awaitsPeer = true;
+                standing.setAwaitsPeer(true);
                 yield 0;
             }
         };

@@ -66,8 +66,8 @@ final class LogComparisonTest {
                 rig.insert(1);
             }
             rig.follow();
-            rig.table.compareWithLog();
-            assertThat(rig.table.foreignLog()).isEmpty();
+            rig.table.standing().compareWithLog();
+            assertThat(rig.table.standing().foreignLog()).isEmpty();
         }
     }
 
@@ -113,7 +113,7 @@ final class LogComparisonTest {
             addHistory(b, random.nextInt(3), random);
             if (hasNewParts) {
                 noticed++;
-                assertThat(restart(a, other).table.foreignLog()).as("seed %d", seed).isPresent();
+                assertThat(restart(a, other).table.standing().foreignLog()).as("seed %d", seed).isPresent();
             }
         }
         assertThat(noticed).isGreaterThan(SEEDS / 2);
@@ -123,7 +123,7 @@ final class LogComparisonTest {
     void aLogThatEndsWithDropsIsJudgedByWhatCameBefore() {
         ReplicaRig b = withInserts(restored, "b", 2);
         b.drop(List.of(b.table.storage().partSet().getFirst().partId()));
-        assertThat(restart(withInserts(zooKeeper, "a", 3), restored).table.foreignLog().orElseThrow())
+        assertThat(restart(withInserts(zooKeeper, "a", 3), restored).table.standing().foreignLog().orElseThrow())
                 .contains("has other entries up to 2");
     }
 
@@ -133,7 +133,7 @@ final class LogComparisonTest {
         withInserts(restored, "a", 1).znodes.close();
         ReplicaRig b = withInserts(restored, "b", 9);
         assertThat(b.table.log().truncateBelow(8)).isPositive();
-        assertThat(restart(a, restored).table.foreignLog().orElseThrow())
+        assertThat(restart(a, restored).table.standing().foreignLog().orElseThrow())
                 .contains("at entry 0, although it had published 2");
     }
 
@@ -172,8 +172,8 @@ final class LogComparisonTest {
         Tables tables = new Tables(zooKeeper.connect());
         tables.drop(PATH);
         assertThat(tables.create(PATH, TABLE.toString(), new TableSchema(0, "a UInt64"))).isTrue();
-        a.table.compareWithLog();
-        assertThat(a.table.foreignLog().orElseThrow()).contains("ends before entry 0");
+        a.table.standing().compareWithLog();
+        assertThat(a.table.standing().foreignLog().orElseThrow()).contains("ends before entry 0");
     }
 
     @Test
