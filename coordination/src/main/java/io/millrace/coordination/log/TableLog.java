@@ -50,11 +50,6 @@ public final class TableLog {
         this.rollAfterNumber = rollAfterNumber;
     }
 
-    /** The table whose log this is. */
-    public TablePath table() {
-        return table;
-    }
-
     /** A reader of its own for one thread. */
     public LogReader newReader() {
         return new LogReader(znodes, table, this);

@@ -9,7 +9,6 @@ import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.log.TableGoneException;
 import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
-import io.millrace.coordination.znode.Watch;
 import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeConflictException.Kind;
@@ -137,11 +136,6 @@ public final class ReplicaRegistry {
     /** The lowest applied index of the live replicas; empty when none lives, and then nothing may be truncated. */
     public OptionalLong lowestAppliedOfLive() {
         return list().stream().filter(ReplicaStatus::isAlive).mapToLong(each -> each.state().appliedIndex()).min();
-    }
-
-    /** Tells of replicas that are entered or removed, with the freedoms of {@link Znodes#watch}. */
-    public Watch watch(Runnable onChange) {
-        return znodes.watch(table.replicas(), onChange);
     }
 
     /**

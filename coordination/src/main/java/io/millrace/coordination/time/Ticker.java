@@ -8,7 +8,17 @@ import java.time.Duration;
  */
 public interface Ticker {
     /** The machine's own. */
-    Ticker SYSTEM = new SystemTicker();
+    Ticker SYSTEM = new Ticker() {
+        @Override
+        public long nanoTime() {
+            return System.nanoTime();
+        }
+
+        @Override
+        public void sleep(Duration pause) throws InterruptedException {
+            Thread.sleep(pause);
+        }
+    };
 
     /** Nanoseconds since some fixed, arbitrary moment; only differences mean something. */
     long nanoTime();

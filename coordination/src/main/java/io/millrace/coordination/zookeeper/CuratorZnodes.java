@@ -26,6 +26,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.framework.state.ConnectionState;
 import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
@@ -73,7 +74,7 @@ public final class CuratorZnodes implements Znodes {
         this.isEnding = isEnding;
         this.lostAtNs = ticker.nanoTime();
         this.acl = config.access().closesZnodes() ? ZooDefs.Ids.CREATOR_ALL_ACL : ZooDefs.Ids.OPEN_ACL_UNSAFE;
-        this.client = CuratorClients.create(config);
+        this.client = newClient(config);
         this.watches = new Watches(this::path);
     }
 
@@ -454,5 +455,24 @@ public final class CuratorZnodes implements Znodes {
 
     private String relative(String absolute) {
         return absolute.substring(config.basePath().length());
+    }
+
+    /** Not started yet. It never retries by itself. */
+    private static CuratorFramework newClient(ZooKeeperConfig config) {
+        int sessionTimeoutMs = Math.toIntExact(config.sessionTimeout().toMillis());
+        CuratorFrameworkFactory.Builder builder = CuratorFrameworkFactory.builder()
+                .connectString(config.connectString())
+                .sessionTimeoutMs(sessionTimeoutMs)
+                .connectionTimeoutMs(Math.toIntExact(Math.min(sessionTimeoutMs, config.operationTimeout().toMillis())))
+                .retryPolicy((_, _, _) -> false)
+                .zkClientConfig(
+                        config.access().tls().<ClientConfig> map(SecureClientConfig::new).orElseGet(ClientConfig::new))
+                .ensembleTracker(false)
+                .dontUseContainerParents();
+        config.access()
+                .identity()
+                .ifPresent(
+                        identity -> builder.authorization("digest", identity.getBytes(StandardCharsets.UTF_8)));
+        return builder.build();
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.formats.output;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.Utf8;
 import io.millrace.values.type.Schema;
 import java.nio.charset.StandardCharsets;
@@ -309,7 +310,7 @@ final class PrettyTable {
         out.put(start > 0 && line > 0 ? grid.wrapStart() : " ");
         out.repeat(" ", right[i] ? padding : 0);
         if (groupDigits && cells.isNumeric(i)) {
-            DigitGroups.write(b, from, shownEnd, out);
+            writeDigitGroups(b, from, shownEnd, out);
         } else {
             out.put(b, from, shownEnd - from);
         }
@@ -317,5 +318,23 @@ final class PrettyTable {
         out.put(cut ? grid.cut() : wraps ? grid.wrapEnd() : " ");
         // A line feed at the very end opens no line of its own.
         return wraps && end + 1 < b.length ? end + 1 : -1;
+    }
+
+    /** Underlines the digit before each group of three, as terminals show long numbers. */
+    private static void writeDigitGroups(byte[] b, int from, int end, ByteSink out) {
+        int first = from < end && b[from] == '-' ? from + 1 : from;
+        int point = first;
+        while (point < end && JsonScan.isDigit(b[point])) {
+            point++;
+        }
+        out.put(b, from, first - from);
+        for (int i = first; i < point; i++) {
+            int left = point - i;
+            boolean underlined = left % 3 == 1 && left > 1;
+            out.put(underlined ? "\u001B[4m" : "");
+            out.put(b[i]);
+            out.put(underlined ? "\u001B[0m" : "");
+        }
+        out.put(b, point, end - point);
     }
 }

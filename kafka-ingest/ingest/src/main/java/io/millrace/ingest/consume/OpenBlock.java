@@ -259,10 +259,6 @@ final class OpenBlock {
         return brokenCount;
     }
 
-    int errorRows() {
-        return errorRows;
-    }
-
     /**
      * Ends the block, copying it out of the builders; every ledger it advances must be held and stand where the block begins.
      *

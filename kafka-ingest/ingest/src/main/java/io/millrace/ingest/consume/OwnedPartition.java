@@ -134,10 +134,6 @@ final class OwnedPartition {
         return readLeaderEpoch;
     }
 
-    long dispatchedOffset() {
-        return dispatchedOffset;
-    }
-
     /** Whether anything was decoded that is not committed yet. */
     boolean hasUncommitted() {
         return ledger != null && readOffset != ledger.value().nextOffset();

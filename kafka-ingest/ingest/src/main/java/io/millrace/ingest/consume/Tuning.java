@@ -23,11 +23,6 @@ public record Tuning(long maxBlockBytes, Duration revokeDeadline, Duration broke
     public static final Tuning DEFAULT = new Tuning(32L << 20, Duration.ofSeconds(5), Duration.ofSeconds(10),
             Duration.ofSeconds(30), Duration.ofSeconds(5), Duration.ofSeconds(120), Duration.ofSeconds(10));
 
-    public Tuning withMaxBlockBytes(long bytes) {
-        return new Tuning(bytes, revokeDeadline, brokerTimeout, longestPause, fencedPause, hangTimeout,
-                topicCheck);
-    }
-
     /** For how long messages may wait without progress. With the survey before it and the looks around it, that stays below a minute. */
     Duration stallPatience() {
         return topicCheck.multipliedBy(5).dividedBy(2);

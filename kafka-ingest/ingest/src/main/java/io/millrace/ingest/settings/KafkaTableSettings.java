@@ -113,9 +113,4 @@ public record KafkaTableSettings(String brokerList, List<String> topics, String 
     public static boolean isKnown(String settingName) {
         return names().contains(settingName);
     }
-
-    /** Whether a setting's value must not be shown, e.g. by SHOW CREATE. */
-    public static boolean isSecret(String settingName) {
-        return settingName.equals("kafka_sasl_password");
-    }
 }

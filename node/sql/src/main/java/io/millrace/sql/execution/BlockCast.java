@@ -76,10 +76,6 @@ public final class BlockCast {
         return new BlockCast(source, target, sources, Casts.context(serverZone, Map.of()));
     }
 
-    public Schema target() {
-        return target;
-    }
-
     /** @throws UserException CANNOT_INSERT_NULL_IN_ORDINARY_COLUMN (349), and what ClickHouse throws of values */
     public Block apply(Block block) {
         if (identity) {

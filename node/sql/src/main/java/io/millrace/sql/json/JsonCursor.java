@@ -32,13 +32,6 @@ public final class JsonCursor {
         return at == end;
     }
 
-    /** Makes the whole text the current value again. */
-    public void rewind() {
-        at = from;
-        skipValue(0);
-        select(from, at);
-    }
-
     private void select(int start, int stop) {
         valueFrom = start;
         valueEnd = stop;

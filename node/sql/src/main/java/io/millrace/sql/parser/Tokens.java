@@ -2,6 +2,7 @@ package io.millrace.sql.parser;
 
 import io.millrace.sql.grammar.SqlLexer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.antlr.v4.runtime.CommonToken;
 import org.antlr.v4.runtime.Lexer;
@@ -61,7 +62,7 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
             }
         }
         tokens.add(endToken(tokens, end));
-        LeadingWith.move(tokens);
+        moveLeadingWith(tokens);
         ParameterValues.mark(tokens);
         DescendingKeys.mark(tokens);
         ReservedNames.mark(tokens);
@@ -182,5 +183,29 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
         end.setStopIndex(at - 1);
         end.setTokenIndex(tokens.size());
         return end;
+    }
+
+    /**
+     * Turns {@code WITH … INSERT INTO t SELECT} into {@code INSERT INTO t WITH … SELECT}. A rule in the grammar would have to look past
+     * the WITH of every query.
+     */
+    private static void moveLeadingWith(List<Token> tokens) {
+        if (tokens.getFirst().getType() != SqlLexer.WITH) {
+            return;
+        }
+        int insert = -1;
+        int depth = 0;
+        for (int i = 1; i < tokens.size(); i++) {
+            int type = tokens.get(i).getType();
+            depth += depthChange(type);
+            if (depth == 0 && type == SqlLexer.INTO && tokens.get(i - 1).getType() == SqlLexer.INSERT) {
+                insert = i - 1;
+            } else if (depth == 0 && type == SqlLexer.SELECT) {
+                if (insert > 0) {
+                    Collections.rotate(tokens.subList(0, i), -insert);
+                }
+                return;
+            }
+        }
     }
 }

@@ -12,6 +12,8 @@ import io.millrace.sql.syntax.DdlStatement.TtlElement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Writes statements that change what exists, in the shape of SHOW CREATE. Owned by one call of {@link SqlText}. */
@@ -49,7 +51,7 @@ final class DdlText {
                         .text(alter.ifExists() ? "IF EXISTS " : "")
                         .text(SqlText.identifier(alter.name()));
                 cluster(alter.cluster());
-                out.text(CollectionText.changes(alter));
+                out.text(collectionChanges(alter));
             }
             case DdlStatement.DropNamedCollection drop -> {
                 out.text("DROP NAMED COLLECTION ")
@@ -218,7 +220,7 @@ final class DdlText {
                 .text(SqlText.identifier(create.name()));
         cluster(create.cluster());
         out.text(" AS ");
-        out.text(CollectionText.entries(create.entries()));
+        out.text(collectionEntries(create.entries()));
     }
 
     private void head(boolean ifNotExists, QualifiedName name, @Nullable UUID uuid, @Nullable String cluster) {
@@ -387,5 +389,27 @@ final class DdlText {
             case PartitionChoice.ById byId -> out.text("ID ").text(SqlText.string(byId.id()));
             case PartitionChoice.ByValue byValue -> expressions.element(byValue.value());
         }
+    }
+
+    private static String collectionEntries(List<DdlStatement.CollectionEntry> entries) {
+        return entries.stream()
+                .map(entry -> collectionKey(entry.key()) + " = " + SqlText.literal(entry.value())
+                        + (entry.overridable() == null ? ""
+                                : entry.overridable() ? " OVERRIDABLE" : " NOT OVERRIDABLE"))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String collectionChanges(DdlStatement.AlterNamedCollection alter) {
+        return (alter.set().isEmpty() ? "" : " SET " + collectionEntries(alter.set())) + (alter.deleted().isEmpty() ? ""
+                : alter.deleted()
+                        .stream()
+                        .map(DdlText::collectionKey)
+                        .collect(Collectors.joining(", ", " DELETE ", "")));
+    }
+
+    private static String collectionKey(String key) {
+        return Stream.of(key.split("\\.", -1))
+                .allMatch(part -> !part.isEmpty() && SqlText.identifier(part).equals(part)) ? key
+                        : SqlText.identifier(key);
     }
 }

@@ -110,9 +110,4 @@ public final class ByteWriter {
     public void text(String value) {
         sized(value.getBytes(StandardCharsets.UTF_8));
     }
-
-    /** Overwrites four bytes written before. */
-    void i32At(int position, int value) {
-        INT.set(bytes, position, value);
-    }
 }

@@ -7,7 +7,6 @@ import io.millrace.storage.store.MetaSpace;
 import io.millrace.storage.store.PartRecord;
 import io.millrace.storage.store.PartStore;
 import io.millrace.storage.store.StoreBatch;
-import io.millrace.storage.table.ClosedTables;
 import io.millrace.storage.table.PartSetChange;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.storage.transfer.TableState;
@@ -130,7 +129,7 @@ final class AppliedState {
         StoreBatch batch = new StoreBatch();
         List.of(SPACE, PUBLISHED_SPACE, FirstFill.SPACE, PartLosses.SPACE)
                 .forEach(name -> batch.delete(store.space(name), tableId.toString()));
-        ClosedTables.delete(store, tableId, batch);
+        TableStorage.deleteClosed(store, tableId, batch);
     }
 
     private String key() {

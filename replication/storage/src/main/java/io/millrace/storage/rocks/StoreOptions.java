@@ -31,10 +31,6 @@ public record StoreOptions(long cacheBytes, long metaBufferBytes, int maxOpenFil
         this(cacheBytes, metaBufferBytes, maxOpenFiles, Long.MAX_VALUE);
     }
 
-    public StoreOptions withCacheBytes(long bytes) {
-        return new StoreOptions(bytes, metaBufferBytes, maxOpenFiles, quotaBytes);
-    }
-
     public StoreOptions withQuotaBytes(long bytes) {
         return new StoreOptions(cacheBytes, metaBufferBytes, maxOpenFiles, bytes);
     }

@@ -1,6 +1,5 @@
 package io.millrace.storage.table;
 
-import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.storage.part.PartReader;
 import io.millrace.storage.part.TableColumn;
 import io.millrace.values.column.Column;
@@ -36,10 +35,6 @@ public final class TableScan {
     /** One granule, whatever the request's pruner says. The caller holds a snapshot with the part. */
     public static Block readGranule(ReadRequest request, VisiblePart part, int granule) {
         return Objects.requireNonNull(new TableScan(request, List.of(new Task(part, new int[] {granule}))).next());
-    }
-
-    public Schema schema() {
-        return schema;
     }
 
     /** Granules that are not pruned, read or not. */

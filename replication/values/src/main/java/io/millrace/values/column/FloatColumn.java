@@ -1,7 +1,6 @@
 package io.millrace.values.column;
 
 import io.millrace.values.allowance.Allowance;
-import java.util.Arrays;
 
 /** 32-bit values. */
 public final class FloatColumn implements Column {
@@ -50,11 +49,6 @@ public final class FloatColumn implements Column {
             out[i] = values[offset + rows[i]];
         }
         return new FloatColumn(out, 0, count);
-    }
-
-    /** A copy of the values in this view. */
-    public float[] copyValues() {
-        return Arrays.copyOfRange(values, offset, offset + rowCount);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.millrace.values.column;
 
 import io.millrace.values.allowance.Allowance;
-import java.util.Arrays;
 
 /** 32-bit values. */
 public final class IntColumn implements Column {
@@ -55,11 +54,6 @@ public final class IntColumn implements Column {
             out[i] = values[offset + rows[i]];
         }
         return new IntColumn(out, 0, count);
-    }
-
-    /** A copy of the values in this view. */
-    public int[] copyValues() {
-        return Arrays.copyOfRange(values, offset, offset + rowCount);
     }
 
     @Override

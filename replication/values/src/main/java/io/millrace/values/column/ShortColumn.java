@@ -1,7 +1,6 @@
 package io.millrace.values.column;
 
 import io.millrace.values.allowance.Allowance;
-import java.util.Arrays;
 
 /** 16-bit values. */
 public final class ShortColumn implements Column {
@@ -55,11 +54,6 @@ public final class ShortColumn implements Column {
             out[i] = values[offset + rows[i]];
         }
         return new ShortColumn(out, 0, count);
-    }
-
-    /** A copy of the values in this view. */
-    public short[] copyValues() {
-        return Arrays.copyOfRange(values, offset, offset + rowCount);
     }
 
     @Override

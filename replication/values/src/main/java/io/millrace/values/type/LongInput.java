@@ -84,10 +84,6 @@ public final class LongInput {
         return values[offset + row * step];
     }
 
-    public boolean isConstant() {
-        return step == 0;
-    }
-
     private long[] copy(int rowCount) {
         long[] out = new long[rowCount];
         for (int i = 0; i < rowCount; i++) {

@@ -61,11 +61,6 @@ public final class SelectScope {
         return analyzer;
     }
 
-    @Nullable
-    SelectScope outer() {
-        return outer;
-    }
-
     /** The query on one line, for messages. */
     public String line() {
         String text = line;
