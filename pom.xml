@@ -74,6 +74,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <orc-format.version>1.1.1</orc-format.version>
     <parquet.version>1.16.0</parquet.version>
+    <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.36.2</protobuf.version>
     <re2j.version>1.8</re2j.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -422,6 +423,11 @@
             <artifactId>gson</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>info.picocli</groupId>
+        <artifactId>picocli</artifactId>
+        <version>${picocli.version}</version>
       </dependency>
       <dependency>
         <groupId>org.jline</groupId>

@@ -183,6 +183,16 @@
                   <dst>/usr/share/doc/millrace/copyright</dst>
                 </data>
                 <data>
+                  <type>file</type>
+                  <src>src/deb/files/completion.bash</src>
+                  <dst>/usr/share/bash-completion/completions/millrace</dst>
+                </data>
+                <data>
+                  <type>file</type>
+                  <src>src/deb/files/completion.zsh</src>
+                  <dst>/usr/share/zsh/vendor-completions/_millrace</dst>
+                </data>
+                <data>
                   <type>directory</type>
                   <src>../../docs</src>
                   <mapper>

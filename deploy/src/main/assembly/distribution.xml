@@ -21,7 +21,7 @@
   </files>
   <fileSets>
     <fileSet>
-      <directory>${project.basedir}/src/main/resources/io/millrace/deploy/help</directory>
+      <directory>${project.basedir}/src/main/help</directory>
       <outputDirectory>help</outputDirectory>
     </fileSet>
     <fileSet>

@@ -75,12 +75,13 @@ final class ArchitectureTest {
                     "readahead namedcollection", "meter session catalog", "deadletter activity", "ddl system", "table",
                     "statement gauge", "refresh"),
             new MavenModule("node/api", "coordination values", "configfile http rpc terminal"),
-            new MavenModule("node/client", "coordination values ingest sql api", "login", "admin sql"),
+            new MavenModule("node/client", "coordination values sql api", "login", "admin sql"),
             new MavenModule("node/server", "coordination values storage formats ingest sql database api", "config",
                     "login formatschema", "initial failpoint", "wire", "http tcp rpc", "main"),
-            new MavenModule("deploy", "coordination values storage formats ingest sql database api server", "cli events",
+            new MavenModule("deploy", "coordination values storage formats ingest sql database api client server",
+                    "cli events",
                     "broker zookeeper",
-                    "produce local", "demo", "train"));
+                    "produce local", "demo", "train", "completion"));
 
     private static JavaClasses production;
 
@@ -161,7 +162,9 @@ final class ArchitectureTest {
 
     @Test
     void noTwoClassesHaveTheSameName() {
-        assertThat(folders().flatMap(folder -> sources(folder).stream()).collect(Collectors.groupingBy(Path::getFileName)).values()).filteredOn(files -> files.size() > 1)
+        assertThat(folders().flatMap(folder -> sources(folder).stream())
+                .collect(Collectors.groupingBy(Path::getFileName))
+                .values()).filteredOn(files -> files.size() > 1)
                 .filteredOn(files -> !files.getFirst().endsWith("package-info.java"))
                 .isEmpty();
     }

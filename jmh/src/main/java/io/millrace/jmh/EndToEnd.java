@@ -1,6 +1,5 @@
 package io.millrace.jmh;
 
-import io.millrace.api.terminal.CommandLine;
 import io.millrace.api.terminal.TextTable;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
@@ -28,13 +27,10 @@ public final class EndToEnd {
     private EndToEnd() {}
 
     public static void main(String[] args) {
-        int status = Tool.run("./jmh/end-to-end", EndToEndOptions.FLAGS, EndToEndOptions.VALUED, args,
-                System.out, System.err, EndToEnd::run);
-        System.exit(status);
+        Tool.exit(new EndToEndOptions(), args, EndToEnd::run);
     }
 
-    private static int run(CommandLine line) throws IOException, InterruptedException {
-        EndToEndOptions options = EndToEndOptions.of(line);
+    private static int run(EndToEndOptions options) throws IOException, InterruptedException {
         Distribution against = options.against();
         if (against != null) {
             return Pairwise.run(options, against);
@@ -42,34 +38,34 @@ public final class EndToEnd {
         double decodeAlone;
         List<TopicResult> results;
         try (Teardown teardown = new Teardown()) {
-            EncodedEvents events = options.format().open(options.workload(), teardown::add);
+            EncodedEvents events = options.format.open(options.workload, teardown::add);
             decodeAlone = DecodeAlone.rowsPerCpuSecond(events);
             note(String.format(Locale.ROOT, "decode alone, warm, one thread: %,.0f rows per CPU-second", decodeAlone));
-            Scratch scratch = teardown.add(Scratch.of(options.directory()));
+            Scratch scratch = teardown.add(Scratch.of(options.node.keep));
             LocalCluster cluster = teardown.add(cluster(options, scratch.directory()));
             results = new EndToEndRun(options, events, cluster, EndToEnd::note).run();
         }
         table(results, decodeAlone).lines().forEach(System.out::println);
-        if (options.showsThreads()) {
+        if (options.showsThreads) {
             threadTable(results).lines().forEach(System.out::println);
         }
         String json = json(options, results, decodeAlone);
-        JsonObject.report(json, options.json());
+        JsonObject.report(json, options.json);
         return Tool.OK;
     }
 
     private static LocalCluster cluster(EndToEndOptions options, Path directory) throws IOException {
-        Path recording = options.recording();
-        List<String> jvmOptions = new ArrayList<>(options.jvmOptions());
+        Path recording = options.recording;
+        List<String> jvmOptions = new ArrayList<>(options.node.jvmOptions);
         if (recording != null) {
             jvmOptions.add("-XX:StartFlightRecording:settings=profile,dumponexit=true,jdk.CPUTimeSample#enabled=true,"
                     + "filename=" + recording);
         }
         return LocalCluster.in(directory)
                 .nodes(1)
-                .nodeHeapMb(options.heap().megabytes())
+                .nodeHeapMb(options.node.heap().megabytes())
                 .nodeJvmOptions(jvmOptions)
-                .classPath(options.distribution().mainJar().toString())
+                .classPath(options.node.distribution().mainJar().toString())
                 .build();
     }
 
@@ -120,8 +116,8 @@ public final class EndToEnd {
                 "{\"events\": \"%s\", \"topic_partitions\": %d, \"consumers\": %d, \"node_heap_mb\": %d, \"compression\": \"%s\", "
                         + "\"format\": \"%s\", \"settings\": \"%s\", \"processors\": %d, \"java\": \"%s\", "
                         + "\"decode_alone_rows_per_cpu_second\": %.0f, \"runs\": [%s]}",
-                options.workload().eventName(), options.partitions(), options.consumers(), options.heap().megabytes(),
-                options.compression(), options.format().option(),
+                options.workload.eventName(), options.partitions, options.consumers, options.node.heap().megabytes(),
+                options.compression, options.format.option(),
                 String.join(", ", options.queueSettings()).replace("\"", "\\\""),
                 Runtime.getRuntime().availableProcessors(), Runtime.version(), decodeAlone,
                 results.stream().map(TopicResult::json).collect(Collectors.joining(", ")));

@@ -41,15 +41,15 @@ final class EndToEndRun {
     List<TopicResult> run() throws IOException, InterruptedException {
         cluster.startServices(progress);
         long payloadBytes = topic(0).payloadBytes();
-        for (int i = 0; i < options.topicCount(); i++) {
-            topic(i).fill(cluster.bootstrap(), options.deadline(), progress);
+        for (int i = 0; i < options.topicCount; i++) {
+            topic(i).fill(cluster.bootstrap(), options.deadline, progress);
         }
         cluster.startNodes(progress);
         LocalNode node = cluster.nodes().getFirst();
         List<TopicResult> results = new ArrayList<>();
         try (NodeSql sql = new NodeSql(node.http())) {
             sql.run("CREATE DATABASE " + DATABASE);
-            for (int i = 0; i < options.topicCount(); i++) {
+            for (int i = 0; i < options.topicCount; i++) {
                 TopicResult result = read(i, payloadBytes, node, sql);
                 progress.accept(String.format(Locale.ROOT, "%s: %,d rows in %.2f s", result.name(), result.rows(),
                         result.wallSeconds()));
@@ -61,15 +61,15 @@ final class EndToEndRun {
 
     /** All hold the same events. */
     private FilledTopic topic(int number) {
-        return new FilledTopic(events, options.workload().eventName() + "_" + number, options.partitions(),
-                options.eventCount(), options.compression());
+        return new FilledTopic(events, options.workload.eventName() + "_" + number, options.partitions,
+                options.eventCount, options.compression);
     }
 
     private TopicResult read(int number, long payloadBytes, LocalNode node, NodeSql sql)
             throws IOException, InterruptedException {
         TopicReading reading = TopicReading.of(events, DATABASE, topic(number).topic(),
-                cluster.bootstrap(), topic(number).topic(), options.queueSettings(), options.eventCount(),
-                options.deadline());
+                cluster.bootstrap(), topic(number).topic(), options.queueSettings(), options.eventCount,
+                options.deadline);
         reading.prepare(sql);
         ThreadUsage threads = new ThreadUsage(node.process().pid());
         threads.sample();
@@ -84,7 +84,7 @@ final class EndToEndRun {
         ProcessUsage brokerAfter = ProcessUsage.of(cluster.broker().pid());
         threads.sample();
         TopicReading.Stored stored = reading.finish(sql);
-        return new TopicResult(number == 0 ? "cold" : "warm", options.eventCount(), payloadBytes,
+        return new TopicResult(number == 0 ? "cold" : "warm", options.eventCount, payloadBytes,
                 arrivals.lastSeconds(), arrivals.steadyRowsPerSecond(),
                 nodeAfter.cpuSeconds() - nodeBefore.cpuSeconds(), nodeAfter.cpuSeconds(),
                 brokerAfter.cpuSeconds() - brokerBefore.cpuSeconds(), nodeAfter.peakBytes(), stored.partCount(),

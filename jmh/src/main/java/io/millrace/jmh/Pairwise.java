@@ -60,7 +60,7 @@ final class Pairwise {
     private Pairwise(EndToEndOptions options, LocalCluster services, Scratch scratch, Teardown teardown)
             throws IOException {
         this.options = options;
-        this.events = options.format().open(options.workload(), teardown::add);
+        this.events = options.format.open(options.workload, teardown::add);
         this.services = services;
         this.scratch = scratch;
         this.teardown = teardown;
@@ -71,24 +71,24 @@ final class Pairwise {
         List<Sample> ours = new ArrayList<>();
         List<Sample> theirs = new ArrayList<>();
         try (Teardown teardown = new Teardown()) {
-            Scratch scratch = teardown.add(Scratch.of(options.directory()));
+            Scratch scratch = teardown.add(Scratch.of(options.node.keep));
             LocalCluster services = teardown.add(LocalCluster.in(scratch.sub("services"))
                     .nodes(0)
-                    .classPath(options.distribution().mainJar().toString())
+                    .classPath(options.node.distribution().mainJar().toString())
                     .build());
-            train(options.distribution(), teardown);
+            train(options.node.distribution(), teardown);
             train(other, teardown);
             services.startServices(System.err::println);
             Pairwise pairwise = new Pairwise(options, services, scratch, teardown);
-            pairwise.topic().fill(services.bootstrap(), options.deadline(), System.err::println);
-            for (int round = 1; round <= options.rounds(); round++) {
+            pairwise.topic().fill(services.bootstrap(), options.deadline, System.err::println);
+            for (int round = 1; round <= options.rounds; round++) {
                 boolean oursFirst = round % 2 == 1;
                 if (oursFirst) {
-                    ours.add(pairwise.sample("this", round, options.distribution()));
+                    ours.add(pairwise.sample("this", round, options.node.distribution()));
                 }
                 theirs.add(pairwise.sample("other", round, other));
                 if (!oursFirst) {
-                    ours.add(pairwise.sample("this", round, options.distribution()));
+                    ours.add(pairwise.sample("this", round, options.node.distribution()));
                 }
                 System.err.println(String.format(Locale.ROOT, "round %d: CPU time by the other's: %.3f cold, %.3f warm",
                         round, ours.getLast().cold() / theirs.getLast().cold(),
@@ -101,15 +101,15 @@ final class Pairwise {
         boolean isWithin = cold.median() <= options.bound() && warm.median() <= options.bound();
         System.out.println(String.format(Locale.ROOT, "%s: the medians of the CPU ratios are to be at most %.2f",
                 isWithin ? "within the bound" : "A REGRESSION", options.bound()));
-        String json = new JsonObject().text("events", options.workload().eventName())
-                .number("rows", options.eventCount())
+        String json = new JsonObject().text("events", options.workload.eventName())
+                .number("rows", options.eventCount)
                 .raw("cold_cpu_ratio", cold.json())
                 .raw("warm_cpu_ratio", warm.json())
                 .number("bound", options.bound())
                 .list("this", ours.stream().map(Sample::json).toList())
                 .list("other", theirs.stream().map(Sample::json).toList())
                 .toString();
-        JsonObject.report(json, options.json());
+        JsonObject.report(json, options.json);
         return isWithin ? Tool.OK : Tool.FAILED;
     }
 
@@ -160,20 +160,20 @@ final class Pairwise {
     }
 
     private FilledTopic topic() {
-        return new FilledTopic(events, options.workload().eventName() + "_events", options.partitions(),
-                options.eventCount(), options.compression());
+        return new FilledTopic(events, options.workload.eventName() + "_events", options.partitions,
+                options.eventCount, options.compression);
     }
 
     private Sample sample(String name, int round, Distribution distribution) throws IOException, InterruptedException {
         Path directory = scratch.sub(name + "-" + round);
-        FreshNode.Options node = new FreshNode.Options(distribution, options.heap(), options.jvmOptions());
+        FreshNode.Options node = new FreshNode.Options(distribution, options.node.heap(), options.node.jvmOptions);
         try (FreshNode fresh = FreshNode.start(node, directory, teardown); NodeSql sql = new NodeSql(fresh.http())) {
             sql.run("CREATE DATABASE " + DATABASE);
             double cold = 0;
             double warm = 0;
             double wallSeconds = 0;
             long diskBytes = 0;
-            for (int i = 0; i < options.topicCount(); i++) {
+            for (int i = 0; i < options.topicCount; i++) {
                 TopicReading reading = reading(name + round + "_" + i);
                 reading.prepare(sql);
                 ProcessUsage before = fresh.usage();
@@ -184,10 +184,10 @@ final class Pairwise {
                 if (i == 0) {
                     cold = cpuSeconds;
                 } else {
-                    warm += (cpuSeconds - before.cpuSeconds()) / (options.topicCount() - 1);
+                    warm += (cpuSeconds - before.cpuSeconds()) / (options.topicCount - 1);
                 }
             }
-            return new Sample(cold, options.topicCount() == 1 ? cold : warm, wallSeconds, diskBytes,
+            return new Sample(cold, options.topicCount == 1 ? cold : warm, wallSeconds, diskBytes,
                     fresh.usage().peakBytes());
         } finally {
             scratch.discard(directory);
@@ -196,10 +196,10 @@ final class Pairwise {
 
     /** The same topic again, by another group. */
     private TopicReading reading(String table) {
-        return new TopicReading(DATABASE, table, options.workload().createTarget("$target"),
-                Workload.createQueue("$queue", options.workload().columns(),
+        return new TopicReading(DATABASE, table, options.workload.createTarget("$target"),
+                Workload.createQueue("$queue", options.workload.columns(),
                         services.bootstrap(), topic().topic(), table, events.format(),
                         events.queueSettings(options.queueSettings())),
-                options.eventCount(), options.deadline());
+                options.eventCount, options.deadline);
     }
 }

@@ -3,7 +3,7 @@ package io.millrace.jmh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.api.terminal.OptionParser;
+import io.millrace.api.terminal.Arguments;
 import io.millrace.api.terminal.UsageException;
 import io.millrace.jmh.measure.HeapSize;
 import java.util.List;
@@ -11,8 +11,7 @@ import org.junit.jupiter.api.Test;
 
 final class EndToEndTest {
     private static EndToEndOptions options(String... args) {
-        return EndToEndOptions
-                .of(new OptionParser(EndToEndOptions.FLAGS, EndToEndOptions.VALUED).parse(args));
+        return Arguments.read(new EndToEndOptions(), args);
     }
 
     @Test
@@ -37,9 +36,9 @@ final class EndToEndTest {
 
     @Test
     void givesTheHeapThatPeopleGetUnlessTold() {
-        assertThat(options().heap()).isEqualTo(HeapSize.SCRIPT_DEFAULT);
-        assertThat(options("--heap", "1g").heap().megabytes()).isEqualTo(1024);
-        assertThat(options("--heap", "768").heap().megabytes()).isEqualTo(768);
+        assertThat(options().node.heap()).isEqualTo(HeapSize.SCRIPT_DEFAULT);
+        assertThat(options("--heap", "1g").node.heap().megabytes()).isEqualTo(1024);
+        assertThat(options("--heap", "768").node.heap().megabytes()).isEqualTo(768);
     }
 
     @Test
@@ -52,7 +51,7 @@ final class EndToEndTest {
                 .hasMessageContaining("--against");
         assertThatThrownBy(() -> options("--bound", "105")).isInstanceOf(UsageException.class)
                 .hasMessageContaining("--against");
-        assertThat(options("--against", "before", "--rounds", "3", "--bound", "105").rounds()).isEqualTo(3);
+        assertThat(options("--against", "before", "--rounds", "3", "--bound", "105").rounds).isEqualTo(3);
     }
 
     @Test

@@ -1,13 +1,10 @@
 package io.millrace.deploy.cli;
 
-import io.millrace.api.terminal.CommandLine;
-import io.millrace.api.terminal.OptionParser;
+import io.millrace.api.terminal.Arguments;
 import io.millrace.api.terminal.UsageException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
-import java.util.Set;
+import picocli.CommandLine.Command;
 
 /** Runs a tool of the distribution or a benchmark as a command. */
 public final class Tool {
@@ -17,29 +14,30 @@ public final class Tool {
 
     /** What a command does with its options; the result is the exit status. */
     @FunctionalInterface
-    public interface Body {
-        int run(CommandLine options) throws IOException, InterruptedException;
+    public interface Body<T> {
+        int run(T options) throws IOException, InterruptedException;
     }
 
     private Tool() {}
 
     /**
-     * Runs a command: parses, answers {@code --help} with the resource {@code help/<name>.txt}, turns exceptions into sentences on
-     * {@code err}.
+     * Reads the arguments into {@code options}, answers {@code --help}, turns exceptions into sentences, and ends the process.
      *
-     * @param command
-     *            as people type it, {@code millrace demo} or {@code ./jmh/compare}; its last word is the name
-     * @return the exit status
+     * @param options has picocli's annotations; its name is the command as people type it
      */
-    public static int run(String command, Set<String> flags, Set<String> valued, String[] args, PrintStream out,
-            PrintStream err,
-            Body body) {
-        if (OptionParser.asksForHelp(args)) {
-            out.print(help(command.substring(Math.max(command.lastIndexOf(' '), command.lastIndexOf('/')) + 1)));
+    public static <T> void exit(T options, String[] args, Body<T> body) {
+        System.exit(run(options, args, System.out, System.err, body));
+    }
+
+    /** @return the exit status */
+    static <T> int run(T options, String[] args, PrintStream out, PrintStream err, Body<T> body) {
+        if (Arguments.asksForHelp(args)) {
+            Arguments.help(Arguments.spec(options, false)).usage(out);
             return OK;
         }
+        String command = options.getClass().getAnnotation(Command.class).name();
         try {
-            return body.run(new OptionParser(flags, valued).parse(args));
+            return body.run(Arguments.read(options, args));
         } catch (UsageException wrong) {
             err.println(command + ": " + wrong.getMessage());
             err.println("'" + command + " --help' explains the options.");
@@ -52,19 +50,8 @@ public final class Tool {
             return FAILED;
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
-            err.println("millrace " + command + ": interrupted");
+            err.println(command + ": interrupted");
             return FAILED;
-        }
-    }
-
-    private static String help(String name) {
-        try (InputStream text = Tool.class.getResourceAsStream("/io/millrace/deploy/help/" + name + ".txt")) {
-            if (text == null) {
-                throw new IllegalStateException("no help text for " + name);
-            }
-            return new String(text.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException unreadable) {
-            throw new IllegalStateException("help text for " + name, unreadable);
         }
     }
 }

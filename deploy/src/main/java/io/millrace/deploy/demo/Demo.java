@@ -45,8 +45,8 @@ final class Demo {
      *             saying which step failed and why, if one did
      */
     void run() throws IOException, InterruptedException {
-        screen.heading("Starting ZooKeeper, Kafka and " + options.nodeCount()
-                + (options.nodeCount() == 1 ? " node" : " nodes"));
+        screen.heading("Starting ZooKeeper, Kafka and " + options.nodeCount
+                + (options.nodeCount == 1 ? " node" : " nodes"));
         cluster.startServices(screen::done); // step 1
         cluster.startNodes(screen::done);
         produce(); // step 2
@@ -58,21 +58,21 @@ final class Demo {
     }
 
     private void produce() throws IOException, InterruptedException {
-        screen.heading("Producing " + Screen.number(options.eventCount()) + " GitHub events to topic " + TOPIC + ", "
-                + options.partitionCount() + " partitions");
-        Topics.ensure(cluster.bootstrap(), TOPIC, options.partitionCount());
+        screen.heading("Producing " + Screen.number(options.eventCount) + " GitHub events to topic " + TOPIC + ", "
+                + options.partitionCount + " partitions");
+        Topics.ensure(cluster.bootstrap(), TOPIC, options.partitionCount);
         long startNs = System.nanoTime();
         EventProducer producer = new EventProducer(
-                new EventProducer.Plan(cluster.bootstrap(), TOPIC, options.partitionCount(), 0,
-                        options.eventCount(), 0, "lz4", null),
-                new GithubEvents(options.seed()));
+                new EventProducer.Plan(cluster.bootstrap(), TOPIC, options.partitionCount, 0,
+                        options.eventCount, 0, "lz4", null),
+                new GithubEvents(options.seed));
         producer.run(count -> {
             long nowNs = System.nanoTime();
             String text = Screen.number(count) + " events, " + rate(count, nowNs - startNs) + "/s";
-            screen.live(List.of("  " + screen.bar(count, options.eventCount()) + " " + text), text, nowNs);
+            screen.live(List.of("  " + screen.bar(count, options.eventCount) + " " + text), text, nowNs);
         });
-        screen.done(Screen.number(options.eventCount()) + " events, "
-                + rate(options.eventCount(), System.nanoTime() - startNs) + "/s");
+        screen.done(Screen.number(options.eventCount) + " events, "
+                + rate(options.eventCount, System.nanoTime() - startNs) + "/s");
     }
 
     private void createTables() throws IOException, InterruptedException {
@@ -94,7 +94,7 @@ final class Demo {
     /** Waits until all nodes have all rows; the result is the time each took, in seconds. */
     private List<Double> awaitRows(long startNs) throws IOException, InterruptedException {
         screen.heading("Ingesting");
-        List<Double> seconds = new ArrayList<>(Collections.nCopies(options.nodeCount(), 0.0));
+        List<Double> seconds = new ArrayList<>(Collections.nCopies(options.nodeCount, 0.0));
         while (true) {
             demandAllAlive();
             List<Long> counts = countsOrExplain();
@@ -104,7 +104,7 @@ final class Demo {
             StringBuilder plain = new StringBuilder();
             for (int i = 0; i < counts.size(); i++) {
                 long count = counts.get(i);
-                if (count < options.eventCount()) {
+                if (count < options.eventCount) {
                     all = false;
                     seconds.set(i, 0.0);
                 } else if (seconds.get(i) == 0.0) {
@@ -113,13 +113,13 @@ final class Demo {
                 double elapsed = seconds.get(i) == 0.0 ? (nowNs - startNs) / 1e9 : seconds.get(i);
                 String name = cluster.nodes().get(i).name();
                 lines.add(String.format(Locale.ROOT, "  %s %s %11s rows %9s rows/s", name,
-                        screen.bar(count, options.eventCount()),
+                        screen.bar(count, options.eventCount),
                         Screen.number(count), rate(count, (long) (elapsed * 1e9))));
                 plain.append(i == 0 ? "" : ", ").append(name).append(' ').append(Screen.number(count));
             }
             screen.live(lines, plain + " rows", nowNs);
             if (all) {
-                screen.done("every node has " + Screen.number(options.eventCount()) + " rows or more after "
+                screen.done("every node has " + Screen.number(options.eventCount) + " rows or more after "
                         + String.format(Locale.ROOT, "%.1f s", Collections.max(seconds)));
                 return seconds;
             }
@@ -147,7 +147,7 @@ final class Demo {
         String name = cluster.nodes().get(behind).name();
         StringBuilder text = new StringBuilder("not done after " + options.deadline().toSeconds()
                 + " s (--deadline gives it longer); " + name + " has " + Screen.number(counts.get(behind)) + " of "
-                + Screen.number(options.eventCount()) + " rows");
+                + Screen.number(options.eventCount) + " rows");
         try {
             for (NodeState state : view.states()) {
                 text.append("\n  ")
@@ -171,13 +171,13 @@ final class Demo {
             demandAllAlive();
             List<NodeState> states = view.states();
             List<String> faults = new ArrayList<>(
-                    NodeState.faults(states, options.eventCount(), options.partitionCount()));
-            faults.addAll(NodeState.countFaults(states, options.eventCount()));
+                    NodeState.faults(states, options.eventCount, options.partitionCount));
+            faults.addAll(NodeState.countFaults(states, options.eventCount));
             if (faults.isEmpty()) {
                 return states;
             }
             // more rows than events will not go away
-            boolean hopeless = states.stream().anyMatch(state -> state.rowCount() > options.eventCount());
+            boolean hopeless = states.stream().anyMatch(state -> state.rowCount() > options.eventCount);
             if (hopeless || System.nanoTime() > deadlineNs) {
                 throw new CommandException(
                         "the result is wrong:\n  " + String.join("\n  ", faults) + "\nthe end of node1's log:\n"

@@ -1,6 +1,5 @@
 package io.millrace.deploy.demo;
 
-import io.millrace.api.terminal.CommandLine;
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
@@ -23,14 +22,11 @@ public final class DemoMain {
     private DemoMain() {}
 
     public static void main(String[] args) {
-        int status = Tool.run("millrace demo", DemoOptions.FLAGS, DemoOptions.VALUED, args, System.out,
-                System.err, DemoMain::run);
-        System.exit(status);
+        Tool.exit(new DemoOptions(), args, DemoMain::run);
     }
 
-    private static int run(CommandLine commandLine) throws IOException, InterruptedException {
-        DemoOptions options = DemoOptions.of(commandLine);
-        Path keep = options.keep();
+    private static int run(DemoOptions options) throws IOException, InterruptedException {
+        Path keep = options.emptyDirectory();
         TemporaryDirectory temporary = keep == null
                 ? TemporaryDirectory.create(Path.of(System.getProperty("java.io.tmpdir")))
                 : null;
@@ -38,7 +34,7 @@ public final class DemoMain {
         Screen screen = Screen.ofSystem();
         AtomicBoolean done = new AtomicBoolean();
         LocalCluster cluster = LocalCluster.in(directory)
-                .nodes(options.nodeCount())
+                .nodes(options.nodeCount)
                 .preferredHttpPort(FIRST_HTTP_PORT)
                 .preferredTcpPort(FIRST_TCP_PORT)
                 .preferredBrokerPort(BROKER_PORT)
@@ -66,7 +62,7 @@ public final class DemoMain {
         if (keep != null) {
             screen.line("  data, configuration and logs are in " + keep);
         }
-        if (options.exit()) {
+        if (options.exit) {
             return Tool.OK;
         }
         invite(screen, options, cluster);
@@ -88,7 +84,7 @@ public final class DemoMain {
                 + "/ -d 'SELECT assignments.partition_id, assignments.current_offset, num_messages_read FROM system.kafka_consumers FORMAT Vertical'");
         screen.line("");
         screen.line("  more events:   ./millrace produce --bootstrap " + cluster.bootstrap() + " --from "
-                + options.eventCount() + " --events 100k");
+                + options.eventCount + " --events 100k");
         screen.line("  native port:   clickhouse-client --port " + nodes.getFirst().tcpPort());
         screen.line("  the cluster:   ./millrace admin --port " + nodes.getFirst().rpcPort() + " members");
         for (LocalNode node : nodes) {

@@ -1,43 +1,68 @@
 package io.millrace.deploy.demo;
 
-import io.millrace.api.terminal.CommandLine;
 import io.millrace.api.terminal.UsageException;
+import io.millrace.api.terminal.Within;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/**
- * What the demo was asked for.
- *
- * @param keep
- *            where files stay; none: a temporary directory that goes
- * @param exit
- *            end when done
- * @param deadline
- *            for everything
- */
-record DemoOptions(int nodeCount, long eventCount, int partitionCount, long seed, @Nullable Path keep, boolean exit,
-        Duration deadline) {
-    static final Set<String> FLAGS = Set.of("exit");
-    static final Set<String> VALUED = Set.of("nodes", "events", "partitions", "seed", "keep", "deadline");
+/** What the demo was asked for. */
+@Command(name = "millrace demo", header = "A three-node cluster on this machine, fed from Kafka.", description = """
+        Starts ZooKeeper, a Kafka broker and the nodes as separate processes on the
+        loopback interface, fills the topic 'github' with generated GitHub events, and
+        runs the statements of ClickHouse's Kafka tutorial against the first node: a
+        MergeTree table, a Kafka table, a materialized view between them. The topic's
+        partitions spread over the nodes, every event arrives exactly once, and every
+        node ends with a replica of all rows. Then it checks all that and prints what to try;
+        Ctrl-C ends everything and leaves nothing behind.
+        """, footer = """
+
+        Examples
+          ./millrace demo
+          ./millrace demo --exit --nodes 5 --events 2m --partitions 12""")
+public final class DemoOptions {
     private static final int DEADLINE_SECONDS = 120;
     /** What even a slow machine ingests. */
     private static final int EVENTS_PER_SECOND = 4_000;
 
-    static DemoOptions of(CommandLine options) throws IOException {
-        long events = options.number("events", 200_000, 1, 1_000_000_000L);
-        long deadlineSeconds = options.number("deadline", DEADLINE_SECONDS + events / EVENTS_PER_SECOND, 1, 86_400);
-        Path keep = options.path("keep");
+    @Option(names = "--nodes", paramLabel = "N", description = "nodes of the cluster, 1 to 9")
+    @Within(least = 1, most = 9)
+    int nodeCount = 3;
+    @Option(names = "--events", paramLabel = "N", description = "events to ingest; 2m means two million")
+    @Within(least = 1, most = 1_000_000_000)
+    long eventCount = 200_000;
+    @Option(names = "--partitions", paramLabel = "N", description = "partitions of the topic")
+    @Within(least = 1, most = 1_000)
+    int partitionCount = 5;
+    @Option(names = "--seed", paramLabel = "N", description = "random seed")
+    @Within(least = Long.MIN_VALUE, most = Long.MAX_VALUE)
+    long seed = 1;
+    @Option(names = "--exit", description = "exit when done: status 0 if every count was right, else 1")
+    boolean exit;
+    @Option(names = "--keep", paramLabel = "DIR", description = "keep data and logs in DIR, which must be new or empty")
+    @Nullable
+    Path keep;
+    @Option(names = "--deadline", paramLabel = "S", description = "give up after that many seconds (120, more for many events)")
+    @Within(least = 1, most = 86_400)
+    private @Nullable Duration deadline;
+
+    /** For everything. */
+    Duration deadline() {
+        return deadline != null ? deadline : Duration.ofSeconds(DEADLINE_SECONDS + eventCount / EVENTS_PER_SECOND);
+    }
+
+    /** Where files stay, if that is new or empty; null for a temporary directory that goes. */
+    @Nullable
+    Path emptyDirectory() throws IOException {
         if (keep != null && Files.exists(keep)) {
             demandEmpty(keep);
         }
-        return new DemoOptions(options.integer("nodes", 3, 1, 9), events, options.integer("partitions", 5, 1, 1_000),
-                options.number("seed", 1, Long.MIN_VALUE, Long.MAX_VALUE), keep, options.has("exit"),
-                Duration.ofSeconds(deadlineSeconds));
+        return keep;
     }
 
     private static void demandEmpty(Path directory) throws IOException {

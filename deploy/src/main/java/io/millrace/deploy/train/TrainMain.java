@@ -1,6 +1,5 @@
 package io.millrace.deploy.train;
 
-import io.millrace.api.terminal.CommandLine;
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.AotCache;
@@ -16,31 +15,39 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code millrace train}. */
+@Command(name = "millrace train", header = "Makes nodes of this installation start warm.", description = """
+        Runs a node on a broker and a ZooKeeper of its own for some seconds, on generated
+        events, and keeps what its JVM learned in the installation's directory aot: which
+        classes are loaded and which methods are worth compiling. RocksDB's and LZ4's native
+        libraries are unpacked beside it, once instead of at each start. A node that finds
+        both spends less CPU on its start and on its first millions of rows. Both are
+        optional: if they do not match, the JVM prints a note and runs without them.
+        """)
 public final class TrainMain {
     /** Of the node that is watched: what the nodes have by default. */
     private static final int NODE_HEAP_MB = 512;
     /** The JVM writes the cache when it ends, by a process of its own. */
     private static final Duration WRITE_TIMEOUT = Duration.ofMinutes(10);
 
-    private TrainMain() {}
+    @Option(names = "--if-missing", description = "does nothing if a cache exists for these jars and this Java")
+    private boolean isOnlyIfMissing;
 
     public static void main(String[] args) {
-        int status = Tool.run("millrace train", Set.of("if-missing"), Set.of(), args, System.out, System.err,
-                TrainMain::run);
-        System.exit(status);
+        Tool.exit(new TrainMain(), args, TrainMain::run);
     }
 
-    private static int run(CommandLine line) throws IOException, InterruptedException {
+    private int run() throws IOException, InterruptedException {
         String classPath = System.getProperty("java.class.path");
         if (!classPath.endsWith(".jar")) {
             throw new CommandException("training needs an installed distribution; run it with bin/millrace train");
         }
         Path cache = AotCache.of(Path.of(classPath));
-        if (line.has("if-missing") && Files.exists(cache)) {
+        if (isOnlyIfMissing && Files.exists(cache)) {
             return Tool.OK;
         }
         Files.createDirectories(cache.getParent());

@@ -1,36 +1,51 @@
 package io.millrace.deploy.zookeeper;
 
-import io.millrace.api.terminal.CommandLine;
+import io.millrace.api.terminal.Arguments;
+import io.millrace.api.terminal.Within;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.cli.Tool;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
-import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** {@code millrace zookeeper}: one ZooKeeper server in the foreground until it is told to end; with {@code --servers} one of an ensemble. */
+@Command(name = "millrace zookeeper", header = "One ZooKeeper server, for trying things out.", description = """
+        A real Apache ZooKeeper server in the foreground until Ctrl-C. It prints
+        'zookeeper: ready on HOST:PORT' when clients can connect. Nodes that should form a
+        cluster are all given its address (key 'zookeeper' of their configuration). For
+        production, run an ensemble of three or five servers instead.
+        """)
 public final class ZooKeeperMain {
     /** The beginning of the line that says that clients are served. */
     public static final String READY = "zookeeper: ready on ";
     private static final int WATCH_MS = 500;
 
-    private ZooKeeperMain() {}
+    @Option(names = "--port", paramLabel = "P", description = "for clients")
+    @Within(least = 1, most = 65_535)
+    private int port = 2181;
+    @Option(names = "--host", paramLabel = "ADDRESS", description = "to listen on")
+    private String host = "127.0.0.1";
+    @Option(names = "--dir", paramLabel = "DIR", description = "data")
+    private Path dir = Path.of("millrace-data", "zookeeper");
+    @Option(names = "--servers", hidden = true)
+    private String ensemble = "";
+    @Option(names = "--id", hidden = true)
+    private String idText = "1";
 
     public static void main(String[] args) {
-        int status = Tool.run("millrace zookeeper", Set.of(), Set.of("host", "port", "dir", "servers", "id"),
-                args, System.out, System.err, ZooKeeperMain::run);
-        System.exit(status);
+        Tool.exit(new ZooKeeperMain(), args, ZooKeeperMain::run);
     }
 
-    private static int run(CommandLine options) throws IOException, InterruptedException {
-        if (options.text("servers", "").isEmpty()) {
-            return alone(options);
+    private int run() throws IOException, InterruptedException {
+        if (ensemble.isEmpty()) {
+            return alone();
         }
-        List<String> servers = EnsembleMember.servers(options.text("servers", ""));
-        int id = options.integer("id", 1, 1, servers.size());
-        EnsembleMember member = EnsembleMember.start(id, servers, directory(options));
+        List<String> servers = EnsembleMember.servers(ensemble);
+        int id = (int) Arguments.number("--id", idText, 1, servers.size());
+        EnsembleMember member = EnsembleMember.start(id, servers, dir.toAbsolutePath());
         boolean wasServing = false;
         while (true) {
             boolean isServing = member.isServing();
@@ -43,15 +58,8 @@ public final class ZooKeeperMain {
         }
     }
 
-    private static Path directory(CommandLine options) {
-        return Objects.requireNonNullElseGet(options.path("dir"),
-                () -> Path.of("millrace-data", "zookeeper").toAbsolutePath());
-    }
-
-    private static int alone(CommandLine options) throws InterruptedException {
-        String host = options.text("host", "127.0.0.1");
-        int port = options.integer("port", 2181, 1, 65_535);
-        Path directory = directory(options);
+    private int alone() throws InterruptedException {
+        Path directory = dir.toAbsolutePath();
         EmbeddedZooKeeper server;
         try {
             server = EmbeddedZooKeeper.start(directory, host, port);

@@ -3,7 +3,7 @@ package io.millrace.deploy.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.api.terminal.OptionParser;
+import io.millrace.api.terminal.Arguments;
 import io.millrace.api.terminal.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,12 +17,14 @@ class DemoOptionsTest {
     Path directory;
 
     private static DemoOptions options(String... args) throws IOException {
-        return DemoOptions.of(new OptionParser(DemoOptions.FLAGS, DemoOptions.VALUED).parse(args));
+        return Arguments.read(new DemoOptions(), args);
     }
 
     @Test
     void withoutOptionsItIsTheTutorialOnThreeNodes() throws IOException {
-        assertThat(options()).isEqualTo(new DemoOptions(3, 200_000, 5, 1, null, false, Duration.ofSeconds(170)));
+        assertThat(options()).extracting("nodeCount", "eventCount", "partitionCount", "seed", "keep", "exit")
+                .containsExactly(3, 200_000L, 5, 1L, null, false);
+        assertThat(options().deadline()).isEqualTo(Duration.ofSeconds(170));
     }
 
     @Test
@@ -33,12 +35,14 @@ class DemoOptionsTest {
 
     @Test
     void filesAreKeptOnlyWhereNothingIsInTheWay() throws IOException {
-        assertThat(options("--keep", directory.toString()).keep()).isEqualTo(directory);
-        assertThat(options("--keep", directory.resolve("new").toString()).keep()).isEqualTo(directory.resolve("new"));
+        assertThat(options("--keep", directory.toString()).emptyDirectory()).isEqualTo(directory);
+        assertThat(options("--keep", directory.resolve("new").toString()).emptyDirectory())
+                .isEqualTo(directory.resolve("new"));
         Path file = Files.createFile(directory.resolve("file"));
-        assertThatThrownBy(() -> options("--keep", directory.toString())).isInstanceOf(UsageException.class)
+        assertThatThrownBy(() -> options("--keep", directory.toString()).emptyDirectory())
+                .isInstanceOf(UsageException.class)
                 .hasMessageContaining("is not empty; name a new directory");
-        assertThatThrownBy(() -> options("--keep", file.toString())).isInstanceOf(UsageException.class)
+        assertThatThrownBy(() -> options("--keep", file.toString()).emptyDirectory()).isInstanceOf(UsageException.class)
                 .hasMessageContaining("is not a directory");
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.jmh.cluster;
 
-import io.millrace.api.terminal.CommandLine;
 import io.millrace.api.terminal.TextTable;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
@@ -88,20 +87,18 @@ public final class Latency {
     }
 
     public static void main(String[] args) {
-        System.exit(Tool.run("./jmh/latency", LatencyOptions.FLAGS, LatencyOptions.VALUED, args, System.out,
-                System.err, Latency::run));
+        Tool.exit(new LatencyOptions(), args, Latency::run);
     }
 
-    private static int run(CommandLine line) throws IOException, InterruptedException {
-        LatencyOptions options = LatencyOptions.of(line);
+    private static int run(LatencyOptions options) throws IOException, InterruptedException {
         List<Round> rounds;
         try (Teardown teardown = new Teardown()) {
-            Scratch scratch = teardown.add(Scratch.of(options.keep()));
+            Scratch scratch = teardown.add(Scratch.of(options.node.keep));
             LocalCluster cluster = teardown.add(LocalCluster.in(scratch.directory())
-                    .nodes(options.nodeCount())
-                    .nodeHeapMb(options.heap().megabytes())
-                    .nodeJvmOptions(options.jvmOptions())
-                    .classPath(options.distribution().mainJar().toString())
+                    .nodes(options.nodeCount)
+                    .nodeHeapMb(options.node.heap().megabytes())
+                    .nodeJvmOptions(options.node.jvmOptions)
+                    .classPath(options.node.distribution().mainJar().toString())
                     .build());
             rounds = new Latency(options, cluster).measure();
         }
@@ -121,20 +118,20 @@ public final class Latency {
                 "most", "met"));
         Optional<String> shortfall = SentRate.shortfall(rounds.stream().map(Round::rate).toList());
         row(targets, "on its node", FIRST_NODE_TARGET_MS, first, shortfall.isEmpty());
-        row(targets, "on all " + options.nodeCount() + " nodes", ALL_NODES_TARGET_MS, all, shortfall.isEmpty());
+        row(targets, "on all " + options.nodeCount + " nodes", ALL_NODES_TARGET_MS, all, shortfall.isEmpty());
         targets.lines().forEach(System.out::println);
         shortfall.ifPresent(System.out::println);
-        String json = new JsonObject().text("events", options.workload().eventName())
-                .number("rate_per_second", options.ratePerSecond())
-                .number("seconds", options.seconds())
-                .number("nodes", options.nodeCount())
-                .number("flush_interval_ms", options.flushIntervalMs())
-                .number("poll_ms", options.pollMs())
+        String json = new JsonObject().text("events", options.workload.eventName())
+                .number("rate_per_second", options.ratePerSecond)
+                .number("seconds", options.seconds)
+                .number("nodes", options.nodeCount)
+                .number("flush_interval_ms", options.flushIntervalMs)
+                .number("poll_ms", options.pollMs)
                 .raw("first_node_p99_ms", first.json())
                 .raw("all_nodes_p99_ms", all.json())
                 .list("rounds", rounds.stream().map(Round::json).toList())
                 .toString();
-        JsonObject.report(json, options.json());
+        JsonObject.report(json, options.json);
     }
 
     /** What is met with less load than wanted is not known to be met. */
@@ -154,11 +151,11 @@ public final class Latency {
         List<Round> rounds = new ArrayList<>();
         try (NodeSql sql = new NodeSql(cluster.nodes().getFirst().http())) {
             sql.run("CREATE DATABASE " + DATABASE);
-            if (options.warmUpSeconds() > 0) {
-                var _ = round(0, options.warmUpSeconds(), sql);
+            if (options.warmUpSeconds > 0) {
+                var _ = round(0, options.warmUpSeconds, sql);
             }
-            for (int i = 1; i <= options.rounds(); i++) {
-                Round round = round(i, options.seconds(), sql);
+            for (int i = 1; i <= options.rounds; i++) {
+                Round round = round(i, options.seconds, sql);
                 note(String.format(Locale.ROOT, "round %d: p99 %.0f ms on its node, %.0f ms on all nodes", i,
                         round.firstNodeP99(), round.allNodesP99()));
                 rounds.add(round);
@@ -168,32 +165,32 @@ public final class Latency {
     }
 
     private Round round(int number, int seconds, NodeSql sql) throws IOException, InterruptedException {
-        String topic = options.workload().eventName() + "_" + number;
+        String topic = options.workload.eventName() + "_" + number;
         String target = DATABASE + "." + topic;
-        int messages = Math.multiplyExact(options.ratePerSecond(), seconds);
+        int messages = Math.multiplyExact(options.ratePerSecond, seconds);
         // in one topic partition rows become visible in the order of production, so that a count says which
         Topics.ensure(cluster.bootstrap(), topic, 1);
-        sql.run(options.workload().createTarget(target));
-        sql.run(options.workload()
+        sql.run(options.workload.createTarget(target));
+        sql.run(options.workload
                 .createQueue(target + "_queue", cluster.bootstrap(), topic,
-                        List.of("kafka_flush_interval_ms = " + options.flushIntervalMs())));
+                        List.of("kafka_flush_interval_ms = " + options.flushIntervalMs)));
         sql.run(Workload.createView(target + "_mv", target, target + "_queue"));
         ClusterTables.awaitAssigned(cluster, topic + "_queue");
         List<VisibilityProbe> probes = new ArrayList<>();
         try {
             for (LocalNode node : cluster.nodes()) {
-                probes.add(VisibilityProbe.start(node.name(), node.http(), target, messages, options.pollMs()));
+                probes.add(VisibilityProbe.start(node.name(), node.http(), target, messages, options.pollMs));
             }
             double cpuBefore = nodeCpuSeconds();
             long startNs = System.nanoTime();
-            long[] sentNs = new PacedProducer(cluster.bootstrap(), topic, options.workload().events()).run(messages,
-                    options.ratePerSecond());
+            long[] sentNs = new PacedProducer(cluster.bootstrap(), topic, options.workload.events()).run(messages,
+                    options.ratePerSecond);
             double nodeCpu = (nodeCpuSeconds() - cpuBefore) / ((System.nanoTime() - startNs) / 1e9);
             List<Visibility> seen = new ArrayList<>();
             for (VisibilityProbe probe : probes) {
                 seen.add(probe.await(CATCH_UP_MS));
             }
-            return new Round(number, messages, SentRate.of(sentNs, options.ratePerSecond()),
+            return new Round(number, messages, SentRate.of(sentNs, options.ratePerSecond),
                     Delays.of(sentNs, seen), nodeCpu);
         } finally {
             for (VisibilityProbe probe : probes) {

@@ -1,54 +1,52 @@
 package io.millrace.jmh.cluster;
 
-import io.millrace.api.terminal.CommandLine;
-import io.millrace.api.terminal.UsageException;
-import io.millrace.jmh.measure.Distribution;
+import io.millrace.api.terminal.Within;
 import io.millrace.jmh.measure.HeapSize;
+import io.millrace.jmh.measure.JsonObject;
+import io.millrace.jmh.measure.NodeOptions;
 import io.millrace.jmh.workload.Workload;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
-/**
- * What to produce, and to what.
- *
- * @param ratePerSecond
- *            messages a second
- * @param seconds
- *            of one round
- * @param warmUpSeconds
- *            before the first round, at the same rate, not measured
- * @param flushIntervalMs
- *            {@code kafka_flush_interval_ms}
- * @param pollMs
- *            pause between two questions to a node
- */
-record LatencyOptions(Workload workload, int ratePerSecond, int seconds, int warmUpSeconds, int rounds, int nodeCount,
-        int flushIntervalMs, int pollMs, HeapSize heap, List<String> jvmOptions, @Nullable Path json,
-        @Nullable Path keep, Distribution distribution) {
-    static final Set<String> FLAGS = Set.of();
-    static final Set<String> VALUED = Set.of("events", "rate", "seconds", "warm-up", "rounds", "nodes", "flush", "poll",
-            "heap", "jvm", "json", "keep", "distribution");
-
-    LatencyOptions {
-        jvmOptions = List.copyOf(jvmOptions);
-    }
-
-    static LatencyOptions of(CommandLine line) {
-        Workload workload;
-        try {
-            workload = Workload.named(line.text("events", "github"));
-        } catch (IllegalArgumentException unknown) {
-            throw new UsageException("--events: " + unknown.getMessage());
-        }
-        return new LatencyOptions(workload, line.integer("rate", 10_000, 1, 1_000_000),
-                line.integer("seconds", 20, 1, 3600), line.integer("warm-up", 30, 0, 3600),
-                line.integer("rounds", 3, 1, 100), line.integer("nodes", 2, 1, 20),
-                line.integer("flush", 100, 10, 600_000), line.integer("poll", 10, 1, 1000),
-                Objects.requireNonNullElse(HeapSize.of(line), HeapSize.SCRIPT_DEFAULT), line.all("jvm"),
-                line.path("json"), line.path("keep"),
-                Distribution.at(line.path("distribution")));
-    }
+/** What to produce, and to what. */
+@Command(name = "./jmh/latency", description = """
+        Starts a Kafka broker, a ZooKeeper and nodes, produces messages at a steady rate,
+        polls the row count of every node, and prints how long each
+        message took from the producer until it was visible on the node that ingested it,
+        and on all nodes. The topic has one partition, in which rows become visible in the
+        order of production, so a count identifies them. It warns if the producer did not
+        hold its rate.
+        """)
+final class LatencyOptions {
+    @Option(names = "--events", paramLabel = "KIND", description = Workload.HELP)
+    Workload workload = Workload.GITHUB;
+    @Option(names = "--rate", paramLabel = "N", description = "messages a second")
+    @Within(least = 1, most = 1_000_000)
+    int ratePerSecond = 10_000;
+    @Option(names = "--seconds", paramLabel = "N", description = "of each round")
+    @Within(least = 1, most = 3600)
+    int seconds = 20;
+    @Option(names = "--rounds", paramLabel = "N", description = "measured rounds")
+    @Within(least = 1, most = 100)
+    int rounds = 3;
+    @Option(names = "--warm-up", paramLabel = "SECONDS", description = "before the first round, at the same rate, not measured")
+    @Within(least = 0, most = 3600)
+    int warmUpSeconds = 30;
+    @Option(names = "--nodes", paramLabel = "N", description = "of the cluster")
+    @Within(least = 1, most = 20)
+    int nodeCount = 2;
+    @Option(names = "--flush", paramLabel = "MS", description = "kafka_flush_interval_ms")
+    @Within(least = 10, most = 600_000)
+    int flushIntervalMs = 100;
+    @Option(names = "--poll", paramLabel = "MS", description = "pause between two queries to a node; it is in the result")
+    @Within(least = 1, most = 1000)
+    int pollMs = 10;
+    @Option(names = "--json", paramLabel = "FILE", description = JsonObject.HELP)
+    @Nullable
+    Path json;
+    @Mixin
+    final NodeOptions node = new NodeOptions(HeapSize.SCRIPT_DEFAULT);
 }

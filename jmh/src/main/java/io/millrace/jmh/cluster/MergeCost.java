@@ -1,7 +1,7 @@
 package io.millrace.jmh.cluster;
 
-import io.millrace.api.terminal.CommandLine;
 import io.millrace.api.terminal.TextTable;
+import io.millrace.api.terminal.Within;
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
@@ -18,11 +18,14 @@ import io.millrace.jmh.measure.ThreadUsage;
 import io.millrace.jmh.measure.TopicReading;
 import io.millrace.jmh.workload.Workload;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /** Measures how much of its rate ingestion keeps while merges run. See {@code jmh/README.md}. Owned by one thread. */
 public final class MergeCost {
@@ -51,28 +54,44 @@ public final class MergeCost {
         this.rowCount = rowCount;
     }
 
-    public static void main(String[] args) {
-        System.exit(Tool.run("./jmh/merges", Set.of(), Set.of("count", "rounds", "distribution"), args, System.out,
-                System.err, MergeCost::run));
+    @Command(name = "./jmh/merges", description = """
+            One node reads a topic of GitHub events as fast as it can: once to warm up, then in
+            each round into a table without merges and into one with the default merges. Prints
+            both rates, and what merges did during the ingestion.
+
+            It fails if the rate with merges is below 80 %% in the median, or if in any round merges
+            were under way for less than half of the time. During heavy inserts merges
+            begin at 50 parts, so a short topic is not enough.
+            """)
+    private static final class Options {
+        @Option(names = "--count", paramLabel = "N", description = "messages in the topic")
+        @Within(least = 1, most = 1_000_000_000)
+        long count = 10_000_000;
+        @Option(names = "--rounds", paramLabel = "N", description = "with and without merges")
+        @Within(least = 1, most = 100)
+        int rounds = 3;
+        @Option(names = "--distribution", paramLabel = "DIR", description = "the build to run (deploy/target/millrace)")
+        private @Nullable Path distribution;
     }
 
-    private static int run(CommandLine line) throws IOException, InterruptedException {
-        long rowCount = line.number("count", 10_000_000, 1, 1_000_000_000);
-        int rounds = line.integer("rounds", 3, 1, 100);
-        Distribution distribution = Distribution.at(line.path("distribution"));
+    public static void main(String[] args) {
+        Tool.exit(new Options(), args, MergeCost::run);
+    }
+
+    private static int run(Options options) throws IOException, InterruptedException {
         try (Teardown teardown = new Teardown()) {
             Scratch scratch = teardown.add(Scratch.of(null));
             LocalCluster cluster = teardown.add(LocalCluster.in(scratch.directory())
                     .nodes(1)
                     .nodeHeapMb(HeapSize.SCRIPT_DEFAULT.megabytes())
-                    .classPath(distribution.mainJar().toString())
+                    .classPath(Distribution.at(options.distribution).mainJar().toString())
                     .build());
             cluster.startServices(System.err::println);
-            new FilledTopic(WORKLOAD, TOPIC, 4, rowCount, "lz4").fill(cluster.bootstrap(), DEADLINE,
+            new FilledTopic(WORKLOAD, TOPIC, 4, options.count, "lz4").fill(cluster.bootstrap(), DEADLINE,
                     System.err::println);
             cluster.startNodes(System.err::println);
             try (NodeSql sql = new NodeSql(cluster.nodes().getFirst().http())) {
-                new MergeCost(cluster, sql, rowCount).compare(rounds);
+                new MergeCost(cluster, sql, options.count).compare(options.rounds);
             }
         }
         return Tool.OK;

@@ -1,16 +1,15 @@
 package io.millrace.jmh.cluster;
 
-import io.millrace.api.terminal.CommandLine;
 import io.millrace.api.terminal.TextTable;
-import io.millrace.api.terminal.UsageException;
+import io.millrace.api.terminal.Within;
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.deploy.local.LocalNode;
-import io.millrace.jmh.measure.Distribution;
 import io.millrace.jmh.measure.FilledTopic;
 import io.millrace.jmh.measure.HeapSize;
 import io.millrace.jmh.measure.JsonObject;
+import io.millrace.jmh.measure.NodeOptions;
 import io.millrace.jmh.measure.NodeSql;
 import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Pace;
@@ -26,19 +25,17 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /**
  * The CPU time of replicas that only fetch beside that of the one that ingests: a topic of one partition, so that one node reads it, and
  * all others have its parts from that node. See {@code jmh/README.md}.
  */
 public final class ReplicationCost {
-    private static final Set<String> VALUED = Set.of("events", "count", "topics", "nodes", "flush", "heap", "jvm",
-            "jfr", "json", "keep", "distribution");
-    private static final Set<String> FLAGS = Set.of("threads");
     private static final String DATABASE = "bench";
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final Pace PACE = new Pace(250, 1000, 2);
@@ -82,51 +79,73 @@ public final class ReplicationCost {
         this.flushIntervalMs = flushIntervalMs;
     }
 
-    public static void main(String[] args) {
-        System.exit(Tool.run("./jmh/replication", FLAGS, VALUED, args, System.out, System.err,
-                ReplicationCost::run));
+    @Command(name = "./jmh/replication", description = """
+            Starts a Kafka broker, a ZooKeeper and nodes, fills topics of one partition and lets
+            the cluster read them one after the other: one node ingests, the others fetch its
+            parts. Prints the CPU time of both until all nodes show all rows. The first topic
+            meets cold processes and is left out of the ratio.
+            """)
+    private static final class Options {
+        @Option(names = "--events", paramLabel = "KIND", description = Workload.HELP)
+        Workload workload = Workload.GITHUB;
+        @Option(names = "--count", paramLabel = "N", description = "messages in each topic, such as 500k")
+        @Within(least = 1, most = 1_000_000_000)
+        long count = 1_000_000;
+        @Option(names = "--topics", paramLabel = "N", description = "read one after the other")
+        @Within(least = 1, most = 20)
+        int topics = 4;
+        @Option(names = "--nodes", paramLabel = "N", description = "of the cluster")
+        @Within(least = 2, most = 20)
+        int nodes = 2;
+        @Option(names = "--flush", paramLabel = "MS", description = "kafka_flush_interval_ms")
+        @Within(least = 10, most = 600_000)
+        int flushIntervalMs = 1000;
+        @Option(names = "--threads", description = "CPU time by thread as well, of the ingesting and of a fetching node")
+        boolean showsThreads;
+        @Option(names = "--jfr", paramLabel = "DIR", description = "a flight recording of each node there, <pid>.jfr")
+        @Nullable
+        Path recordings;
+        @Option(names = "--json", paramLabel = "FILE", description = JsonObject.HELP)
+        @Nullable
+        Path json;
+        @Mixin
+        final NodeOptions node = new NodeOptions(HeapSize.SCRIPT_DEFAULT);
     }
 
-    private static int run(CommandLine line) throws IOException, InterruptedException {
-        Workload workload;
-        try {
-            workload = Workload.named(line.text("events", "github"));
-        } catch (IllegalArgumentException unknown) {
-            throw new UsageException("--events: " + unknown.getMessage());
-        }
-        HeapSize heap = Objects.requireNonNullElse(HeapSize.of(line), HeapSize.SCRIPT_DEFAULT);
-        int nodes = line.integer("nodes", 2, 2, 20);
-        int topics = line.integer("topics", 4, 1, 20);
-        List<String> jvmOptions = new ArrayList<>(line.all("jvm"));
-        Path recordings = line.path("jfr");
-        if (recordings != null) {
+    public static void main(String[] args) {
+        Tool.exit(new Options(), args, ReplicationCost::run);
+    }
+
+    private static int run(Options options) throws IOException, InterruptedException {
+        List<String> jvmOptions = new ArrayList<>(options.node.jvmOptions);
+        if (options.recordings != null) {
             jvmOptions.add("-XX:StartFlightRecording:settings=profile,dumponexit=true,jdk.CPUTimeSample#enabled=true,"
-                    + "filename=" + recordings.resolve("%p.jfr"));
+                    + "filename=" + options.recordings.resolve("%p.jfr"));
         }
         List<Cost> costs = new ArrayList<>();
         try (Teardown teardown = new Teardown()) {
-            Scratch scratch = teardown.add(Scratch.of(line.path("keep")));
+            Scratch scratch = teardown.add(Scratch.of(options.node.keep));
             LocalCluster cluster = teardown.add(LocalCluster.in(scratch.directory())
-                    .nodes(nodes)
-                    .nodeHeapMb(heap.megabytes())
+                    .nodes(options.nodes)
+                    .nodeHeapMb(options.node.heap().megabytes())
                     .nodeJvmOptions(jvmOptions)
-                    .classPath(Distribution.at(line.path("distribution")).mainJar().toString())
+                    .classPath(options.node.distribution().mainJar().toString())
                     .build());
-            ReplicationCost cost = new ReplicationCost(workload, line.number("count", 1_000_000, 1, 1_000_000_000),
-                    cluster, line.integer("flush", 1000, 10, 600_000));
+            ReplicationCost cost = new ReplicationCost(options.workload, options.count,
+                    cluster, options.flushIntervalMs);
             cluster.startServices(ReplicationCost::note);
-            for (int i = 0; i < topics; i++) {
+            for (int i = 0; i < options.topics; i++) {
                 cost.topic(i).fill(cluster.bootstrap(), PATIENCE, ReplicationCost::note);
             }
             cluster.startNodes(ReplicationCost::note);
             List<NodeSql> all = cluster.nodes().stream().map(node -> teardown.add(new NodeSql(node.http()))).toList();
             all.getFirst().run("CREATE DATABASE " + DATABASE);
-            for (int i = 0; i < topics; i++) {
+            for (int i = 0; i < options.topics; i++) {
                 costs.add(cost.read(i, all));
             }
         }
-        print(workload, nodes, costs, line.path("json"));
-        if (line.has("threads")) {
+        print(options.workload, options.nodes, costs, options.json);
+        if (options.showsThreads) {
             System.out.println();
             threadTable(costs).lines().forEach(System.out::println);
         }

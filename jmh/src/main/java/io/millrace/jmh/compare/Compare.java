@@ -1,6 +1,5 @@
 package io.millrace.jmh.compare;
 
-import io.millrace.api.terminal.CommandLine;
 import io.millrace.api.terminal.TextTable;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
@@ -22,12 +21,10 @@ public final class Compare {
     private Compare() {}
 
     public static void main(String[] args) {
-        System.exit(Tool.run("./jmh/compare", CompareOptions.FLAGS, CompareOptions.VALUED, args, System.out,
-                System.err, Compare::run));
+        Tool.exit(new CompareOptions(), args, Compare::run);
     }
 
-    private static int run(CommandLine line) throws IOException, InterruptedException {
-        CompareOptions options = CompareOptions.of(line);
+    private static int run(CompareOptions options) throws IOException, InterruptedException {
         TextTable targets = TextTable.markdown(
                 List.of("Millrace in relation to", "events", "target", "median", "least",
                         "most", "met", "basis"));
@@ -37,13 +34,13 @@ public final class Compare {
         List<String> targetsJson = new ArrayList<>();
         String version = "";
         try (Teardown teardown = new Teardown()) {
-            Scratch scratch = teardown.add(Scratch.of(options.keep()));
+            Scratch scratch = teardown.add(Scratch.of(options.node.keep));
             ClickHouse clickHouse = options.engines().stream().anyMatch(Engine::isClickHouse)
                     ? ClickHouse.installed(Compare::note, teardown)
                     : null;
             LocalCluster services = teardown.add(LocalCluster.in(scratch.sub("services"))
                     .nodes(0)
-                    .classPath(options.node().distribution().mainJar().toString())
+                    .classPath(options.node.distribution().mainJar().toString())
                     .build());
             services.startServices(Compare::note);
             for (Workload workload : options.workloads()) {
@@ -52,7 +49,7 @@ public final class Compare {
                 List<Measured> results = rounds.run();
                 version = rounds.clickHouseVersion();
                 add(engines, workload, results);
-                for (Target each : options.format() == MessageFormat.JSON ? Target.of(workload, results)
+                for (Target each : options.format == MessageFormat.JSON ? Target.of(workload, results)
                         : Target.ofBinaryFormat(workload, results)) {
                     add(targets, each);
                     targetsJson.add(each.json());
@@ -64,19 +61,19 @@ public final class Compare {
         System.out.println();
         targets.lines().forEach(System.out::println);
         String json = new JsonObject().text("clickhouse", version)
-                .text("format", options.format().option())
+                .text("format", options.format.option())
                 .text("java", Runtime.version().toString())
                 .number("processors", Runtime.getRuntime().availableProcessors())
-                .number("rounds", options.rounds())
-                .number("rows", options.count())
-                .number("topic_partitions", options.partitions())
-                .number("consumers", options.consumers())
-                .number("clickhouse_consumers", options.clickHouseConsumers())
-                .number("flush_interval_ms", options.flushIntervalMs())
+                .number("rounds", options.rounds)
+                .number("rows", options.count)
+                .number("topic_partitions", options.partitions)
+                .number("consumers", options.consumers)
+                .number("clickhouse_consumers", options.clickHouseConsumers)
+                .number("flush_interval_ms", options.flushIntervalMs)
                 .list("targets", targetsJson)
                 .list("runs", runs)
                 .toString();
-        JsonObject.report(json, options.json());
+        JsonObject.report(json, options.json);
         return Tool.OK;
     }
 

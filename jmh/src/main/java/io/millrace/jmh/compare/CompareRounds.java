@@ -40,7 +40,7 @@ final class CompareRounds {
             Scratch scratch, Teardown teardown, Consumer<String> progress) throws IOException {
         this.options = options;
         this.workload = workload;
-        this.encoded = options.format().open(workload, teardown::add);
+        this.encoded = options.format.open(workload, teardown::add);
         this.clickHouse = clickHouse;
         this.bootstrap = bootstrap;
         this.scratch = scratch;
@@ -50,15 +50,15 @@ final class CompareRounds {
 
     /** Fills the topic and runs all rounds. */
     List<Measured> run() throws IOException, InterruptedException {
-        new FilledTopic(encoded, topic(), options.partitions(), options.count(), COMPRESSION).fill(bootstrap,
-                options.deadline(), progress);
+        new FilledTopic(encoded, topic(), options.partitions, options.count, COMPRESSION).fill(bootstrap,
+                options.deadline, progress);
         List<Engine> engines = new ArrayList<>(
                 Engine.of(workload).stream().filter(options.engines()::contains).toList());
         Path file = scratch.directory().resolve(topic() + ".jsonl");
         if (engines.contains(Engine.FILE)) {
             write(file);
         }
-        for (int round = 1; round <= options.rounds(); round++) {
+        for (int round = 1; round <= options.rounds; round++) {
             for (Engine engine : engines) {
                 Path directory = scratch.sub(workload.eventName() + "-" + round + "-" + engine.option());
                 Measured measured = run(engine, round, directory, file);
@@ -89,7 +89,7 @@ final class CompareRounds {
         EventSource events = workload.events();
         byte[] buffer = new byte[events.maxBytes() + 1];
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 20)) {
-            for (long i = 0; i < options.count(); i++) {
+            for (long i = 0; i < options.count; i++) {
                 int end = events.write(i, buffer, 0);
                 buffer[end] = '\n';
                 out.write(buffer, 0, end + 1);
@@ -99,21 +99,23 @@ final class CompareRounds {
 
     private Measured run(Engine engine, int round, Path directory, Path file) throws IOException, InterruptedException {
         return switch (engine) {
-            case MILLRACE -> MillraceEngine.run(options.node(), TopicReading.of(encoded, "bench", topic(), bootstrap,
-                    group(engine, round), options.queueSettings(options.consumers()), options.count(),
-                    options.deadline()), directory,
+            case MILLRACE -> MillraceEngine.run(options.node.fresh(),
+                    TopicReading.of(encoded, "bench", topic(), bootstrap,
+                            group(engine, round), options.queueSettings(options.consumers), options.count,
+                            options.deadline),
+                    directory,
                     teardown);
             case TUTORIAL, STRING, EXPERT, FILE -> {
                 ClickHouseTask.Source source = new ClickHouseTask.Source(bootstrap, topic(),
                         group(engine, round), file);
                 ClickHouseTask task = ClickHouseTask.of(engine, encoded, source,
-                        options.queueSettings(options.clickHouseConsumers()), options.count());
+                        options.queueSettings(options.clickHouseConsumers), options.count);
                 ClickHouse.Result result = Objects.requireNonNull(clickHouse)
-                        .run(engine, task, directory, options.deadline(), teardown);
+                        .run(engine, task, directory, options.deadline, teardown);
                 clickHouseVersion = result.version();
                 yield result.measured();
             }
-            case JACKSON, JACKSON_KAFKA -> JacksonEngine.run(engine, workload, options.count(), bootstrap, topic(),
+            case JACKSON, JACKSON_KAFKA -> JacksonEngine.run(engine, workload, options.count, bootstrap, topic(),
                     directory, teardown);
         };
     }

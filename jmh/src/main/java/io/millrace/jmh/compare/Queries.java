@@ -1,13 +1,12 @@
 package io.millrace.jmh.compare;
 
-import io.millrace.api.terminal.CommandLine;
 import io.millrace.api.terminal.TextTable;
+import io.millrace.api.terminal.Within;
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.cli.Tool;
-import io.millrace.jmh.measure.Distribution;
 import io.millrace.jmh.measure.FreshNode;
-import io.millrace.jmh.measure.HeapSize;
 import io.millrace.jmh.measure.MeasuredProcess;
+import io.millrace.jmh.measure.NodeOptions;
 import io.millrace.jmh.measure.NodeSql;
 import io.millrace.jmh.measure.Numbers;
 import io.millrace.jmh.measure.Scratch;
@@ -18,7 +17,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** The command {@code ./jmh/queries}: the same queries over the same rows, in Millrace and in ClickHouse. */
 public final class Queries {
@@ -34,26 +35,41 @@ public final class Queries {
 
     private Queries() {}
 
-    public static void main(String[] args) {
-        System.exit(Tool.run("./jmh/queries", Set.of(), Set.of("rows", "rounds", "heap", "jvm", "keep", "distribution"),
-                args, System.out, System.err, Queries::run));
+    @Command(name = "./jmh/queries", description = """
+            Fills the same table in a new node and in ClickHouse 26.7, and times twelve queries in
+            both, in turn. Prints the best time of each, and their ratio. The exit status is 1 if
+            the answers differ, or a query takes over 5 times as long as in ClickHouse. It takes
+            about three minutes, and needs Node.js with npm. The first run installs ClickHouse (550 MB).
+
+            Without --heap the start script chooses the heap.
+            """)
+    private static final class Options {
+        @Option(names = "--rows", paramLabel = "N", description = "in the table")
+        @Within(least = 1, most = 100_000_000)
+        int rowCount = 10_000_000;
+        @Option(names = "--rounds", paramLabel = "N", description = "runs of each query")
+        @Within(least = 1, most = 1000)
+        int rounds = 3;
+        @Mixin
+        final NodeOptions node = new NodeOptions(null);
     }
 
-    private static int run(CommandLine line) throws IOException, InterruptedException {
-        int rowCount = line.integer("rows", 10_000_000, 1, 100_000_000);
-        int rounds = line.integer("rounds", 3, 1, 1000);
-        FreshNode.Options options = new FreshNode.Options(Distribution.at(line.path("distribution")), HeapSize.of(line),
-                line.all("jvm"));
+    public static void main(String[] args) {
+        Tool.exit(new Options(), args, Queries::run);
+    }
+
+    private static int run(Options options) throws IOException, InterruptedException {
         try (Teardown teardown = new Teardown()) {
-            Scratch scratch = teardown.add(Scratch.of(line.path("keep")));
+            Scratch scratch = teardown.add(Scratch.of(options.node.keep));
             MeasuredProcess clickHouse = teardown
                     .add(ClickHouse.installed(System.err::println, teardown).startAnswering(scratch.sub("clickhouse")));
-            NodeSql node = teardown.add(new NodeSql(FreshNode.start(options, scratch.sub("node"), teardown).http()));
+            NodeSql node = teardown
+                    .add(new NodeSql(FreshNode.start(options.node.fresh(), scratch.sub("node"), teardown).http()));
             Server ours = sql -> timed(node, sql);
             Server theirs = sql -> ClickHouse.ask(clickHouse, sql);
-            fill("Millrace", ours, rowCount);
-            fill("ClickHouse", theirs, rowCount);
-            return compare(ours, theirs, rounds) ? Tool.OK : Tool.FAILED;
+            fill("Millrace", ours, options.rowCount);
+            fill("ClickHouse", theirs, options.rowCount);
+            return compare(ours, theirs, options.rounds) ? Tool.OK : Tool.FAILED;
         }
     }
 

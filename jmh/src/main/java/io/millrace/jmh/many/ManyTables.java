@@ -19,29 +19,29 @@ public final class ManyTables {
     private ManyTables() {}
 
     public static void main(String[] args) {
-        System.exit(Tool.run("./jmh/many-tables", ManyOptions.FLAGS, ManyOptions.VALUED, args, System.out, System.err,
-                line -> run(ManyOptions.of(line))));
+        Tool.exit(new ManyOptions(), args, ManyTables::run);
     }
 
     private static int run(ManyOptions options) throws IOException, InterruptedException {
         Findings findings = new Findings();
         try (Teardown teardown = new Teardown()) {
-            Scratch scratch = teardown.add(Scratch.of(options.keep()));
+            Scratch scratch = teardown.add(Scratch.of(options.node.keep));
             LocalCluster services = teardown.add(LocalCluster.in(scratch.sub("services"))
                     .nodes(0)
-                    .classPath(options.node().distribution().mainJar().toString())
+                    .classPath(options.node.distribution().mainJar().toString())
                     .build());
             services.startServices(ManyTables::note);
-            if (options.tables() > 0) {
-                try (FreshNode node = FreshNode.start(options.node(), options.nodeYaml(), scratch.sub("tables"),
+            if (options.tables > 0) {
+                try (FreshNode node = FreshNode.start(options.node.fresh(), options.nodeYaml(), scratch.sub("tables"),
                         teardown);
                         Pipelines pipelines = new Pipelines(services.bootstrap(), node, SMALL_BYTES)) {
                     new TablesRun(options, node, pipelines, findings).run();
                 }
             }
-            if (options.partitions() > 0) {
-                try (FreshNode node = FreshNode.start(options.node(), options.nodeYaml(), scratch.sub(WIDE), teardown);
-                        Pipelines pipelines = new Pipelines(services.bootstrap(), node, options.messageBytes())) {
+            if (options.partitions > 0) {
+                try (FreshNode node = FreshNode.start(options.node.fresh(), options.nodeYaml(), scratch.sub(WIDE),
+                        teardown);
+                        Pipelines pipelines = new Pipelines(services.bootstrap(), node, options.messageBytes)) {
                     readWideTopic(options, node, pipelines, findings);
                 }
             }
@@ -53,9 +53,9 @@ public final class ManyTables {
 
     private static void readWideTopic(ManyOptions options, FreshNode node, Pipelines pipelines, Findings findings)
             throws IOException, InterruptedException {
-        note("filling a topic of " + options.partitions() + " partitions");
-        pipelines.createTopics(List.of(WIDE), options.partitions());
-        pipelines.send(WIDE, options.messages(), options.partitions());
+        note("filling a topic of " + options.partitions + " partitions");
+        pipelines.createTopics(List.of(WIDE), options.partitions);
+        pipelines.send(WIDE, options.messages, options.partitions);
         pipelines.flush();
         note("reading it");
         double cpuBefore = node.usage().cpuSeconds();
@@ -64,7 +64,7 @@ public final class ManyTables {
         findings.add("wide topic: CPU seconds", node.usage().cpuSeconds() - cpuBefore);
         findings.add("wide topic: rows, each once", pipelines.checkRows(WIDE));
         findings.atMost("wide topic: read with a heap limit of, MiB",
-                Objects.requireNonNullElse(options.node().heap(), HeapSize.SCRIPT_DEFAULT).megabytes(), 512);
+                Objects.requireNonNullElse(options.node.fresh().heap(), HeapSize.SCRIPT_DEFAULT).megabytes(), 512);
         findings.add("wide topic: peak resident MiB", node.usage().peakBytes() >> 20);
     }
 

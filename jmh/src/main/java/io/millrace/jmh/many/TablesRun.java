@@ -19,11 +19,11 @@ record TablesRun(ManyOptions options, FreshNode node, Pipelines pipelines, Findi
     private static final Duration POLL = Duration.ofMillis(10);
 
     void run() throws IOException, InterruptedException {
-        List<String> names = IntStream.range(0, options.tables()).mapToObj(i -> "t" + i).toList();
+        List<String> names = IntStream.range(0, options.tables).mapToObj(i -> "t" + i).toList();
         pipelines.createTopics(names, 1);
         create(names);
         ManyTables.note("feeding all tables");
-        names.forEach(name -> pipelines.send(name, options.rows(), 1));
+        names.forEach(name -> pipelines.send(name, options.rows, 1));
         for (String name : names) {
             pipelines.awaitRows(name, POLL);
         }
@@ -57,11 +57,11 @@ record TablesRun(ManyOptions options, FreshNode node, Pipelines pipelines, Findi
 
     private void idle() throws IOException, InterruptedException {
         ManyTables.note("settling");
-        Thread.sleep(Duration.ofSeconds(options.settleSeconds()));
+        Thread.sleep(Duration.ofSeconds(options.settleSeconds));
         ManyTables.note("measuring the idle node, process " + node.pid());
         double cpuBefore = node.usage().cpuSeconds();
-        Thread.sleep(Duration.ofSeconds(options.idleSeconds()));
-        findings.atMost("idle: cores", (node.usage().cpuSeconds() - cpuBefore) / options.idleSeconds(), 0.1);
+        Thread.sleep(Duration.ofSeconds(options.idleSeconds));
+        findings.atMost("idle: cores", (node.usage().cpuSeconds() - cpuBefore) / options.idleSeconds, 0.1);
         Path process = Path.of("/proc", Long.toString(node.pid()));
         try (Stream<Path> threads = Files.list(process.resolve("task"));
                 Stream<Path> files = Files.list(process.resolve("fd"))) {

@@ -1,10 +1,9 @@
 package io.millrace.jmh.measure;
 
-import io.millrace.api.terminal.CommandLine;
 import io.millrace.api.terminal.UsageException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ITypeConverter;
 
 /** The heap of a node. Its text is the JVM's spelling. */
 public record HeapSize(int megabytes) {
@@ -14,10 +13,12 @@ public record HeapSize(int megabytes) {
     private static final int LEAST_MB = 128;
     private static final int MOST_MB = 65_536;
 
-    /** The value of {@code --heap}; null if it is not given. */
-    public static @Nullable HeapSize of(CommandLine line) {
-        String text = line.text("heap");
-        return text == null ? null : parse("heap", text);
+    /** Reads {@code --heap}. */
+    static final class Converter implements ITypeConverter<HeapSize> {
+        @Override
+        public HeapSize convert(String text) {
+            return parse("heap", text);
+        }
     }
 
     /**

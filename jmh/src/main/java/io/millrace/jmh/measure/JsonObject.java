@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An object of results in the making, in the order of its members. Owned by one thread. */
 public final class JsonObject {
+    public static final String HELP = "write the JSON results to FILE, not standard output";
     private final Map<String, String> members = new LinkedHashMap<>();
 
     public JsonObject text(String name, String value) {

@@ -1,7 +1,5 @@
 package io.millrace.jmh.sweep;
 
-import io.millrace.api.terminal.UsageException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
@@ -26,14 +24,6 @@ enum Over {
 
     Over(String values) {
         this.values = values;
-    }
-
-    static Over named(String name) {
-        return Arrays.stream(values())
-                .filter(each -> each.option().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new UsageException("--over: there is no '" + name + "', only "
-                        + String.join(", ", Arrays.stream(values()).map(Over::option).toList())));
     }
 
     String option() {

@@ -1,6 +1,5 @@
 package io.millrace.jmh.sweep;
 
-import io.millrace.api.terminal.CommandLine;
 import io.millrace.api.terminal.TextTable;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.LocalCluster;
@@ -19,29 +18,27 @@ public final class Sweep {
     private Sweep() {}
 
     public static void main(String[] args) {
-        System.exit(Tool.run("./jmh/sweep", SweepOptions.FLAGS, SweepOptions.VALUED, args, System.out,
-                System.err, Sweep::run));
+        Tool.exit(new SweepOptions(), args, Sweep::run);
     }
 
-    private static int run(CommandLine line) throws IOException, InterruptedException {
-        SweepOptions options = SweepOptions.of(line);
+    private static int run(SweepOptions options) throws IOException, InterruptedException {
         List<Reading> readings;
         try (Teardown teardown = new Teardown()) {
-            Scratch scratch = teardown.add(Scratch.of(options.keep()));
+            Scratch scratch = teardown.add(Scratch.of(options.node.keep));
             LocalCluster services = teardown.add(LocalCluster.in(scratch.sub("services"))
                     .nodes(0)
-                    .classPath(options.node().distribution().mainJar().toString())
+                    .classPath(options.node.distribution().mainJar().toString())
                     .build());
             services.startServices(System.err::println);
             readings = new SweepRun(options, services, scratch, teardown, System.err::println).run();
         }
         table(options, readings).lines().forEach(System.out::println);
         String json = new JsonObject().text("over", options.over().option())
-                .text("events", options.workload().eventName())
-                .number("flush_interval_ms", options.flushIntervalMs())
+                .text("events", options.workload.eventName())
+                .number("flush_interval_ms", options.flushIntervalMs)
                 .list("runs", readings.stream().map(Reading::json).toList())
                 .toString();
-        JsonObject.report(json, options.json());
+        JsonObject.report(json, options.json);
         return Tool.OK;
     }
 

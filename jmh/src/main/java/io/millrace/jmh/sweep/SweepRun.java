@@ -56,7 +56,7 @@ final class SweepRun {
             rounds(variants, (variant, round) -> options.over() == Over.HEAP ? heap(variant, round)
                     : nodes(variant, round));
         } else {
-            try (FreshNode node = FreshNode.start(options.node(), scratch.sub("node"), teardown);
+            try (FreshNode node = FreshNode.start(options.node.fresh(), scratch.sub("node"), teardown);
                     NodeSql sql = new NodeSql(node.http())) {
                 sql.run("CREATE DATABASE " + DATABASE);
                 // the first reading meets a cold process, and is for nothing else
@@ -74,7 +74,7 @@ final class SweepRun {
 
     private void rounds(List<Variant> variants, Measurement measurement) throws IOException, InterruptedException {
         List<Variant> order = new ArrayList<>(variants);
-        for (int round = 1; round <= options.rounds(); round++) {
+        for (int round = 1; round <= options.rounds; round++) {
             for (Variant variant : order) {
                 Reading reading = measurement.of(variant, round);
                 progress.accept(String.format(Locale.ROOT, "%s %s, round %d: %,.0f rows per CPU-second, %,.0f rows/s",
@@ -92,9 +92,9 @@ final class SweepRun {
         }
         SyntheticRows synthetic = variant.synthetic();
         if (synthetic == null) {
-            FilledTopic topic = new FilledTopic(options.workload(), variant.topic(), variant.partitions(),
+            FilledTopic topic = new FilledTopic(options.workload, variant.topic(), variant.partitions(),
                     variant.rows(), COMPRESSION);
-            topic.fill(services.bootstrap(), options.deadline(), progress);
+            topic.fill(services.bootstrap(), options.deadline, progress);
             payloadBytes.put(variant.topic(), topic.payloadBytes());
         } else {
             payloadBytes.put(variant.topic(), SyntheticTopic.fill(services.bootstrap(), variant.topic(),
@@ -109,9 +109,9 @@ final class SweepRun {
 
     private TopicReading reading(Variant variant, int round) {
         String table = variant.topic() + "_" + variant.value() + "_" + round;
-        return new TopicReading(DATABASE, table, variant.createTarget(options.workload()),
-                variant.createQueue(options.workload(), services.bootstrap(), table), variant.rows(),
-                options.deadline());
+        return new TopicReading(DATABASE, table, variant.createTarget(options.workload),
+                variant.createQueue(options.workload, services.bootstrap(), table), variant.rows(),
+                options.deadline);
     }
 
     /** By a node that has run before. */
@@ -133,8 +133,8 @@ final class SweepRun {
 
     /** By a fresh node with that heap. */
     private Reading heap(Variant variant, int round) throws IOException, InterruptedException {
-        FreshNode.Options node = new FreshNode.Options(options.node().distribution(),
-                SweepOptions.heap(variant.value()), options.node().jvmOptions());
+        FreshNode.Options node = new FreshNode.Options(options.node.distribution(),
+                SweepOptions.heap(variant.value()), options.node.fresh().jvmOptions());
         Path directory = scratch.sub("heap-" + variant.value() + "-" + round);
         TopicReading reading = reading(variant, round);
         try (FreshNode fresh = FreshNode.start(node, directory, teardown); NodeSql sql = new NodeSql(fresh.http())) {
@@ -157,9 +157,10 @@ final class SweepRun {
         Path directory = scratch.sub("nodes-" + variant.value() + "-" + round);
         LocalCluster cluster = teardown.add(LocalCluster.in(directory)
                 .nodes(Integer.parseInt(variant.value()))
-                .nodeHeapMb(Objects.requireNonNullElse(options.node().heap(), HeapSize.SCRIPT_DEFAULT).megabytes())
-                .nodeJvmOptions(options.node().jvmOptions())
-                .classPath(options.node().distribution().mainJar().toString())
+                .nodeHeapMb(
+                        Objects.requireNonNullElse(options.node.fresh().heap(), HeapSize.SCRIPT_DEFAULT).megabytes())
+                .nodeJvmOptions(options.node.fresh().jvmOptions())
+                .classPath(options.node.distribution().mainJar().toString())
                 .build());
         TopicReading reading = reading(variant, round);
         try {
@@ -199,7 +200,7 @@ final class SweepRun {
             try (NodeSql sql = new NodeSql(node.http())) {
                 while (sql.numbers("SELECT count() FROM " + DATABASE + "." + reading.table()).getFirst() < reading
                         .rows()) {
-                    if (System.nanoTime() - startNs > options.deadline().toNanos()) {
+                    if (System.nanoTime() - startNs > options.deadline.toNanos()) {
                         throw new IOException(node.name() + " does not show all rows of " + reading.table());
                     }
                     Thread.sleep(POLL_MS);

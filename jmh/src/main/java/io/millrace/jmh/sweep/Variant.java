@@ -32,11 +32,11 @@ record Variant(String value, String topic, int partitions, @Nullable SyntheticRo
     }
 
     static Variant of(SweepOptions options, String value) {
-        List<String> settings = new ArrayList<>(List.of("kafka_flush_interval_ms = " + options.flushIntervalMs()));
-        String topic = options.workload().eventName() + "_" + PARTITIONS;
-        long count = options.count();
+        List<String> settings = new ArrayList<>(List.of("kafka_flush_interval_ms = " + options.flushIntervalMs));
+        String topic = options.workload.eventName() + "_" + PARTITIONS;
+        long count = options.count;
         return switch (options.over()) {
-            case PARTITIONS -> new Variant(value, options.workload().eventName() + "_" + value,
+            case PARTITIONS -> new Variant(value, options.workload.eventName() + "_" + value,
                     Integer.parseInt(value), null, count, settings);
             case CONSUMERS -> {
                 settings.add("kafka_num_consumers = " + value);
@@ -61,7 +61,7 @@ record Variant(String value, String topic, int partitions, @Nullable SyntheticRo
                 settings.add("kafka_max_block_size = " + value);
                 yield new Variant(value, topic, PARTITIONS, null, count, settings);
             }
-            case NODES -> new Variant(value, options.workload().eventName() + "_" + PARTITIONS_OF_NODES,
+            case NODES -> new Variant(value, options.workload.eventName() + "_" + PARTITIONS_OF_NODES,
                     PARTITIONS_OF_NODES, null, count, settings);
             case HEAP -> new Variant(value, topic, PARTITIONS, null, count, settings);
         };

@@ -1,7 +1,5 @@
 package io.millrace.jmh.workload;
 
-import io.millrace.api.terminal.CommandLine;
-import io.millrace.api.terminal.UsageException;
 import io.millrace.formats.protobuf.ProtobufFraming;
 import io.millrace.formats.protobuf.RowMessage;
 import io.millrace.values.text.ExternalSchemas;
@@ -11,21 +9,10 @@ import java.time.ZoneOffset;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The values of {@code --format}. */
 public enum MessageFormat {
     JSON, AVRO, PROTOBUF;
-
-    public static MessageFormat of(CommandLine line) {
-        String name = line.text("format", JSON.option());
-        return Stream.of(values())
-                .filter(format -> format.option().equalsIgnoreCase(name))
-                .findFirst()
-                .orElseThrow(() -> new UsageException("--format: there is no '" + name + "', only "
-                        + Stream.of(values()).map(MessageFormat::option).collect(Collectors.joining(", "))));
-    }
 
     public String option() {
         return name().toLowerCase(Locale.ROOT);

@@ -21,6 +21,7 @@ public enum Workload {
     /** Three columns and a field that no column takes; about 77 bytes a message. */
     USER(UserEvents.NAME, "UserID, EventDate", "toYYYYMM(EventDate)", "202508");
 
+    public static final String HELP = "github (25 columns, 650 bytes) or user (3 columns, 77 bytes)";
     private static final long SEED = 1;
 
     private final String eventName;

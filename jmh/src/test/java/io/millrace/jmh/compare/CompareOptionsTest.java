@@ -3,14 +3,14 @@ package io.millrace.jmh.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.api.terminal.OptionParser;
+import io.millrace.api.terminal.Arguments;
 import io.millrace.api.terminal.UsageException;
 import io.millrace.jmh.workload.Workload;
 import org.junit.jupiter.api.Test;
 
 final class CompareOptionsTest {
     private static CompareOptions options(String... args) {
-        return CompareOptions.of(new OptionParser(CompareOptions.FLAGS, CompareOptions.VALUED).parse(args));
+        return Arguments.read(new CompareOptions(), args);
     }
 
     @Test
@@ -18,8 +18,8 @@ final class CompareOptionsTest {
         CompareOptions options = options();
         assertThat(options.workloads()).containsExactly(Workload.GITHUB, Workload.USER);
         assertThat(options.engines()).containsExactlyInAnyOrder(Engine.values());
-        assertThat(options.count()).isEqualTo(5_000_000);
-        assertThat(options.rounds()).isEqualTo(3);
+        assertThat(options.count).isEqualTo(5_000_000);
+        assertThat(options.rounds).isEqualTo(3);
         assertThat(options.queueSettings(2)).contains("kafka_thread_per_consumer = 1",
                 "kafka_flush_interval_ms = 1000");
     }
@@ -53,13 +53,13 @@ final class CompareOptionsTest {
         assertThatThrownBy(() -> options("--engines", "file", "--clickhouse-consumers", "4"))
                 .isInstanceOf(UsageException.class)
                 .hasMessageContaining("--clickhouse-consumers");
-        assertThat(options("--events", "user,github", "--engines", "string", "--clickhouse-consumers", "4")
-                .clickHouseConsumers()).isEqualTo(4);
+        assertThat(options("--events", "user,github", "--engines", "string", "--clickhouse-consumers",
+                "4").clickHouseConsumers).isEqualTo(4);
     }
 
     @Test
     void leavesTheHeapToTheStartScriptUnlessTold() {
-        assertThat(options().node().heap()).isNull();
-        assertThat(options("--heap", "1g").node().heap()).hasToString("1024m");
+        assertThat(options().node.fresh().heap()).isNull();
+        assertThat(options("--heap", "1g").node.fresh().heap()).hasToString("1024m");
     }
 }

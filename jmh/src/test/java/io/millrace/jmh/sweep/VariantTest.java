@@ -3,7 +3,7 @@ package io.millrace.jmh.sweep;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.api.terminal.OptionParser;
+import io.millrace.api.terminal.Arguments;
 import io.millrace.api.terminal.UsageException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 final class VariantTest {
     private static SweepOptions options(String... args) {
-        return SweepOptions.of(new OptionParser(SweepOptions.FLAGS, SweepOptions.VALUED).parse(args));
+        return Arguments.read(new SweepOptions(), args);
     }
 
     private static Variant variant(String over, String value) {
@@ -70,7 +70,7 @@ final class VariantTest {
                 .hasMessageContaining("--values");
         assertThatThrownBy(() -> options("--over", "columns", "--events", "user")).isInstanceOf(UsageException.class)
                 .hasMessageContaining("--events");
-        assertThat(options("--over", "nodes", "--heap", "1g").node().heap()).hasToString("1024m");
+        assertThat(options("--over", "nodes", "--heap", "1g").node.fresh().heap()).hasToString("1024m");
     }
 
     @Test

@@ -15,7 +15,6 @@ import io.millrace.api.terminal.TextTable;
 import io.millrace.api.terminal.UsageException;
 import io.millrace.client.admin.AdminOptions.TableName;
 import io.millrace.client.login.PasswordSource;
-import io.millrace.coordination.tls.TlsFiles;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +45,7 @@ public final class AdminCli {
         this.options = options;
         this.out = out;
         this.err = err;
-        this.tables = new AnswerTables(out, options.isAll());
+        this.tables = new AnswerTables(out, options.isAll);
     }
 
     /**
@@ -94,17 +93,17 @@ public final class AdminCli {
     }
 
     private int run(Pause pause) {
-        try (Nodes nodes = new Nodes(options, credentials(), tls())) {
+        try (Nodes nodes = new Nodes(options, credentials(), options.tls().load())) {
             int status = round(nodes);
             if (options.watch().isEmpty()) {
                 return status;
             }
-            if (status == UNREACHABLE && !options.isAll()) {
+            if (status == UNREACHABLE && !options.isAll) {
                 // there was nothing to watch from the beginning; later it may come back
                 return status;
             }
             while (pause.await(options.watch().get())) {
-                if (!options.isJson()) {
+                if (!options.isJson) {
                     separate();
                 }
                 status = round(nodes);
@@ -114,22 +113,9 @@ public final class AdminCli {
     }
 
     private Optional<Credentials> credentials() {
-        String password;
-        try {
-            password = options.password().read(options.user(), System.getenv(), PasswordSource.terminal());
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
-        return options.user().isEmpty() && password.isEmpty() ? Optional.empty()
-                : Optional.of(new Credentials(options.user(), password));
-    }
-
-    private Optional<TlsFiles> tls() {
-        try {
-            return options.tls().load();
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
+        String password = options.password().read(options.user, System.getenv(), PasswordSource.terminal());
+        return options.user.isEmpty() && password.isEmpty() ? Optional.empty()
+                : Optional.of(new Credentials(options.user, password));
     }
 
     private void separate() {
@@ -191,7 +177,7 @@ public final class AdminCli {
                 ListPartsRequest request = ListPartsRequest.newBuilder()
                         .setDatabase(table.database())
                         .setTable(table.table())
-                        .setLimit(options.limit())
+                        .setLimit(options.limit)
                         .build();
                 yield show(nodes.ask(client -> client.parts(request)), tables::parts);
             }
@@ -228,8 +214,8 @@ public final class AdminCli {
     }
 
     private <T extends Message> int show(Round<T> round, Consumer<List<T>> asText) {
-        if (options.isJson()) {
-            out.println(Json.document(round, options.isAll(), options.watch().isPresent()));
+        if (options.isJson) {
+            out.println(Json.document(round, options.isAll, options.watch().isPresent()));
         } else if (!round.answers().isEmpty()) {
             asText.accept(round.answers());
         }
@@ -240,7 +226,7 @@ public final class AdminCli {
     }
 
     private String database() {
-        return options.table().map(TableName::database).orElse(options.database());
+        return options.table().map(TableName::database).orElse(options.database);
     }
 
     private String table() {

@@ -1,6 +1,6 @@
 package io.millrace.client.admin;
 
-import io.millrace.api.terminal.OptionParser;
+import io.millrace.api.terminal.Arguments;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -11,19 +11,23 @@ final class AdminHelp {
     /** The text to print, if the arguments ask for one. */
     static Optional<String> asked(String... args) {
         boolean isAsked = args.length > 0 && args[0].equals("help")
-                || OptionParser.asksForHelp(args);
+                || Arguments.asksForHelp(args);
         if (!isAsked) {
             return Optional.empty();
         }
         return Optional.of(Arrays.stream(args)
                 .flatMap(arg -> Arrays.stream(Command.values()).filter(command -> command.word().equals(arg)))
                 .findFirst()
-                .map(command -> "Usage: " + command.usage() + "\n\n" + of(command) + "\n" + OPTIONS)
+                .map(command -> "Usage: " + command.usage() + "\n\n" + of(command) + "\n" + options())
                 .orElseGet(AdminHelp::general));
     }
 
     static String general() {
-        return GENERAL + "\n" + OPTIONS;
+        return GENERAL + "\n" + options();
+    }
+
+    private static String options() {
+        return "Options:\n" + Arguments.help(AdminOptions.spec()).getHelp().optionList() + "\n" + OUTPUT;
     }
 
     private static final String GENERAL = """
@@ -56,23 +60,7 @@ final class AdminHelp {
             'millrace admin COMMAND --help' shows details.
             """;
 
-    private static final String OPTIONS = """
-            Options:
-              --host HOST[:PORT]   the node to ask (127.0.0.1)
-              --port PORT          its rpc_port (9100)
-              --user NAME          the user name (default)
-              --password [TEXT]    prompts if TEXT is omitted; others may see TEXT in the list of processes
-              --password-file FILE read the password from FILE; the default is MILLRACE_PASSWORD or
-                                   CLICKHOUSE_PASSWORD in the environment
-              --secure             over TLS, for nodes with rpc_secure
-              --ca-certificate FILE the CA to trust instead of Java's defaults
-              --accept-invalid-certificate  do not verify the certificate
-              --all                ask every member of the cluster
-              --json               print one JSON document instead of tables
-              --watch SECONDS      repeat until Ctrl-C; with --json one document per line
-              --database NAME      the database of a TABLE without one, or of a whole list
-              --timeout SECONDS    timeout for each request (10)
-
+    private static final String OUTPUT = """
             JSON is the proto3 mapping of millrace/admin/v1/admin.proto, so 64-bit numbers are strings. With --all it is
             {"answers": [...], "failures": [{"node", "address", "error"}]}.
 

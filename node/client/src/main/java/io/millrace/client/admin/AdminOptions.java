@@ -1,48 +1,68 @@
 package io.millrace.client.admin;
 
-import io.millrace.api.terminal.CommandLine;
-import io.millrace.api.terminal.OptionParser;
+import io.millrace.api.rpc.proto.LogEdge;
+import io.millrace.api.rpc.proto.SeekConsumptionRequest;
+import io.millrace.api.terminal.Arguments;
 import io.millrace.api.terminal.UsageException;
+import io.millrace.api.terminal.Within;
 import io.millrace.client.login.PasswordSource;
 import io.millrace.client.login.TlsOptions;
-import io.millrace.ingest.seek.SeekTarget;
-import io.millrace.ingest.settings.PositionSettings;
+import io.millrace.values.calendar.GivenTime;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 
-/**
- * A command line, checked.
- *
- * @param host     of the node that is asked
- * @param port     of its admin RPC
- * @param user     empty unless given
- * @param tls      whether and how the connection is over TLS
- * @param database empty unless given
- * @param limit    of parts; 0 for the node's own
- * @param watch    time between two rounds
- */
-record AdminOptions(Command command, List<String> arguments, String host, int port, String user,
-        PasswordSource password, TlsOptions tls, Duration timeout, String database, int limit, boolean isJson,
-        boolean isAll,
-        Optional<Duration> watch) {
-    static final String DEFAULT_HOST = "127.0.0.1";
-    static final int DEFAULT_PORT = 9100;
+/** The command line of {@code millrace admin}. It does not change after {@link #parse}. */
+public final class AdminOptions {
     private static final String DEFAULT_DATABASE = "default";
-    private static final long DEFAULT_TIMEOUT_SECONDS = 10;
-    private static final int MAX_SECONDS = 3600;
-    private static final int MAX_PARTS = 10_000;
-    private static final Set<String> FLAGS = Set.of("json", "all", "secure", "accept-invalid-certificate");
-    private static final Set<String> VALUED = Set.of("host", "port", "user", "password", "password-file",
-            "ca-certificate", "timeout", "watch", "database", "limit");
+    /** What picocli gives for {@code --password} without a value. No argument can be this. */
+    private static final String ASK = "\0ask";
     private static final Pattern TABLE_NAME = Pattern
             .compile("(?:(?:`([^`]+)`|([^.`]+))\\.)?(?:`([^`]+)`|([^`]+))");
+
+    @Option(names = "--port", paramLabel = "PORT", description = "its rpc_port")
+    @Within(least = 1, most = 65_535)
+    int port = 9100;
+    @Option(names = "--user", paramLabel = "NAME", description = "the user name (default)")
+    String user = "";
+    @Option(names = "--password", paramLabel = "TEXT", arity = "0..1", fallbackValue = ASK, description = PasswordSource.TEXT_HELP)
+    private @Nullable String password;
+    @Option(names = "--password-file", paramLabel = "FILE", description = PasswordSource.FILE_HELP)
+    private @Nullable String passwordFile;
+    @Option(names = "--secure", description = "over TLS, for nodes with rpc_secure")
+    private boolean isSecure;
+    @Option(names = "--ca-certificate", paramLabel = "FILE", description = TlsOptions.AUTHORITIES_HELP)
+    private @Nullable String authorities;
+    @Option(names = "--accept-invalid-certificate", description = TlsOptions.ACCEPT_HELP)
+    private boolean acceptsAny;
+    @Option(names = "--all", description = "ask every member of the cluster")
+    boolean isAll;
+    @Option(names = "--json", description = "print one JSON document instead of tables")
+    boolean isJson;
+    @Option(names = "--watch", paramLabel = "SECONDS", description = "repeat until Ctrl-C; with --json one document per line")
+    @Within(least = 1, most = 3600)
+    private @Nullable Duration watch;
+    @Option(names = "--database", paramLabel = "NAME", description = "the database of a TABLE without one, or of a whole list")
+    String database = "";
+    @Option(names = "--timeout", paramLabel = "SECONDS", description = "timeout for each request")
+    @Within(least = 1, most = 3600)
+    Duration timeout = Duration.ofSeconds(10);
+    /** Of parts; 0 for the node's own. The help of {@code parts} explains it. */
+    @Option(names = "--limit", paramLabel = "N", hidden = true)
+    @Within(least = 1, most = 10_000)
+    int limit = 0;
+    String host = "127.0.0.1";
+    private List<String> words = List.of();
 
     /** Names a table. */
     record TableName(String database, String table) {
@@ -52,52 +72,95 @@ record AdminOptions(Command command, List<String> arguments, String host, int po
         }
     }
 
-    AdminOptions {
-        arguments = List.copyOf(arguments);
+    private AdminOptions() {}
+
+    /** For help and completion. */
+    public static CommandSpec spec() {
+        return Arguments.spec(new AdminOptions(), true);
+    }
+
+    /** The words that may follow {@code millrace admin}. */
+    public static List<String> commands() {
+        return Arrays.stream(Command.values()).map(Command::word).toList();
     }
 
     static AdminOptions parse(String... args) {
-        CommandLine line = new OptionParser(FLAGS, VALUED).optionalValues("password")
-                .freeText()
-                .whenUnknown(AdminOptions::unknown)
-                .parse(args);
-        return new Builder().build(line);
+        AdminOptions options = new AdminOptions();
+        CommandSpec spec = Arguments.spec(options, true);
+        ParseResult given = Arguments.parse(spec, typed -> "there is no option '" + typed + "'; the options are "
+                + String.join(", ", new TreeSet<>(spec.optionsMap().keySet())) + " and --help", args);
+        for (OptionSpec option : given.matchedOptions()) {
+            if (option.originalStringValues().contains("")) {
+                throw new UsageException(option.longestName() + " needs a value");
+            }
+        }
+        options.words = given.unmatched();
+        options.check();
+        return options;
     }
 
-    private static String unknown(String typed) {
-        return "there is no option '" + typed
-                + "'; the options are --host, --port, --user, --password, --password-file, --secure,"
-                + " --ca-certificate, --accept-invalid-certificate, --timeout, --database, --all, --json, --watch, --limit and --help";
+    /** Also {@code HOST:PORT}, as addresses are printed. Of this port and {@code --port}, the later one counts. */
+    @Option(names = "--host", paramLabel = "HOST[:PORT]", order = -2, description = "the node to ask (127.0.0.1)")
+    void address(String value) {
+        int colon = value.indexOf(':');
+        host = value;
+        if (colon > 0 && colon == value.lastIndexOf(':')) {
+            host = value.substring(0, colon);
+            port = (int) Arguments.number("--port", value.substring(colon + 1), 1, 65_535);
+        }
+    }
+
+    Command command() {
+        return Command.parse(words.getFirst());
+    }
+
+    /** What follows the command. */
+    List<String> arguments() {
+        return words.subList(1, words.size());
+    }
+
+    PasswordSource password() {
+        return new PasswordSource(Optional.ofNullable(password).filter(text -> !text.equals(ASK)),
+                Optional.ofNullable(passwordFile), ASK.equals(password));
+    }
+
+    TlsOptions tls() {
+        return new TlsOptions(isSecure, Optional.ofNullable(authorities), acceptsAny);
+    }
+
+    /** The time between two rounds. */
+    Optional<Duration> watch() {
+        return Optional.ofNullable(watch);
     }
 
     /** The table, if the arguments begin with one. */
     Optional<TableName> table() {
-        if (arguments.isEmpty()) {
+        if (arguments().isEmpty()) {
             return Optional.empty();
         }
-        Matcher matcher = TABLE_NAME.matcher(arguments.getFirst());
+        Matcher matcher = TABLE_NAME.matcher(arguments().getFirst());
         if (!matcher.matches()) {
             throw new UsageException(
-                    "'" + arguments.getFirst() + "' is not a table's name; write TABLE, DATABASE.TABLE,"
+                    "'" + arguments().getFirst() + "' is not a table's name; write TABLE, DATABASE.TABLE,"
                             + " or in backquotes `DATABASE`.`TABLE`");
         }
         String named = either(matcher.group(1), matcher.group(2), "");
         if (!named.isEmpty() && !database.isEmpty() && !named.equals(database)) {
-            throw new UsageException("two databases: " + arguments.getFirst() + " and --database " + database);
+            throw new UsageException("two databases: " + arguments().getFirst() + " and --database " + database);
         }
         return Optional.of(new TableName(either(named, database, DEFAULT_DATABASE),
                 either(matcher.group(3), matcher.group(4), "")));
     }
 
     TableName requiredTable() {
-        return table().orElseThrow(() -> new UsageException("the table is missing: " + command.usage()));
+        return table().orElseThrow(() -> new UsageException("the table is missing: " + command().usage()));
     }
 
     /** The second and third argument, a topic partition. */
     Optional<TopicAndPartition> topicPartition() {
-        return arguments.size() < 3 ? Optional.empty()
-                : Optional.of(new TopicAndPartition(arguments.get(1),
-                        (int) number("the partition", arguments.get(2), 0, Integer.MAX_VALUE)));
+        return arguments().size() < 3 ? Optional.empty()
+                : Optional.of(new TopicAndPartition(arguments().get(1),
+                        (int) Arguments.number("the partition", arguments().get(2), 0, Integer.MAX_VALUE)));
     }
 
     /** Names a topic partition. */
@@ -108,18 +171,20 @@ record AdminOptions(Command command, List<String> arguments, String host, int po
         }
     }
 
-    /** The last argument of a seek. */
-    SeekTarget seekTarget() {
-        String text = arguments.getLast();
-        if (arguments.size() == 3) {
-            throw new UsageException("wrong number of arguments; write " + command.usage());
+    /** A request that has only its position: the last argument of a seek. */
+    SeekConsumptionRequest.Builder seekTarget() {
+        SeekConsumptionRequest.Builder request = SeekConsumptionRequest.newBuilder();
+        String text = arguments().getLast();
+        if (arguments().size() == 3) {
+            throw new UsageException("wrong number of arguments; write " + command().usage());
         }
         if (text.matches("(?i)earliest|latest")) {
-            return SeekTarget.Edge.valueOf(text.toUpperCase(Locale.ROOT));
+            return request
+                    .setEdge(text.equalsIgnoreCase("latest") ? LogEdge.LOG_EDGE_LATEST : LogEdge.LOG_EDGE_EARLIEST);
         }
         if (text.indexOf('-') > 0) {
             try {
-                return new SeekTarget.Since(PositionSettings.parseTime("TIME", text));
+                return request.setTimestampMs(GivenTime.parse("TIME", text).toEpochMilli());
             } catch (UserException e) {
                 throw new UsageException(String.valueOf(e.getMessage()));
             }
@@ -127,7 +192,7 @@ record AdminOptions(Command command, List<String> arguments, String host, int po
         if (topicPartition().isEmpty()) {
             throw new UsageException("a whole table can move to a time, earliest or latest, not to '" + text + "'");
         }
-        return new SeekTarget.At(number("the offset", text, 0, Long.MAX_VALUE));
+        return request.setOffset(Arguments.number("the offset", text, 0, Long.MAX_VALUE));
     }
 
     private static String either(@Nullable String first,
@@ -138,135 +203,37 @@ record AdminOptions(Command command, List<String> arguments, String host, int po
         return second != null && !second.isEmpty() ? second : otherwise;
     }
 
-    private static long number(String what, String text, long min, long max) {
-        long value;
-        try {
-            value = Long.parseLong(text);
-        } catch (NumberFormatException e) {
-            throw new UsageException(what + " must be a whole number, not '" + text + "'");
-        }
-        if (value < min || value > max) {
-            throw new UsageException(what + " must be from " + min + " to " + max + ", not " + text);
-        }
-        return value;
-    }
-
-    /** Checks the values of the options; a later one replaces an earlier one. Used once. */
-    private static final class Builder {
-        private String host = DEFAULT_HOST;
-        private int port = DEFAULT_PORT;
-        private String user = "";
-        private Optional<String> password = Optional.empty();
-        private Optional<String> passwordFile = Optional.empty();
-        private boolean isPasswordAsked;
-        private boolean isSecure;
-        private Optional<String> authorities = Optional.empty();
-        private boolean isAnyAccepted;
-        private Duration timeout = Duration.ofSeconds(DEFAULT_TIMEOUT_SECONDS);
-        private String database = "";
-        private int limit;
-        private boolean isJson;
-        private boolean isAll;
-        private Optional<Duration> watch = Optional.empty();
-
-        AdminOptions build(CommandLine line) {
-            line.options().forEach(this::option);
-            List<String> words = line.words();
-            if (words.isEmpty()) {
-                throw new UsageException("a command is missing; the commands are " + Command.words());
-            }
-            Command command = Command.parse(words.getFirst());
-            List<String> arguments = words.subList(1, words.size());
-            if (!command.takes(arguments.size())) {
-                throw new UsageException("wrong number of arguments; write " + command.usage());
-            }
-            if ((command == Command.PAUSE || command == Command.RESUME) && arguments.size() == 2) {
-                throw new UsageException("a topic needs a partition: " + command.usage());
-            }
-            if (command.isChange() && watch.isPresent()) {
-                throw new UsageException(
-                        "--watch works only with read-only commands, and " + command.word() + " changes something");
-            }
-            if (limit > 0 && command != Command.PARTS) {
-                throw new UsageException("--limit is for parts only");
-            }
-            AdminOptions options = new AdminOptions(command, arguments, host, port, user, password(), tls(), timeout,
-                    database, limit, isJson, isAll, watch);
-            options.check();
-            return options;
-        }
-
-        private PasswordSource password() {
-            try {
-                return new PasswordSource(password, passwordFile, isPasswordAsked);
-            } catch (IllegalArgumentException e) {
-                throw new UsageException(String.valueOf(e.getMessage()));
-            }
-        }
-
-        private TlsOptions tls() {
-            try {
-                return new TlsOptions(isSecure, authorities, isAnyAccepted);
-            } catch (IllegalArgumentException e) {
-                throw new UsageException(String.valueOf(e.getMessage()));
-            }
-        }
-
-        private void option(CommandLine.Option option) {
-            String name = "--" + option.name();
-            String value = option.text();
-            if (option.value().isPresent() && value.isEmpty()) {
-                throw new UsageException(name + " needs a value");
-            }
-            switch (name) {
-                case "--json" -> isJson = true;
-                case "--all" -> isAll = true;
-                case "--host" -> host(value);
-                case "--port" -> port = (int) number(name, value, 1, 65_535);
-                case "--user" -> user = value;
-                case "--password" -> {
-                    password = option.value();
-                    isPasswordAsked = password.isEmpty();
-                }
-                case "--password-file" -> passwordFile = Optional.of(value);
-                case "--secure" -> isSecure = true;
-                case "--ca-certificate" -> authorities = Optional.of(value);
-                case "--accept-invalid-certificate" -> isAnyAccepted = true;
-                case "--timeout" ->
-                    timeout = Duration.ofSeconds(number(name, value, 1, MAX_SECONDS));
-                case "--watch" ->
-                    watch = Optional.of(Duration.ofSeconds(number(name, value, 1, MAX_SECONDS)));
-                case "--database" -> database = value;
-                case "--limit" -> limit = (int) number(name, value, 1, MAX_PARTS);
-                default -> throw new IllegalStateException("option " + name + " is declared but not read");
-            }
-        }
-
-        /** Also {@code HOST:PORT}, as addresses are printed. */
-        private void host(String value) {
-            int colon = value.indexOf(':');
-            if (colon > 0 && colon == value.lastIndexOf(':')) {
-                host = value.substring(0, colon);
-                port = (int) number("--port", value.substring(colon + 1), 1, 65_535);
-            } else {
-                host = value;
-            }
-        }
-    }
-
     /** Finds errors in the arguments before anybody is asked. */
     private void check() {
-        if (command == Command.FAILPOINT) {
-            boolean isList = arguments.getFirst().equals("list");
-            boolean isChange = arguments.getFirst().equals("arm") || arguments.getFirst().equals("disarm");
-            if (!isList && !isChange || arguments.size() != (isList ? 1 : 2)) {
-                throw new UsageException("write " + command.usage());
+        if (words.isEmpty()) {
+            throw new UsageException("a command is missing; the commands are " + Command.words());
+        }
+        if (!command().takes(arguments().size())) {
+            throw new UsageException("wrong number of arguments; write " + command().usage());
+        }
+        if ((command() == Command.PAUSE || command() == Command.RESUME) && arguments().size() == 2) {
+            throw new UsageException("a topic needs a partition: " + command().usage());
+        }
+        if (command().isChange() && watch != null) {
+            throw new UsageException(
+                    "--watch works only with read-only commands, and " + command().word() + " changes something");
+        }
+        if (limit > 0 && command() != Command.PARTS) {
+            throw new UsageException("--limit is for parts only");
+        }
+        password();
+        tls();
+        if (command() == Command.FAILPOINT) {
+            boolean isList = arguments().getFirst().equals("list");
+            boolean isChange = arguments().getFirst().equals("arm") || arguments().getFirst().equals("disarm");
+            if (!isList && !isChange || arguments().size() != (isList ? 1 : 2)) {
+                throw new UsageException("write " + command().usage());
             }
             return;
         }
         table();
         topicPartition();
-        if (command == Command.SEEK) {
+        if (command() == Command.SEEK) {
             seekTarget();
         }
     }

@@ -2,7 +2,6 @@ package io.millrace.client.admin;
 
 import io.millrace.api.rpc.proto.ListConsumersRequest;
 import io.millrace.api.rpc.proto.ListConsumersResponse;
-import io.millrace.api.rpc.proto.LogEdge;
 import io.millrace.api.rpc.proto.MovedPartition;
 import io.millrace.api.rpc.proto.PauseConsumptionRequest;
 import io.millrace.api.rpc.proto.PauseConsumptionResponse;
@@ -13,9 +12,7 @@ import io.millrace.api.rpc.proto.SeekConsumptionResponse;
 import io.millrace.api.rpc.proto.TopicPartition;
 import io.millrace.client.admin.AdminOptions.TableName;
 import io.millrace.client.admin.AdminOptions.TopicAndPartition;
-import io.millrace.ingest.seek.SeekTarget;
 import java.io.PrintStream;
-import java.time.Instant;
 import java.util.List;
 
 /** The commands that change something, and what they say. */
@@ -50,7 +47,7 @@ final class ConsumptionChange {
 
     Round<SeekConsumptionResponse> seek() {
         SeekConsumptionRequest request = seekRequest();
-        if (!options.isAll() || !request.hasOffset()) {
+        if (!options.isAll || !request.hasOffset()) {
             return nodes.askFirst(client -> client.seek(request));
         }
         // A seek is done once. With --all its owner is preferred, since an older release can seek only there.
@@ -69,16 +66,10 @@ final class ConsumptionChange {
     }
 
     private SeekConsumptionRequest seekRequest() {
-        SeekConsumptionRequest.Builder request = SeekConsumptionRequest.newBuilder()
+        SeekConsumptionRequest.Builder request = options.seekTarget()
                 .setDatabase(table.database())
                 .setTable(table.table());
         options.topicPartition().ifPresent(each -> request.setTopicPartition(message(each)));
-        switch (options.seekTarget()) {
-            case SeekTarget.At(long offset) -> request.setOffset(offset);
-            case SeekTarget.Since(Instant time) -> request.setTimestampMs(time.toEpochMilli());
-            case SeekTarget.Edge.EARLIEST -> request.setEdge(LogEdge.LOG_EDGE_EARLIEST);
-            case SeekTarget.Edge.LATEST -> request.setEdge(LogEdge.LOG_EDGE_LATEST);
-        }
         return request.build();
     }
 
@@ -146,7 +137,7 @@ final class ConsumptionChange {
     }
 
     private void hint(int assignedHere) {
-        if (assignedHere == 0 && !options.isAll()) {
+        if (assignedHere == 0 && !options.isAll) {
             out.println("Other members are not affected; use --all to include them.");
         }
     }

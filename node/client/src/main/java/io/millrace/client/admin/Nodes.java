@@ -34,9 +34,9 @@ final class Nodes implements AutoCloseable {
     Nodes(AdminOptions options, Optional<Credentials> credentials, Optional<TlsFiles> tls) {
         this.credentials = credentials;
         this.tls = tls;
-        this.first = AdminClient.of(options.host(), options.port(), options.timeout(), credentials, tls);
-        this.isAll = options.isAll();
-        this.timeout = options.timeout();
+        this.first = AdminClient.of(options.host, options.port, options.timeout, credentials, tls);
+        this.isAll = options.isAll;
+        this.timeout = options.timeout;
     }
 
     /** One answer or many; failures of single members are part of the result. */

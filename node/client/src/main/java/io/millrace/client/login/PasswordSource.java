@@ -1,5 +1,6 @@
 package io.millrace.client.login;
 
+import io.millrace.api.terminal.UsageException;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,13 +15,16 @@ import org.jspecify.annotations.Nullable;
  * the terminal. If it says nothing, in the environment.
  */
 public record PasswordSource(Optional<String> text, Optional<String> file, boolean isAsked) {
+    public static final String TEXT_HELP = "prompts if TEXT is omitted; others may see TEXT in the list of processes";
+    public static final String FILE_HELP = "read the password from FILE; the default is MILLRACE_PASSWORD or"
+            + " CLICKHOUSE_PASSWORD in the environment";
     /** In the environment, the first that is set. */
     private static final List<String> VARIABLES = List.of("MILLRACE_PASSWORD", "CLICKHOUSE_PASSWORD");
 
-    /** @throws IllegalArgumentException with a sentence for the user, when there are two */
+    /** @throws UsageException with a sentence for the user, when there are two */
     public PasswordSource {
         if (file.isPresent() && (text.isPresent() || isAsked)) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "--password-file and --password cannot be used together");
         }
     }
@@ -29,12 +33,12 @@ public record PasswordSource(Optional<String> text, Optional<String> file, boole
      * The password, empty if nobody says one.
      *
      * @param console null where there is no terminal
-     * @throws IllegalArgumentException with a sentence for the user, when it cannot be had
+     * @throws UsageException with a sentence for the user, when it cannot be had
      */
     public String read(String user, Map<String, String> environment, @Nullable Console console) {
         if (isAsked) {
             if (console == null) {
-                throw new IllegalArgumentException("the password prompt needs a terminal; use --password-file or "
+                throw new UsageException("the password prompt needs a terminal; use --password-file or "
                         + VARIABLES.getFirst() + " in the environment");
             }
             char[] typed = console.readPassword("Password for user %s: ", user);
@@ -51,7 +55,7 @@ public record PasswordSource(Optional<String> text, Optional<String> file, boole
         try {
             return Files.readString(Path.of(file)).replaceFirst("\\R$", "");
         } catch (IOException e) {
-            throw new IllegalArgumentException("--password-file " + file + " cannot be read: " + e, e);
+            throw new UsageException("--password-file " + file + " cannot be read: " + e, e);
         }
     }
 

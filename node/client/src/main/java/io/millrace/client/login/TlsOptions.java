@@ -1,5 +1,6 @@
 package io.millrace.client.login;
 
+import io.millrace.api.terminal.UsageException;
 import io.millrace.coordination.tls.TlsException;
 import io.millrace.coordination.tls.TlsFiles;
 import io.millrace.coordination.tls.TlsSettings;
@@ -21,17 +22,17 @@ import org.jspecify.annotations.Nullable;
  * @param authorities file or directory of those whose certificates are believed; empty for the ones that this Java believes
  */
 public record TlsOptions(boolean isSecure, Optional<String> authorities, boolean acceptsAny) {
-    /** Without TLS. */
-    public static final TlsOptions PLAIN = new TlsOptions(false, Optional.empty(), false);
+    public static final String AUTHORITIES_HELP = "the CA to trust instead of Java's defaults";
+    public static final String ACCEPT_HELP = "do not verify the certificate";
 
-    /** @throws IllegalArgumentException with a sentence for the user, when they contradict each other */
+    /** @throws UsageException with a sentence for the user, when they contradict each other */
     public TlsOptions {
         if (!isSecure && (authorities.isPresent() || acceptsAny)) {
-            throw new IllegalArgumentException((acceptsAny ? "--accept-invalid-certificate" : "--ca-certificate")
+            throw new UsageException((acceptsAny ? "--accept-invalid-certificate" : "--ca-certificate")
                     + " needs --secure");
         }
         if (authorities.isPresent() && acceptsAny) {
-            throw new IllegalArgumentException(
+            throw new UsageException(
                     "--accept-invalid-certificate and --ca-certificate cannot be used together");
         }
     }
@@ -39,7 +40,7 @@ public record TlsOptions(boolean isSecure, Optional<String> authorities, boolean
     /**
      * What to connect with, or empty for plain connections.
      *
-     * @throws IllegalArgumentException with a sentence for the user, when the file cannot be used
+     * @throws UsageException with a sentence for the user, when the file cannot be used
      */
     public Optional<TlsFiles> load() {
         if (!isSecure) {
@@ -50,7 +51,7 @@ public record TlsOptions(boolean isSecure, Optional<String> authorities, boolean
                     authorities.orElse(null), acceptsAny ? Check.NONE : Check.STRICT, List.of()),
                     InstantSource.system()));
         } catch (TlsException e) {
-            throw new IllegalArgumentException(e.getMessage(), e);
+            throw new UsageException(e.getMessage(), e);
         }
     }
 

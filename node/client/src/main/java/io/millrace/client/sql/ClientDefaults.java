@@ -3,7 +3,6 @@ package io.millrace.client.sql;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.api.configfile.ConfigNode;
-import io.millrace.api.terminal.CommandLine;
 import io.millrace.api.terminal.UsageException;
 import io.millrace.sql.settings.KnownSettings;
 import java.net.URLDecoder;
@@ -30,13 +29,15 @@ final class ClientDefaults {
     private ClientDefaults() {}
 
     /** A connection string wins over --config-file, and that over the environment. */
-    static Map<String, String> of(CommandLine line, Map<String, String> environment) {
+    static Map<String, String> of(SqlArguments line, Map<String, String> environment) {
         Map<String, String> values = new HashMap<>();
         Map.of("host", "CLICKHOUSE_HOST", "user", "CLICKHOUSE_USER")
                 .forEach((option, variable) -> Optional.ofNullable(environment.get(variable))
                         .filter(value -> !value.isEmpty())
                         .ifPresent(value -> values.put(option, value)));
-        Optional.ofNullable(line.path("config-file")).ifPresent(file -> addFile(file, values));
+        if (line.has("config-file")) {
+            addFile(Path.of(line.all("config-file").getLast()).toAbsolutePath().normalize(), values);
+        }
         line.words().stream().filter(word -> word.startsWith(SCHEME)).forEach(word -> addAddress(word, values));
         if (line.has("password-file")) {
             values.remove("password");

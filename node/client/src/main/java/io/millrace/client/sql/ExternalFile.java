@@ -1,8 +1,8 @@
 package io.millrace.client.sql;
 
 import io.millrace.api.http.FormLimit;
-import io.millrace.api.terminal.CommandLine;
 import io.millrace.api.terminal.UsageException;
+import io.millrace.client.sql.SqlArguments.Given;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -31,12 +31,12 @@ record ExternalFile(String path, String name, String format, String columns) {
     private static final Set<String> OPTIONS = Set.of("file", "name", "format", "structure", "types");
 
     /** Removes their options from the list. A second --format or --file is the client's own again. */
-    static List<ExternalFile> take(List<CommandLine.Option> options) {
+    static List<ExternalFile> take(List<Given> options) {
         List<ExternalFile> files = new ArrayList<>();
-        Deque<CommandLine.Option> rest = new ArrayDeque<>(options);
+        Deque<Given> rest = new ArrayDeque<>(options);
         options.clear();
         while (!rest.isEmpty()) {
-            CommandLine.Option option = rest.removeFirst();
+            Given option = rest.removeFirst();
             if (option.name().equals("external")) {
                 Map<String, String> values = new HashMap<>();
                 while (!rest.isEmpty() && OPTIONS.contains(rest.getFirst().name())
@@ -44,11 +44,12 @@ record ExternalFile(String path, String name, String format, String columns) {
                     values.put(rest.getFirst().name(), rest.removeFirst().text());
                 }
                 files.add(of(values));
+            } else if (Set.of("name", "structure", "types").contains(option.name())) {
+                throw new UsageException("--" + option.name() + " must follow --external");
             } else {
                 options.add(option);
             }
         }
-        new CommandLine(options, List.of()).demandAbsent("must follow --external", "name", "structure", "types");
         return files;
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.client.sql;
 
+import io.millrace.api.terminal.Arguments;
 import io.millrace.api.terminal.UsageException;
 import io.millrace.client.login.PasswordSource;
 import io.millrace.sql.parser.SqlScript;
@@ -22,61 +23,6 @@ import org.jline.terminal.TerminalBuilder;
 
 /** {@code millrace sql}: one statement, a script, or an interactive session. */
 public final class SqlClient {
-    private static final String HELP = """
-            Runs SQL on a Millrace node, over its HTTP interface.
-
-              ./millrace sql                                    interactive, when started from a terminal
-              ./millrace sql "SELECT count() FROM events"       one statement; rows as a table, or tab-separated into a pipe
-              ./millrace sql "SELECT 1; SELECT 2" -f CSV        several, in another format
-              ./millrace sql "INSERT INTO t FORMAT CSV" < t.csv data from standard input, streamed
-              ./millrace sql --file schema.sql                  a script; the first failure ends it
-              echo "SHOW TABLES" | ./millrace sql --port 8124   a script from a pipe, on another node
-              ./millrace sql "SELECT {n:UInt8} + 1" --param_n=2 a value for a query parameter
-              ./millrace sql "SELECT * FROM t INTO OUTFILE 't.csv.gz'"   into a file; its name gives format and compression
-              ./millrace sql "INSERT INTO t FROM INFILE 't.csv.gz'"      from a file
-              ./millrace sql clickhouse://ann@node1:8123/logs   a connection string
-
-            Options
-              -h, --host HOST          the node; CLICKHOUSE_HOST or 127.0.0.1 if not given
-                  --port PORT          its http_port; 8123 if not given, or with --secure 8443
-              -u, --user NAME          CLICKHOUSE_USER or default if not given
-                  --password [TEXT]    prompts if TEXT is omitted; others may see TEXT in the list of processes
-                  --password-file FILE read the password from FILE; the default is MILLRACE_PASSWORD or
-                                       CLICKHOUSE_PASSWORD in the environment
-              -s, --secure             over TLS, to the node's https_port; --no-secure is the default
-                  --ca-certificate FILE the CA to trust instead of Java's defaults
-                  --accept-invalid-certificate  do not verify the certificate
-              -C, --config-file FILE   defaults for these options and for settings, in XML or YAML
-                  --compression [on|off]  compress statements, data and results on the network
-                  --external --file PATH --structure COLUMNS [--name NAME] [--format NAME]
-                                       give the statements a file as a table; may be repeated
-              -d, --database NAME      as if the first statement were USE NAME
-              -f, --format NAME        for results without a FORMAT clause, such as JSONEachRow, CSVWithNames, Vertical
-              -E, --vertical           the same as --format Vertical
-              -q, --query TEXT         a statement; may be repeated
-                  --file PATH          a script; - is standard input; may be repeated; also --queries-file
-                  --ignore-error       go on with a script after a failure; the exit status is still 1
-                  --echo               print each statement before its result
-              -t, --time               print the seconds of each statement of a script to standard error
-                  --progress [on|off]  show rows and rows/s while a statement runs; on in an interactive session
-                  --pager COMMAND      show results through a command, such as 'less -SFX'
-                  --history_file FILE  instead of $HOME/.millrace_history; /dev/null keeps no history
-              -A, --disable_suggestion no completion with Tab
-                  --query_id ID        the id of the statements, for system.query_log and KILL QUERY
-                  --stacktrace         add the node's stack trace to errors
-              -n, --multiquery         always on: a text may have several statements
-              -m, --multiline          always on: a statement may have several lines
-                  --param_NAME=TEXT    a query parameter
-                  --SETTING=VALUE      any setting of the server, such as --max_block_size=1000
-              -V, --version
-                  --help
-
-            A session keeps what USE and SET change. Errors go to standard error in full, and the exit status is 1.
-            Interactively: a statement ends with ; and may have many lines, \\G at its end shows one value per line, Ctrl-C
-            cancels it, exit or Ctrl-D leaves. Tab completes keywords, functions, tables and columns. Ctrl-R searches
-            the history. Statements that may hold a password are not saved in it.
-            """;
-
     private SqlClient() {}
 
     /**
@@ -92,7 +38,7 @@ public final class SqlClient {
             return 2;
         }
         if (options.help()) {
-            out.print(HELP);
+            Arguments.help(SqlArguments.spec()).usage(out);
             out.flush();
             return 0;
         }
@@ -103,7 +49,9 @@ public final class SqlClient {
         }
         // Only the process's own streams can be a terminal; a test's never are.
         boolean terminal = in.equals(System.in) && out.equals(System.out) && PasswordSource.terminal() != null;
-        try (SqlConnection connection = new SqlConnection(options, password(options, terminal))) {
+        try (SqlConnection connection = new SqlConnection(options,
+                options.password()
+                        .read(options.user(), System.getenv(), terminal ? PasswordSource.terminal() : null))) {
             if (options.database() != null) {
                 String use = "USE " + SqlText.quotedIdentifier(options.database());
                 connection.execute(StatementBody.of(use), UUID.randomUUID().toString(), "TabSeparated",
@@ -177,15 +125,6 @@ public final class SqlClient {
 
     private static String title() {
         return ServerVersion.PRODUCT + " " + ServerVersion.build() + ", SQL client.";
-    }
-
-    private static String password(SqlOptions options, boolean terminal) {
-        try {
-            return options.password()
-                    .read(options.user(), System.getenv(), terminal ? PasswordSource.terminal() : null);
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
     }
 
     private static int interactive(SqlOptions options, SqlConnection connection)

@@ -1,23 +1,17 @@
 package io.millrace.client.sql;
 
 import io.millrace.api.http.Credentials;
-import io.millrace.api.terminal.CommandLine;
-import io.millrace.api.terminal.OptionParser;
 import io.millrace.api.terminal.UsageException;
 import io.millrace.client.login.PasswordSource;
 import io.millrace.client.login.TlsOptions;
+import io.millrace.client.sql.SqlArguments.Given;
 import io.millrace.sql.settings.KnownSettings;
-import io.millrace.sql.syntax.Setting;
-import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,18 +26,6 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
         @Nullable String database, @Nullable String format, List<String> statements, List<String> files,
         Map<String, String> parameters,
         List<ExternalFile> externals, ClientSwitches switches, boolean help) {
-    private static final Set<String> VALUED = Set.of("host", "port", "user", "password", "password-file",
-            "ca-certificate", "database", "format", "query", "file", "queries-file", "output-format", "pager",
-            "progress", "history_file", "query_id", "config-file", "compression", "name", "structure", "types");
-    private static final Set<String> FLAGS = Set.of("ask-password", "secure", "accept-invalid-certificate",
-            "multiquery", "multiline", "no-secure", "vertical", "time", "echo", "ignore-error", "stacktrace",
-            "disable_suggestion", "external", "version", "help");
-    private static final Map<String, String> SHORT = Map.ofEntries(Map.entry("-h", "--host"), Map.entry("-u", "--user"),
-            Map.entry("-d", "--database"), Map.entry("-q", "--query"), Map.entry("-n", "--multiquery"),
-            Map.entry("-m", "--multiline"), Map.entry("-mn", "--multiquery"), Map.entry("-nm", "--multiquery"),
-            Map.entry("-f", "--format"), Map.entry("-s", "--secure"), Map.entry("-E", "--vertical"),
-            Map.entry("-t", "--time"), Map.entry("-A", "--disable_suggestion"), Map.entry("-V", "--version"),
-            Map.entry("-C", "--config-file"), Map.entry("-c", "--config-file"), Map.entry("-?", "--help"));
     private static final Map<String, String> SYNONYMS = Map.of("queries-file", "file", "output-format", "format");
 
     SqlOptions {
@@ -62,24 +44,18 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
     static SqlOptions parse(List<String> arguments, Map<String, String> environment) {
         Map<String, String> values = new LinkedHashMap<>();
         Map<String, String> parameters = new LinkedHashMap<>();
-        CommandLine line = new OptionParser(FLAGS, VALUED).aliases(SHORT)
-                .alsoValued(SqlOptions::isSetting)
-                .optionalValues("password", "progress", "compression")
-                .freeText()
-                .flagValues()
-                .whenUnknown(SqlOptions::unknown)
-                .parse(arguments.toArray(String[]::new));
+        SqlArguments line = SqlArguments.read(arguments);
         List<String> files = new ArrayList<>();
-        List<CommandLine.Option> options = new ArrayList<>(line.options());
+        List<Given> options = new ArrayList<>(line.options());
         List<ExternalFile> externals = ExternalFile.take(options);
         ClientDefaults.of(line, environment)
-                .forEach((name, value) -> options.addFirst(new CommandLine.Option(name, Optional.of(value))));
-        for (CommandLine.Option option : options) {
+                .forEach((name, value) -> options.addFirst(new Given(name, Optional.of(value))));
+        for (Given option : options) {
             String name = option.name().equals("password") && option.value().isEmpty() ? "ask-password"
                     : SYNONYMS.getOrDefault(option.name(), option.name());
             if (name.equals("file")) {
                 files.add(option.text());
-            } else if (isSetting(name)) {
+            } else if (SqlArguments.isSetting(name)) {
                 parameters.put(name, checked(name, option.text()));
             } else {
                 values.put(name, option.text());
@@ -99,8 +75,8 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
         if (externals.stream().filter(ExternalFile::isInput).count() > (isScriptInput ? 0 : 1)) {
             throw new UsageException("Standard input can be one external table or the statements, not more");
         }
-        if (ClientSwitches.isOn(values, "no-secure")) {
-            line.demandAbsent("contradicts --no-secure; give one of them", "secure");
+        if (ClientSwitches.isOn(values, "no-secure") && line.has("secure")) {
+            throw new UsageException("--secure contradicts --no-secure; give one of them");
         }
         if (ClientSwitches.isOn(values, "vertical")) {
             values.put("format", "Vertical");
@@ -110,46 +86,24 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
         }
         return new SqlOptions(values.getOrDefault("host", "127.0.0.1"),
                 port(values.getOrDefault("port", values.containsKey("secure") ? "8443" : "8123")),
-                values.getOrDefault("user", Credentials.DEFAULT_USER), password(values), tls(values),
+                values.getOrDefault("user", Credentials.DEFAULT_USER),
+                new PasswordSource(Optional.ofNullable(values.get("password")),
+                        Optional.ofNullable(values.get("password-file")), values.containsKey("ask-password")),
+                new TlsOptions(values.containsKey("secure"), Optional.ofNullable(values.get("ca-certificate")),
+                        values.containsKey("accept-invalid-certificate")),
                 values.get("database"), values.get("format"),
                 statements, files, parameters, externals, ClientSwitches.of(values),
                 values.containsKey("help"));
     }
 
-    private static boolean isSetting(String name) {
-        return isParameter(name) || KnownSettings.get().isKnown(name);
-    }
-
-    private static boolean isParameter(String name) {
-        return name.startsWith(Setting.PARAMETER) && name.length() > Setting.PARAMETER.length();
-    }
-
     private static String checked(String name, String value) {
-        if (isParameter(name)) {
+        if (SqlArguments.isParameter(name)) {
             return value;
         }
         try {
             return KnownSettings.get().check(name, value);
         } catch (UserException e) {
             throw new UsageException("Option --" + name + ": " + e.getMessage());
-        }
-    }
-
-    private static PasswordSource password(Map<String, String> values) {
-        try {
-            return new PasswordSource(Optional.ofNullable(values.get("password")),
-                    Optional.ofNullable(values.get("password-file")), values.containsKey("ask-password"));
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
-        }
-    }
-
-    private static TlsOptions tls(Map<String, String> values) {
-        try {
-            return new TlsOptions(values.containsKey("secure"), Optional.ofNullable(values.get("ca-certificate")),
-                    values.containsKey("accept-invalid-certificate"));
-        } catch (IllegalArgumentException e) {
-            throw new UsageException(String.valueOf(e.getMessage()));
         }
     }
 
@@ -160,17 +114,6 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
                             + " with --secure");
         }
         return Integer.parseInt(text);
-    }
-
-    private static String unknown(String typed) {
-        Set<String> known = new TreeSet<>(VALUED);
-        known.addAll(FLAGS);
-        KnownSettings.get().all().forEach(setting -> known.add(setting.name()));
-        List<String> near = NearestNames.of(typed.replaceFirst("^--?", ""), known);
-        return "Unknown option " + typed + (near.isEmpty()
-                ? ""
-                : "; did you mean " + near.stream().map(n -> "--" + n).collect(Collectors.joining(" or ")) + "?")
-                + " --help lists the options";
     }
 
     @Override

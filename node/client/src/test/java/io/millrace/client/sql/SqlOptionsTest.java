@@ -49,6 +49,19 @@ final class SqlOptionsTest {
     }
 
     @Test
+    void aValueMayLookLikeAnything() {
+        for (String value : List.of("", "-", "--", "-5", "-q", "a=b", "-- comment", "--secure", "--max_threads",
+                "@pom.xml",
+                "\"quoted\"", "${sys:user.name}")) {
+            SqlOptions options = SqlOptions.parse(List.of("-q", value, "--query=" + value, "--param_a", value,
+                    "--param_b=" + value));
+            assertThat(options.statements()).containsExactly(value, value);
+            assertThat(options.parameters()).isEqualTo(Map.of("param_a", value, "param_b", value));
+        }
+        assertThat(SqlOptions.parse(List.of("--echo", "@pom.xml")).statements()).containsExactly("@pom.xml");
+    }
+
+    @Test
     void settingsHaveTheirCanonicalValue() {
         assertThat(SqlOptions.parse(List.of("--wait_end_of_query=true", "--param_a=1")).parameters())
                 .isEqualTo(Map.of("wait_end_of_query", "1", "param_a", "1"));
@@ -80,6 +93,8 @@ final class SqlOptionsTest {
             assertThat(SqlOptions.parse(List.of(left.split(" "))).password().isAsked()).as(left).isTrue();
         }
         assertThat(SqlOptions.parse(List.of("--password", "-x")).password().text()).hasValue("-x");
+        assertThat(SqlOptions.parse(List.of("--password", "-secret")).password().text()).hasValue("-secret");
+        assertThatThrownBy(() -> SqlOptions.parse(List.of("--pasword=s3cret"))).hasMessageNotContaining("s3cret");
     }
 
     @Test

@@ -10,11 +10,11 @@ import io.millrace.ingest.consume.ConsumerCommand;
 import io.millrace.ingest.seek.SeekOrder;
 import io.millrace.ingest.seek.SeekTarget;
 import io.millrace.ingest.seek.TableSeek;
-import io.millrace.ingest.settings.PositionSettings;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SeekClause;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
+import io.millrace.values.calendar.GivenTime;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
@@ -94,7 +94,7 @@ public final class KafkaCommands {
             case EARLIEST -> SeekTarget.Edge.EARLIEST;
             case LATEST -> SeekTarget.Edge.LATEST;
             case OFFSET -> new SeekTarget.At(Long.parseLong(clause.value()));
-            case TIMESTAMP -> new SeekTarget.Since(PositionSettings.parseTime("TIMESTAMP", clause.value()));
+            case TIMESTAMP -> new SeekTarget.Since(GivenTime.parse("TIMESTAMP", clause.value()));
         };
         return new SeekOrder(clause.topic(), clause.partition(), target);
     }

@@ -2,8 +2,7 @@ package io.millrace.server.main;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigFiles;
-import io.millrace.api.terminal.CommandLine;
-import io.millrace.api.terminal.OptionParser;
+import io.millrace.api.terminal.Arguments;
 import io.millrace.api.terminal.UsageException;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.coordination.failure.RetriableException;
@@ -17,57 +16,61 @@ import io.millrace.storage.rocks.DiskException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
 
 /** {@code millrace server}: one node, until SIGTERM or Ctrl-C. */
-final class ServerCommand {
-    private static final String USAGE = """
-            Usage: millrace server [--config FILE] [--init DIRECTORY]
-
-            Runs one node. FILE is XML or YAML in ClickHouse's format; files in conf.d/ and config.d/ beside it override it.
-            ClickHouse's own config.xml and users.xml work; keys that have no effect are listed at startup.
-            Without --config the node keeps its data in ./data and runs an embedded ZooKeeper.
-
-            --apply-acl starts no node: it applies the configured access rights to the existing znodes (keys
-            zookeeper.identity and zookeeper.acl) and exits.
-
-            The statements of the .sql and .sql.gz files in DIRECTORY are run when the cluster starts for the first time: once, however
-            many of its nodes are started with them, and before any other statement.
-
-            Keys: display_name, path, listen_host, http_port (8123), https_port, tcp_port (9000), tcp_port_secure,
-            interserver_http_port (9009), interserver_http_host,
-            interserver_https_port, interserver_https_host, interserver_http_credentials { user, password, old { user, password }, allow_empty },
-            openSSL { server, client }, rpc_port (9100), rpc_secure, zookeeper { node { host, port }, root, session_timeout_ms, identity, acl, secure }, macros, kafka { … }, profiles { default },
-            users { NAME { password, networks, profile } }, timezone, logger { level, log }, block_cache_size, distributed_ddl { task_timeout }; and
-            for tests of the distribution only: test { failpoints, arm, chore_interval_ms, kept_entries, max_hashes, store_quota_bytes }.
+public final class ServerCommand {
+    private static final String DESCRIPTION = """
+            Runs one node. Without --config the node keeps its data in ./data and runs an embedded ZooKeeper.
             """;
+    private static final String KEYS = """
 
+            Keys: display_name, path, listen_host, http_port (8123), https_port, tcp_port (9000), tcp_port_secure, \
+            interserver_http_port (9009), interserver_http_host, \
+            interserver_https_port, interserver_https_host, interserver_http_credentials { user, password, old { user, password }, allow_empty }, \
+            openSSL { server, client }, rpc_port (9100), rpc_secure, zookeeper { node { host, port }, root, session_timeout_ms, identity, acl, secure }, macros, kafka { … }, profiles { default }, \
+            users { NAME { password, networks, profile } }, timezone, logger { level, log }, block_cache_size, distributed_ddl { task_timeout }; and \
+            for tests of the distribution only: test { failpoints, arm, chore_interval_ms, kept_entries, max_hashes, store_quota_bytes }.""";
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(30);
 
     private ServerCommand() {}
 
+    /** The options. Not annotations, which would cost each node's start more. */
+    public static CommandSpec spec() {
+        CommandSpec spec = CommandSpec.create().name("millrace server");
+        spec.usageMessage().description(DESCRIPTION).footer(KEYS);
+        return spec.addOption(Arguments.option("-C --config --config-file", "FILE", """
+                XML or YAML in ClickHouse's format; files in conf.d/ and config.d/ beside it override it. ClickHouse's own \
+                config.xml and users.xml work; keys that have no effect are listed at startup""").build())
+                .addOption(Arguments.option("--init", "DIRECTORY", """
+                        the statements of its .sql and .sql.gz files are run when the cluster starts for the first time: once, \
+                        however many of its nodes are started with them, and before any other statement""").build())
+                .addOption(Arguments.option("--apply-acl", "", """
+                        start no node: apply the configured access rights to the existing znodes (keys zookeeper.identity and \
+                        zookeeper.acl) and exit""").build());
+    }
+
     /** @return the exit status: 2 for wrong arguments, or one of {@link ProcessEnd} */
     static int run(String[] args) {
-        if (OptionParser.asksForHelp(args)) {
-            System.out.print(USAGE);
+        if (Arguments.asksForHelp(args)) {
+            Arguments.help(spec()).usage(System.out);
             return 0;
         }
-        CommandLine line;
+        ParseResult given;
         try {
-            line = new OptionParser(Set.of("apply-acl"), Set.of("config", "init"))
-                    .aliases(Map.of("-C", "--config", "--config-file", "--config"))
-                    .parse(args);
+            given = Arguments.read(spec(), args).commandLine().getParseResult();
         } catch (UsageException e) {
             System.err.println("millrace server: " + e.getMessage());
-            System.err.print(USAGE);
+            Arguments.help(spec()).usage(System.err);
             return 2;
         }
-        Path main = line.has("config") ? Path.of(line.required("config")) : null;
-        Path initial = line.has("init") ? Path.of(line.required("init")) : null;
+        Path main = path(given, "--config");
+        Path initial = path(given, "--init");
         ConfigInForce config;
         List<InitialStatement> statements;
         try {
@@ -89,12 +92,17 @@ final class ServerCommand {
             return 1;
         }
         try {
-            return line.has("apply-acl") ? ApplyAcl.run(config.get(), System.out) : serve(config, statements);
+            return given.hasMatchedOption("--apply-acl") ? ApplyAcl.run(config.get(), System.out)
+                    : serve(config, statements);
         } catch (ConfigException | RetriableException | CorruptionException e) {
             System.err.println("millrace: " + e.getMessage());
             LoggerFactory.getLogger(ServerCommand.class).debug("Start failed", e);
             return e instanceof DiskException disk && disk.mayPass() ? ProcessEnd.DISK_FAILED : ProcessEnd.CANNOT_RUN;
         }
+    }
+
+    private static @Nullable Path path(ParseResult given, String option) {
+        return given.hasMatchedOption(option) ? Path.of(given.matchedOptionValue(option, "")) : null;
     }
 
     private static int serve(ConfigInForce inForce, List<InitialStatement> initial) {

@@ -400,6 +400,8 @@ final class AdminCliTest {
         "pause queue --watch 1 | --watch works only with read-only commands",
         "members --limit 5 | --limit is for parts only",
         "parts queue --limit 0 | --limit must be from 1 to 10000",
+        "members --password --json | the password prompt needs a terminal",
+        "members --password= | --password needs a value",
         "members --port | --port needs a value",
         "members --port 70000 | --port must be from 1 to 65535",
         "members --host localhost:x | --port must be a whole number, not 'x'",
