@@ -63,10 +63,13 @@ final class DocumentedStepsTest {
             new Protocol("ddl", "node/database/src/main/java/io/millrace/database/catalog", "Steps of a statement"),
             new Protocol("start", "node/server/src/main/java/io/millrace/server/main", "Start"));
 
-    /** Steps that are another protocol's. */
-    private static final Map<String, String> SAME = Map.of("consume.6", "insert.1", "consume.7", "commit.3", "insert.2",
-            "commit.3", "fence.1", "start.3", "fence.2", "commit.3", "commit.1", "prepare.1", "commit.2", "prepare.4",
-            "commit.4", "follow.2", "commit.5", "consume.8");
+    /**
+     * Steps whose failpoints have another name. Names are older than the numbering of the commit, and do not change: those of
+     * {@code insert.3} enclose its step 4.
+     */
+    private static final Map<String, String> SAME = Map.of("commit.1", "insert.1", "commit.2", "produce.1", "commit.4",
+            "insert.3", "commit.5", "consume.8", "insert.2", "produce.1", "insert.3", "commit.3", "consume.6", "insert.1",
+            "consume.7", "commit.3", "fence.1", "start.3", "fence.2", "commit.3");
 
     /** Steps that leave no trace outside the process's memory, or none that others see, with the reason. */
     private static final Map<String, String> UNSEEN = Map.of("consume.3", "decodes into memory", "consume.4",
@@ -87,9 +90,9 @@ final class DocumentedStepsTest {
             Map.entry("replication/transfer",
                     "a conversation: who does not hear its end begins anew, and a part counts only when it is taken in"),
             Map.entry("node/table/insert",
-                    "planning is in memory; the other steps are those of insert, produce and commit"),
-            Map.entry("node/table/async", "the queues are in memory; a flush has the steps of insert and commit"),
-            Map.entry("node/table/retention", "a check between two steps of merge or drop, which have the failpoints"),
+                    "its steps are those of the commit"),
+            Map.entry("node/table/asyncinsert", "the queues are in memory; a flush has the steps of insert and commit"),
+            Map.entry("node/table/ttl", "a check between two steps of merge or drop, which have the failpoints"),
             Map.entry("node/initial",
                     "each statement is a ddl, and the note of it one write; the one in hand is repeated"),
             Map.entry("coordination/keyvalue", "one fenced write, alone or as part of commit.3"));
@@ -129,8 +132,7 @@ final class DocumentedStepsTest {
 
     private static boolean isReached(Protocol protocol, int step, String side) {
         String name = protocol.name() + "." + step;
-        Set<String> all = FailpointNames.all();
-        return all.contains(name + "." + side) || all.contains(SAME.getOrDefault(name, "") + "." + side);
+        return FailpointNames.all().contains(SAME.getOrDefault(name, name) + "." + side);
     }
 
     @Test
@@ -191,7 +193,7 @@ final class DocumentedStepsTest {
         for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/database", "node/server")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
                 files.filter(f -> f.getFileName().toString().matches("\\w+Failpoints\\.java"))
-                        .filter(f -> !f.endsWith("ArmedFailpoints.java"))
+                        .filter(f -> !f.endsWith("ArmedFailpoints.java") && !f.endsWith("DeclaredFailpoints.java"))
                         .map(f -> f.getFileName().toString().replace(".java", ""))
                         .forEach(found::add);
             }

@@ -116,12 +116,12 @@ final class PreparedWrites implements PreparedInsert {
     public CommitOutcome commit(List<LedgerAdvance> ledgers) {
         quorum.begin(ledgers);
         if (!isSent) {
-            beforeCommit.forEach(Runnable::run);
+            beforeCommit.forEach(Runnable::run); // step 2
             isSent = true;
         }
         CommitOutcome outcome;
         try {
-            outcome = keeper.commitWith(parts, ledgers);
+            outcome = keeper.commitWith(parts, ledgers); // steps 3 and 4
         } catch (UnknownOutcomeException e) {
             if (parts.isCommitted()) {
                 writeLocalTargets(); // nobody may call again, and a repeated INSERT is a duplicate
