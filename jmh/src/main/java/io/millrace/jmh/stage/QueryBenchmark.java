@@ -8,7 +8,6 @@ import io.millrace.jmh.workload.Workload;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.parser.SqlParser;
-import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
@@ -110,7 +109,7 @@ public class QueryBenchmark {
 
     private long run(String statement, ToLongFunction<Block> number) {
         Statement.SelectStatement parsed = (Statement.SelectStatement) SqlParser.parse(statement).statement();
-        QueryContext context = QueryContext.builder().settings(KnownSettings.get().defaults()).build();
+        QueryContext context = QueryContext.builder().build();
         long sum = 0;
         try (SelectResult result = SelectExecutor.execute(parsed.query(), context, node.tables())) {
             for (Block block = result.next(); block != null; block = result.next()) {

@@ -2,6 +2,7 @@ package io.millrace.database.activity;
 
 import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.session.QueryRequest;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -39,8 +40,8 @@ public final class Activity {
     public static Activity of(Supplier<DatabaseConfig> config) {
         return new Activity(
                 name -> Optional.ofNullable(config.get().userProfiles().get(name))
-                        .filter(profile -> profile.getOrDefault("readonly", "0").equals("0")
-                                && config.get().profile().getOrDefault("readonly", "0").equals("0"))
+                        .filter(profile -> profile.get(QuerySettings.READONLY) == 0
+                                && config.get().profile().get(QuerySettings.READONLY) == 0)
                         .isPresent(),
                 Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 64));
     }

@@ -1,35 +1,24 @@
 package io.millrace.database.activity;
 
 import io.millrace.database.session.ClientFacts;
-import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Statement;
 import java.time.Instant;
-import java.util.Map;
 
 /**
  * What is known of a statement when it starts. It holds no secret.
  *
  * @param kind as ClickHouse's {@code query_kind}; empty if the text could not be parsed
- * @param settings those that were set
  */
 public record QueryFacts(String id, String user, ClientFacts client, String database, Instant startedAt,
-        LoggedText text, String kind, Map<String, String> settings) {
-    public QueryFacts {
-        settings = Map.copyOf(settings);
-    }
-
-    /** The value of a setting, or its default. */
-    public String setting(String name) {
-        String value = settings.get(name);
-        return value == null ? KnownSettings.get().defaultText(name) : value;
-    }
+        LoggedText text, String kind, SettingValues settings) {
 
     /** An upper estimate of its memory. */
     long sizeBytes() {
         long chars = (long) id.length() + database.length() + text.text().length() + client.name().length()
                 + client.osUser().length() + client.hostName().length() + client.userAgent().length();
-        for (String value : settings.values()) {
+        for (String value : settings.texts().values()) {
             chars += 64 + value.length();
         }
         return 256 + 2 * chars;

@@ -7,10 +7,10 @@ import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.UserErrors;
 import io.millrace.sql.parser.InlineData;
 import io.millrace.sql.parser.SqlWords;
-import io.millrace.sql.settings.SettingType;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.QualifiedName;
-import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.QueryUsage;
 import io.millrace.values.error.UserException;
@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +32,7 @@ public final class TrackedQuery {
     private final Instant startedAt = Instant.now();
     /** Drawn once, so that the log has both events of a statement or none. */
     private final double lot = ThreadLocalRandom.current().nextDouble();
-    private Map<String, String> settings = Map.of();
+    private SettingValues settings = SettingValues.DEFAULTS;
     private byte[] sent = new byte[0];
     private @Nullable ParsedStatement parsed;
     private Activity.@Nullable RunningQuery running;
@@ -46,21 +45,26 @@ public final class TrackedQuery {
 
     /**
      * @param text the statement, and perhaps data after it
-     * @param checkedSettings may change until {@link #begin}
+     * @param early the settings without those of the text
      */
-    public void received(byte[] text, Map<String, String> checkedSettings) {
+    public void received(byte[] text, SettingValues early) {
         sent = text;
-        settings = checkedSettings;
+        settings = early;
     }
 
     public void parsed(ParsedStatement statement) {
         parsed = statement;
     }
 
+    /** Replaces the settings that the log will show. Call this before {@link #begin}. */
+    public void settings(SettingValues values) {
+        settings = values;
+    }
+
     /** Lists it as running. @throws UserException QUERY_WITH_SAME_ID_IS_ALREADY_RUNNING (216) */
     public void begin(QueryContext context) {
         Activity.RunningQuery query = new Activity.RunningQuery(facts(), context);
-        if (query.facts().setting("replace_running_query").equals("1")) {
+        if (settings.get(QuerySettings.REPLACE_RUNNING_QUERY)) {
             activity.find(request.queryId())
                     .filter(older -> older.facts().user().equals(request.user()))
                     .ifPresent(older -> replace(older, query));
@@ -71,8 +75,8 @@ public final class TrackedQuery {
 
     private void replace(Activity.RunningQuery older, Activity.RunningQuery newer) {
         older.context().cancel();
-        double waitMs = Double.parseDouble(newer.facts().setting("replace_running_query_max_wait_ms"));
-        Deadline deadline = Deadline.after(Ticker.SYSTEM, Duration.ofMillis((int) waitMs));
+        Deadline deadline = Deadline.after(Ticker.SYSTEM,
+                settings.get(QuerySettings.REPLACE_RUNNING_QUERY_MAX_WAIT_MS));
         while (activity.find(request.queryId()).filter(older::equals).isPresent() && !deadline.isPassed()
                 && deadline.sleep(PAUSE)) {
             newer.context().checkRunning();
@@ -131,15 +135,14 @@ public final class TrackedQuery {
     }
 
     private void append(QueryEvent event) {
-        QueryFacts facts = event.query();
-        String leastType = facts.setting("log_queries_min_type");
+        String leastType = settings.get(QuerySettings.LOG_QUERIES_MIN_TYPE);
         // Any word is accepted for this setting; an unknown one leaves nothing out.
         boolean isBelow = Stream.of(QueryEvent.Stage.values())
                 .anyMatch(stage -> stage.name().equalsIgnoreCase(leastType) && event.stage().number() < stage.number());
-        if (facts.setting("log_queries").equals("1") && !isBelow
-                && lot < Double.parseDouble(facts.setting("log_queries_probability"))
-                && event.progress().elapsedNs() / 1_000_000 >= SettingType.Whole
-                        .toLong(facts.setting("log_queries_min_query_duration_ms"))) {
+        if (settings.get(QuerySettings.LOG_QUERIES) && !isBelow
+                && lot < settings.get(QuerySettings.LOG_QUERIES_PROBABILITY)
+                && event.progress().elapsedNs() >= settings.get(QuerySettings.LOG_QUERIES_MIN_QUERY_DURATION_MS)
+                        .toNanos()) {
             activity.append(event);
         }
     }
@@ -149,9 +152,9 @@ public final class TrackedQuery {
                 ? InlineData.offset(Arrays.copyOf(sent, Math.min(sent.length, LoggedText.MAX_BYTES)))
                 : parsed.dataOffset();
         LoggedText text = LoggedText.of(sent, dataOffset < 0 ? sent.length : dataOffset,
-                SettingType.Whole.toLong(settings.getOrDefault("log_queries_cut_to_length", "0")));
+                settings.get(QuerySettings.LOG_QUERIES_CUT_TO_LENGTH));
         return new QueryFacts(request.queryId(), request.user(), request.session().client(),
                 request.session().database(), startedAt, text,
-                parsed == null ? "" : QueryFacts.kindOf(parsed.statement()), SecretText.shown(settings));
+                parsed == null ? "" : QueryFacts.kindOf(parsed.statement()), settings.withoutSecrets());
     }
 }

@@ -1,7 +1,8 @@
 package io.millrace.database.catalog;
 
 import io.millrace.sql.parser.SqlParser;
-import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
@@ -20,20 +21,20 @@ import java.util.stream.IntStream;
 
 /**
  * Writes {@code n Nested(a Int8, b String)} as the arrays {@code n.a} and {@code n.b}. This happens before a statement is logged, so
- * neither another node nor a restart needs the session's {@value #SETTING}. Immutable.
+ * neither another node nor a restart needs the session's {@code flatten_nested}. Immutable.
  */
 public final class NestedColumns {
-    public static final String SETTING = "flatten_nested";
+    private static final String SETTING = QuerySettings.FLATTEN_NESTED.name();
 
     private final Catalog catalog;
     private final String database;
     private final boolean flattens;
 
-    /** {@code database} and {@code settingValue} are the session's. */
-    public NestedColumns(Catalog catalog, String database, String settingValue) {
+    /** {@code database} and {@code settings} are the session's. */
+    public NestedColumns(Catalog catalog, String database, SettingValues settings) {
         this.catalog = catalog;
         this.database = database;
-        this.flattens = KnownSettings.get().check(SETTING, settingValue).equals("1");
+        this.flattens = settings.get(QuerySettings.FLATTEN_NESTED);
     }
 
     public DdlStatement flatten(DdlStatement statement) {
@@ -54,7 +55,7 @@ public final class NestedColumns {
     /** The setting may also stand among those of the table. */
     private NestedColumns withSettingOf(Storage storage) {
         String value = Settings.texts(storage.settings()).get(SETTING);
-        return value == null ? this : new NestedColumns(catalog, database, value);
+        return value == null ? this : new NestedColumns(catalog, database, SettingValues.DEFAULTS.with(SETTING, value));
     }
 
     private static Storage withoutSetting(Storage s) {

@@ -1,6 +1,7 @@
 package io.millrace.database.deadletter;
 
 import io.millrace.ingest.block.ErrorPolicy;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.Query;
 import io.millrace.values.error.ErrorCode;
@@ -12,7 +13,6 @@ import java.util.stream.Stream;
 /** Reads a materialized view's error policy from the SETTINGS of its query. Pure. */
 public final class ViewErrorMode {
     public static final String SETTING = "materialized_view_error_mode";
-    public static final String IGNORE_ERRORS = "materialized_views_ignore_errors";
 
     private ViewErrorMode() {}
 
@@ -24,7 +24,8 @@ public final class ViewErrorMode {
                 Map<String, String> settings = Settings.texts(select.settings());
                 yield Optional.ofNullable(settings.get(SETTING))
                         .map(ViewErrorMode::parse)
-                        .or(() -> Optional.ofNullable(settings.get(IGNORE_ERRORS))
+                        .or(() -> Optional
+                                .ofNullable(settings.get(QuerySettings.MATERIALIZED_VIEWS_IGNORE_ERRORS.name()))
                                 .filter("1"::equals)
                                 .map(_ -> ErrorPolicy.SKIP));
             }

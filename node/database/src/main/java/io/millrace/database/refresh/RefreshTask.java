@@ -14,6 +14,7 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.session.UserErrors;
 import io.millrace.database.system.RefreshStatus;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
@@ -64,7 +65,8 @@ final class RefreshTask {
         this.isStopped = shared.services()
                 .contexts()
                 .get()
-                .settingLong("stop_refreshable_materialized_views_on_startup", 0) != 0;
+                .settings()
+                .get(QuerySettings.STOP_REFRESHABLE_MATERIALIZED_VIEWS_ON_STARTUP);
     }
 
     void follow(TableEntry entry, Catalog catalog) {

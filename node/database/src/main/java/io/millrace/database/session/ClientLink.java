@@ -1,5 +1,6 @@
 package io.millrace.database.session;
 
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.values.type.Block;
@@ -33,7 +34,7 @@ public interface ClientLink {
      * @return gives block after block, then null; empty if this client cannot send blocks
      */
     default Optional<Supplier<@Nullable Block>> requestRows(TableDefinition table, Schema columns,
-            EffectiveSettings settings) {
+            SettingValues settings) {
         return Optional.empty();
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.database.session;
 
+import io.millrace.sql.settings.SettingValues;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.Map;
@@ -11,4 +12,4 @@ import java.util.Map;
  * @param userProfiles the settings of each user's own profile, by the user's name
  */
 public record DatabaseConfig(String nodeName, ZoneId zone, Map<String, String> macros, Duration ddlTimeout,
-        Map<String, String> profile, Map<String, Map<String, String>> userProfiles) {}
+        SettingValues profile, Map<String, SettingValues> userProfiles) {}

@@ -1,5 +1,6 @@
 package io.millrace.database.session;
 
+import io.millrace.sql.settings.SettingValues;
 import java.io.InputStream;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,16 +17,15 @@ import java.util.Map;
  * @param readOnly refuse everything that changes something (code 164), as a GET request does
  * @param link external tables and blocks of the client
  */
-public record QueryRequest(String queryId, Session session, String user, InputStream text, Map<String, String> settings,
+public record QueryRequest(String queryId, Session session, String user, InputStream text, SettingValues settings,
         Map<String, String> parameters, boolean readOnly, ClientLink link) {
     /** Of a client that sends only the text. */
-    public QueryRequest(String queryId, Session session, String user, InputStream text, Map<String, String> settings,
+    public QueryRequest(String queryId, Session session, String user, InputStream text, SettingValues settings,
             Map<String, String> parameters, boolean readOnly) {
         this(queryId, session, user, text, settings, parameters, readOnly, ClientLink.NONE);
     }
 
     public QueryRequest {
-        settings = Map.copyOf(settings);
         Map<String, String> all = new HashMap<>(session.parameters());
         all.putAll(parameters);
         parameters = Map.copyOf(all);

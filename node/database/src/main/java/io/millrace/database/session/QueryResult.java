@@ -1,5 +1,6 @@
 package io.millrace.database.session;
 
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.util.Optional;
@@ -30,7 +31,7 @@ public sealed interface QueryResult extends AutoCloseable {
         Optional<String> format();
 
         /** The settings in force for output (session, request and SETTINGS clause merged). */
-        EffectiveSettings settings();
+        SettingValues settings();
 
         /** The next block with at least one row, or null at the end. */
         @Nullable

@@ -1,6 +1,7 @@
 package io.millrace.database.session;
 
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.UserException;
 
 /** Runs statements. Thread-safe; each call runs on the caller's thread and may block. */
 public interface QueryService {
@@ -8,10 +9,13 @@ public interface QueryService {
     /**
      * Runs one statement. Rows are pulled by the caller from the result, which must be closed.
      *
-     * @throws io.millrace.values.error.UserException what the user did wrong, with ClickHouse's code; also thrown later,
+     * @throws UserException what the user did wrong, with ClickHouse's code; also thrown later,
      *         while rows are pulled
      */
     QueryResult execute(QueryRequest request);
+
+    /** Logs and counts a statement as failed that a door has not passed on, because one of its settings is wrong. */
+    default void reportRefused(QueryRequest request, UserException reason) {}
 
     /** Asks a running query to stop. @return whether one of that id was running */
     boolean kill(String queryId);

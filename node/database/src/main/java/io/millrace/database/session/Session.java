@@ -1,18 +1,18 @@
 package io.millrace.database.session;
 
+import io.millrace.sql.settings.SettingValues;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** What USE, SET and CREATE TEMPORARY TABLE change. Owned by one request at a time. */
 public final class Session {
-    private final Map<String, String> settings = new LinkedHashMap<>();
     private final Map<String, TemporaryTable> tables;
     private final Map<String, String> parameters;
     private String database;
+    private SettingValues settings = SettingValues.DEFAULTS;
     private ClientFacts client = ClientFacts.LOCAL;
 
     public Session(String database) {
@@ -25,10 +25,10 @@ public final class Session {
         this.tables = tables;
     }
 
-    /** A session in another database, with a copy of the settings and the same temporary tables and parameters. */
+    /** A session in another database, with the present settings and the same temporary tables and parameters. */
     public Session in(String otherDatabase) {
         Session other = new Session(otherDatabase, tables, parameters);
-        other.settings.putAll(settings);
+        other.settings = settings;
         return other;
     }
 
@@ -40,9 +40,18 @@ public final class Session {
         this.database = database;
     }
 
-    /** Settings made by SET, name to text; live view. */
-    public Map<String, String> settings() {
+    /** Those of the user's profile, and those made by SET. */
+    public SettingValues settings() {
         return settings;
+    }
+
+    public void settings(SettingValues values) {
+        settings = values;
+    }
+
+    /** Takes these values where the session has none. */
+    public void inherit(SettingValues values) {
+        settings = values.with(settings);
     }
 
     /** Made by {@code SET param_NAME}, name to text; live view. */

@@ -1,21 +1,20 @@
 package io.millrace.database.statement;
 
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
-import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.type.Block;
 import java.time.ZoneId;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /** The pieces of INSERT SELECT for a stored query that no client sends. Its SETTINGS count for all of the work. */
@@ -25,9 +24,8 @@ public final class BackgroundInsert {
     /** Close its allowance when the work is done. */
     public static QueryContext context(Query query, TableServices services, String database, MemoryBudget memory) {
         QueryContext server = services.contexts().get();
-        Map<String, String> settings = settingsOf(server);
-        StatementRunner.mergeOf(query, settings);
-        String zone = StatementRunner.text(settings, "session_timezone");
+        SettingValues settings = server.settings().with(StatementRunner.clauseOf(query));
+        String zone = settings.text(FormatSetting.SESSION_TIMEZONE);
         return QueryContext.builder()
                 .now(server.now())
                 .serverZone(zone.isEmpty() ? server.serverZone() : ZoneId.of(zone))
@@ -41,23 +39,13 @@ public final class BackgroundInsert {
     }
 
     public static TableWriter.Options options(Query query, QueryContext context) {
-        return Inserts.options(new Statement.InsertSource.FromQuery(query), new EffectiveSettings(settingsOf(context)));
-    }
-
-    private static Map<String, String> settingsOf(QueryContext context) {
-        Map<String, String> settings = new HashMap<>();
-        KnownSettings.get()
-                .defaults()
-                .keySet()
-                .forEach(name -> context.setting(name).ifPresent(value -> settings.put(name, value)));
-        return settings;
+        return Inserts.options(new Statement.InsertSource.FromQuery(query), context.settings());
     }
 
     /** Runs the query, and passes its rows on in blocks of the size that an INSERT would write. */
     public static void read(Query query, QueryContext context, TableResolver tables, Consumer<Block> out) {
-        Map<String, String> settings = settingsOf(context);
-        long blockRows = StatementRunner.number(settings, "min_insert_block_size_rows");
-        long blockBytes = Math.min(StatementRunner.number(settings, "min_insert_block_size_bytes"),
+        long blockRows = context.settings().get(QuerySettings.MIN_INSERT_BLOCK_SIZE_ROWS);
+        long blockBytes = Math.min(context.settings().get(QuerySettings.MIN_INSERT_BLOCK_SIZE_BYTES),
                 Inserts.mostBlockBytes(context));
         try (SelectResult result = SelectExecutor.execute(query, context, tables)) {
             BlockGatherer gathered = new BlockGatherer(result.schema(), context.allowance());

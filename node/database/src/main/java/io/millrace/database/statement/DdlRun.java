@@ -6,10 +6,11 @@ import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.ddl.DdlService;
 import io.millrace.database.namedcollection.CollectionArguments;
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.database.table.LiveTables;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.TypeName;
@@ -18,45 +19,39 @@ import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /** Sends a statement through the DDL log, and fills the table that it creates. Any thread. */
 record DdlRun(CatalogHolder catalog, DdlService ddl, LiveTables tables, Inserts inserts) {
     private static final long LARGE_BLOCK_BYTES = 256 << 20;
 
-    void run(DdlStatement statement, String database, Duration timeout, EffectiveSettings effective,
+    void run(DdlStatement statement, String database, Duration timeout,
             QueryContext context) {
-        Map<String, String> settings = effective.values();
+        SettingValues settings = context.settings();
         // IF NOT EXISTS leaves a table that is there alone, with its rows.
         boolean isThere = statement instanceof DdlStatement.CreateTable create && create.ifNotExists()
                 && catalog.catalog().entry(create.name().inDatabase(database)).isPresent();
         new DropLimits(tables, settings).check(statement, catalog.catalog(), database);
-        if (!isThere && !isOn(settings, "allow_named_collection_override_by_default")) {
+        if (!isThere && !settings.get(QuerySettings.ALLOW_NAMED_COLLECTION_OVERRIDE_BY_DEFAULT)) {
             CollectionArguments.requireOverridable(statement, tables.collections());
         }
         NestedColumns nested = new NestedColumns(catalog.catalog(), database,
-                StatementRunner.text(settings, NestedColumns.SETTING));
+                settings);
         Consumer<DdlStatement> run = each -> ddl.execute(nested.flatten(TableArguments.qualify(each, database)),
                 database, timeout, query -> columns(query, context));
         Optional<TableReplacement> replacement = TableReplacement.of(statement, catalog.catalog(), database);
         if (replacement.isPresent() && ddl.hasLevel(FormatLevel.FOURTH)) {
-            replacement.get().run(database, run, (table, query) -> inserts.fill(table, query, effective, context));
+            replacement.get().run(database, run, (table, query) -> inserts.fill(table, query, context));
             return;
         }
-        boolean isSync = isOn(settings, "database_atomic_wait_for_drop_and_detach_synchronously");
+        boolean isSync = settings.get(QuerySettings.DATABASE_ATOMIC_WAIT_FOR_DROP_AND_DETACH_SYNCHRONOUSLY);
         run.accept(
                 statement instanceof DdlStatement.Drop drop && (isSync || isDiskFull()) ? drop.withSync() : statement);
         if (!isThere && statement instanceof DdlStatement.CreateTable create
                 && create.as() instanceof DdlStatement.CreateSource.OfQuery query && query.withRows()) {
-            inserts.fill(create.name().inDatabase(database), query.query(), effective, context);
+            inserts.fill(create.name().inDatabase(database), query.query(), context);
         }
-    }
-
-    private static boolean isOn(Map<String, String> settings, String name) {
-        return Set.of("1", "true").contains(StatementRunner.text(settings, name));
     }
 
     /** Then a DROP must make room at once, and keeps nothing for UNDROP. */

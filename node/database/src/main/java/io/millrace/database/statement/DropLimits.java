@@ -7,16 +7,18 @@ import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.outbox.Outbox;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingKey;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The size limits of one statement for what it drops. Sizes are those of this node's shard. */
-record DropLimits(LiveTables tables, Map<String, String> settings) {
+record DropLimits(LiveTables tables, SettingValues settings) {
     /** Checks the tables that a statement drops or replaces. */
     void check(DdlStatement statement, Catalog catalog, String database) {
         Stream<TableEntry> dropped = switch (statement) {
@@ -33,16 +35,16 @@ record DropLimits(LiveTables tables, Map<String, String> settings) {
 
     void checkTable(TableEntry table) {
         tables.engine(table.uuid()).flatMap(KafkaEngine::outboxOf).ifPresent(Outbox::requireSent);
-        checkSize(table, Optional.empty(), "max_table_size_to_drop");
+        checkSize(table, Optional.empty(), QuerySettings.MAX_TABLE_SIZE_TO_DROP);
     }
 
     /** @param partition empty for all */
     void checkPartition(TableEntry table, Optional<String> partition) {
-        checkSize(table, partition, "max_partition_size_to_drop");
+        checkSize(table, partition, QuerySettings.MAX_PARTITION_SIZE_TO_DROP);
     }
 
-    private void checkSize(TableEntry table, Optional<String> partition, String setting) {
-        long limitBytes = StatementRunner.number(settings, setting);
+    private void checkSize(TableEntry table, Optional<String> partition, SettingKey<Long> setting) {
+        long limitBytes = settings.get(setting);
         if (limitBytes > 0 && table.kind().has(TableKind.Feature.PARTS)
                 && tables.find(table.uuid()).orElse(null) instanceof MergeTreeSource source) {
             TableStorage storage = source.replica().storage();

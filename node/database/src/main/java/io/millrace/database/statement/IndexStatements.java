@@ -6,6 +6,7 @@ import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mergetree.PartitionClause;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
@@ -42,8 +43,7 @@ final class IndexStatements {
     }
 
     /** @param ddl runs the commands that change the definition, before the others */
-    void alter(DdlStatement.AlterTable statement, Consumer<DdlStatement> ddl, Map<String, String> settings,
-            QueryContext context) {
+    void alter(DdlStatement.AlterTable statement, Consumer<DdlStatement> ddl, QueryContext context) {
         parts.requireOneShard(statement.cluster());
         List<AlterAction> definitions = new ArrayList<>();
         List<AlterAction.RewriteIndex> rewrites = new ArrayList<>();
@@ -62,7 +62,7 @@ final class IndexStatements {
         QualifiedName name = statement.name().inDatabase(context.currentDatabase());
         Catalog catalog = parts.currentCatalog(name, context);
         TableEntry table = catalog.require(catalog.require(name).innerTable().orElse(name));
-        rewrite(table, rewrites.stream().filter(rewrite -> exists(rewrite, table)).toList(), settings, context);
+        rewrite(table, rewrites.stream().filter(rewrite -> exists(rewrite, table)).toList(), context);
     }
 
     private static boolean exists(AlterAction.RewriteIndex rewrite, TableEntry table) {
@@ -74,8 +74,7 @@ final class IndexStatements {
         return exists;
     }
 
-    private void rewrite(TableEntry table, List<AlterAction.RewriteIndex> rewrites, Map<String, String> settings,
-            QueryContext context) {
+    private void rewrite(TableEntry table, List<AlterAction.RewriteIndex> rewrites, QueryContext context) {
         TableMerges merges = parts.mergesOf(table);
         if (!(tables.find(table.uuid()).orElse(null) instanceof MergeTreeSource source)) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
@@ -98,7 +97,7 @@ final class IndexStatements {
             long id = merges.mutations()
                     .submit(MutationCommand.rewrite(SqlText.format(action), partition, table.schemaVersion()),
                             PATIENCE);
-            merges.mutations().await(id, StatementRunner.number(settings, "mutations_sync"));
+            merges.mutations().await(id, context.settings().get(QuerySettings.MUTATIONS_SYNC));
         });
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.database.statement;
 
 import io.millrace.database.ddl.CatalogHolder;
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.database.table.asyncinsert.AsyncWriter;
 import io.millrace.sql.syntax.DdlStatement;
@@ -32,13 +31,13 @@ record InsertFlushes(CatalogHolder catalog, AsyncInserts queues) {
         }
     }
 
-    void run(Statement.SystemCommand command, EffectiveSettings settings, QueryContext context) {
+    void run(Statement.SystemCommand command, QueryContext context) {
         if (command.argument() != null || !command.modifiers().isEmpty()) {
             throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: expected SYSTEM " + COMMAND + " [table]");
         }
         Optional<UUID> table = Optional.ofNullable(command.target())
                 .map(name -> catalog.catalog().require(name.inDatabase(context.currentDatabase())).uuid());
-        Duration timeout = AsyncWriter.timeout(settings);
+        Duration timeout = AsyncWriter.timeout(context.settings());
         if (!queues.flushQueues(table, timeout)) {
             throw new UserException(ErrorCode.TIMEOUT_EXCEEDED, "The flush has not ended within " + timeout.toMillis()
                     + " ms (wait_for_async_insert_timeout); see system.asynchronous_inserts");

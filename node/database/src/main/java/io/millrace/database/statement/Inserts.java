@@ -2,9 +2,7 @@ package io.millrace.database.statement;
 
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.ddl.CatalogHolder;
-import io.millrace.database.deadletter.ViewErrorMode;
 import io.millrace.database.session.ClientLink;
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.TemporaryTable;
@@ -23,7 +21,8 @@ import io.millrace.formats.input.StreamDecoder;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.function.CastSettings;
-import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
@@ -36,16 +35,15 @@ import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ExternalSchemas;
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -68,26 +66,25 @@ final class Inserts {
         this.queues = queues;
     }
 
-    QueryResult run(Statement.Insert insert, SentStatement text, ClientLink client, EffectiveSettings settings,
-            QueryContext context) {
+    QueryResult run(Statement.Insert insert, SentStatement text, ClientLink client, QueryContext context) {
         if (!(insert.target() instanceof Statement.InsertTarget.Table target)) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED, "INSERT INTO FUNCTION is not supported");
         }
-        InsertWriter writer = writer(target.name(), insert.source(), settings, context);
+        InsertWriter writer = writer(target.name(), insert.source(), context);
         List<ColumnDefinition> columns = columns(insert, writer.definition());
         context.usage().followWrites(writer::writtenRows, writer::writtenBytes);
         switch (insert.source()) {
             case Statement.InsertSource.FromQuery q -> {
                 TablesWithInput sources = new TablesWithInput(tables,
-                        (table, schema) -> input(table, schema, text, client, settings, context));
-                fromQuery(q.query(), sources, columns, writer, settings, context);
+                        (table, schema) -> input(table, schema, text, client, context));
+                fromQuery(q.query(), sources, columns, writer, context);
                 sources.drain(context);
             }
             case Statement.InsertSource.InlineData d -> {
                 Optional<Supplier<@Nullable Block>> blocks = text.hasData() ? Optional.empty()
-                        : client.requestRows(writer.definition(), schema(columns), settings);
-                blocks.ifPresentOrElse(sent -> fromClient(sent, columns, writer, settings, context),
-                        () -> fromData(d.format(), text, columns, writer, settings, context));
+                        : client.requestRows(writer.definition(), schema(columns), context.settings());
+                blocks.ifPresentOrElse(sent -> fromClient(sent, columns, writer, context),
+                        () -> fromData(d.format(), text, columns, writer, context));
                 if (writer instanceof AsyncWriter async) {
                     async.finish(blocks.isPresent() ? "Native" : d.format(), context, client);
                 }
@@ -98,14 +95,14 @@ final class Inserts {
                 context.allowance().peakBytes()));
     }
 
-    private InsertWriter writer(QualifiedName name, Statement.InsertSource source, EffectiveSettings settings,
-            QueryContext context) {
+    private InsertWriter writer(QualifiedName name, Statement.InsertSource source, QueryContext context) {
         Optional<TemporaryTable> temporary = TemporaryTable.find(name, context);
         if (temporary.isPresent()) {
             return new TemporaryWriter(temporary.get(), context);
         }
         TableEntry table = catalog.catalog().require(name.inDatabase(context.currentDatabase()));
         context.usage().addTable(table.name());
+        SettingValues settings = context.settings();
         TableWriter.Options options = options(source, settings);
         if (source instanceof Statement.InsertSource.InlineData && AsyncWriter.isWanted(table, settings, options)) {
             return new AsyncWriter(queues, table, settings, options, changed -> writer(table, changed, settings));
@@ -114,28 +111,28 @@ final class Inserts {
         return writer(table, options, settings);
     }
 
-    private TableWriter writer(TableEntry table, TableWriter.Options options, EffectiveSettings settings) {
+    private TableWriter writer(TableEntry table, TableWriter.Options options, SettingValues settings) {
         TableWriter writer = tables.writer(table, options);
         writer.setBeforeCommit(queues::flushAnswered); // of two rows with one key, the later insert must win
-        writer.setIgnoresViewErrors(text(settings, ViewErrorMode.IGNORE_ERRORS).equals("1"));
-        writer.setKeeperMapStrict(text(settings, "keeper_map_strict_mode").equals("1"));
+        writer.setIgnoresViewErrors(settings.get(QuerySettings.MATERIALIZED_VIEWS_IGNORE_ERRORS));
+        writer.setKeeperMapStrict(settings.get(QuerySettings.KEEPER_MAP_STRICT_MODE));
         return writer;
     }
 
     /** The rows of CREATE TABLE … AS SELECT. */
-    void fill(QualifiedName name, Query query, EffectiveSettings settings, QueryContext context) {
+    void fill(QualifiedName name, Query query, QueryContext context) {
         TableEntry table = catalog.catalog().require(name);
-        fill(tables.writer(table, options(new Statement.InsertSource.FromQuery(query), settings)), query, settings,
+        fill(tables.writer(table, options(new Statement.InsertSource.FromQuery(query), context.settings())), query,
                 context);
     }
 
-    void fill(InsertWriter writer, Query query, EffectiveSettings settings, QueryContext context) {
+    void fill(InsertWriter writer, Query query, QueryContext context) {
         List<ColumnDefinition> columns = writer.definition()
                 .columns()
                 .stream()
                 .filter(ColumnDefinition::isOrdinary)
                 .toList();
-        fromQuery(query, tables, columns, writer, settings, context);
+        fromQuery(query, tables, columns, writer, context);
     }
 
     private static List<ColumnDefinition> columns(Statement.Insert insert, TableDefinition definition) {
@@ -170,23 +167,24 @@ final class Inserts {
      * Rows of a SELECT are deduplicated only by a token, or when ORDER BY ALL makes the same rows the same block, as
      * deduplicate_insert_select = 'enable_when_possible' says: two equal answers are no sign of a repeated INSERT.
      */
-    static TableWriter.Options options(Statement.InsertSource source, EffectiveSettings settings) {
-        String token = text(settings, "insert_deduplication_token");
+    static TableWriter.Options options(Statement.InsertSource source, SettingValues settings) {
+        String token = settings.get(QuerySettings.INSERT_DEDUPLICATION_TOKEN);
         boolean isRepeatable = !(source instanceof Statement.InsertSource.FromQuery selected)
                 || !token.isEmpty()
                 || selected.query() instanceof Query.Select select && ordersByAll(select);
         return new TableWriter.Options(
-                isRepeatable && text(settings, "insert_deduplicate").equals("1")
-                        && !text(settings, "deduplicate_insert").equals("disable"),
+                isRepeatable && settings.get(QuerySettings.INSERT_DEDUPLICATE)
+                        && !settings.get(QuerySettings.DEDUPLICATE_INSERT).equals("disable"),
                 token,
-                number(settings, "max_partitions_per_insert_block"), text(settings, "optimize_on_insert").equals("1"),
+                settings.get(QuerySettings.MAX_PARTITIONS_PER_INSERT_BLOCK),
+                settings.get(QuerySettings.OPTIMIZE_ON_INSERT),
                 commitTimeout(settings),
-                text(settings, "deduplicate_blocks_in_dependent_materialized_views").equals("1"),
-                InsertLimits.of(settings::text));
+                settings.get(QuerySettings.DEDUPLICATE_BLOCKS_IN_DEPENDENT_MATERIALIZED_VIEWS),
+                InsertLimits.of(settings));
     }
 
-    private static Duration commitTimeout(EffectiveSettings settings) {
-        Duration limit = Duration.ofMillis(Math.round(Double.parseDouble(text(settings, "max_execution_time")) * 1e3));
+    private static Duration commitTimeout(SettingValues settings) {
+        Duration limit = Duration.ofMillis(Math.round(settings.get(QuerySettings.MAX_EXECUTION_TIME).toNanos() / 1e6));
         return limit.isZero() || limit.compareTo(COMMIT_TIMEOUT) > 0 ? COMMIT_TIMEOUT : limit;
     }
 
@@ -196,38 +194,29 @@ final class Inserts {
                 && name.joined().equals("ALL");
     }
 
-    private static String text(EffectiveSettings settings, String name) {
-        return settings.text(name).orElseGet(() -> KnownSettings.get().defaultText(name));
-    }
-
-    private static long number(EffectiveSettings settings, String name) {
-        return Long.parseLong(text(settings, name));
-    }
-
     private static Schema schema(List<ColumnDefinition> columns) {
         return new Schema(columns.stream().map(c -> new Field(c.name(), c.declaredType())).toList());
     }
 
     private static void fromQuery(Query query, TableResolver tables, List<ColumnDefinition> columns,
-            InsertWriter writer, EffectiveSettings settings,
-            QueryContext context) {
+            InsertWriter writer, QueryContext context) {
         try (SelectResult result = SelectExecutor.execute(query, context, tables)) {
             SelectedColumns selected = new SelectedColumns(result.schema(), schema(columns),
-                    text(settings, "insert_null_as_default").equals("1"), CastSettings.of(context));
-            fromBlocks(result::next, _ -> selected, columns, writer, settings, context);
+                    context.settings().get(QuerySettings.INSERT_NULL_AS_DEFAULT), CastSettings.of(context));
+            fromBlocks(result::next, _ -> selected, columns, writer, context);
         }
     }
 
     /** The blocks of the table function {@code input}. */
     private Supplier<@Nullable Block> input(TableDefinition table, Schema schema, SentStatement text, ClientLink client,
-            EffectiveSettings settings, QueryContext context) {
+            QueryContext context) {
         String format = text.parsed().format();
         if (format == null) {
             throw new UserException(ErrorCode.INVALID_USAGE_OF_INPUT,
                     "Table function input needs FORMAT at the end of the statement, followed by the data");
         }
         Supplier<@Nullable Block> sent = text.hasData() ? null
-                : client.requestRows(table, schema, settings).orElse(null);
+                : client.requestRows(table, schema, context.settings()).orElse(null);
         if (sent != null) {
             return () -> {
                 Block block = sent.get();
@@ -235,7 +224,7 @@ final class Inserts {
                         : converted(inOrderOf(schema, block), schema, context);
             };
         }
-        DecodedData data = decoded(format, text, schema, () -> new BlockBuilder(schema, 1024), settings, context);
+        DecodedData data = decoded(format, text, schema, () -> new BlockBuilder(schema, 1024), context);
         return () -> {
             BlockBuilder rows = data.next();
             return rows == null ? null : rows.build();
@@ -248,15 +237,15 @@ final class Inserts {
 
     /** A client's blocks may have the columns in any order, and with other types. */
     private static void fromClient(Supplier<@Nullable Block> sent, List<ColumnDefinition> columns, InsertWriter writer,
-            EffectiveSettings settings, QueryContext context) {
+            QueryContext context) {
         Schema target = schema(columns);
-        boolean nullAsDefault = text(settings, "input_format_null_as_default").equals("1");
+        boolean nullAsDefault = context.settings().isOn(FormatSetting.INPUT_FORMAT_NULL_AS_DEFAULT);
         fromBlocks(() -> {
             context.allowance().nextBatch();
             Block block = sent.get();
             return block == null ? null : inOrderOf(target, block);
         }, source -> new SelectedColumns(source, target, nullAsDefault, CastSettings.of(context)), columns, writer,
-                settings, context);
+                context);
     }
 
     private static Block inOrderOf(Schema target, Block block) {
@@ -271,9 +260,10 @@ final class Inserts {
     }
 
     private static void fromBlocks(Supplier<@Nullable Block> blocks, Function<Schema, SelectedColumns> conversion,
-            List<ColumnDefinition> columns, InsertWriter writer, EffectiveSettings settings, QueryContext context) {
-        long blockRows = number(settings, "min_insert_block_size_rows");
-        long blockBytes = Math.min(number(settings, "min_insert_block_size_bytes"), mostBlockBytes(context));
+            List<ColumnDefinition> columns, InsertWriter writer, QueryContext context) {
+        long blockRows = context.settings().get(QuerySettings.MIN_INSERT_BLOCK_SIZE_ROWS);
+        long blockBytes = Math.min(context.settings().get(QuerySettings.MIN_INSERT_BLOCK_SIZE_BYTES),
+                mostBlockBytes(context));
         BlockGatherer gathered = new BlockGatherer(schema(columns), context.allowance());
         OmittedMask omitted = mask(columns);
         for (Block block = blocks.get(); block != null; block = blocks.get()) {
@@ -307,37 +297,32 @@ final class Inserts {
     }
 
     private void fromData(String format, SentStatement text, List<ColumnDefinition> columns, InsertWriter writer,
-            EffectiveSettings settings, QueryContext context) {
+            QueryContext context) {
         Schema schema = schema(columns);
         Supplier<BlockBuilder> blocks = () -> new BlockBuilder(schema, 1024, mask(columns));
         if (text.isWhole()) {
-            RowDecoder decoder = InputFormats.decoder(format, schema, formatSettings(settings, context),
+            RowDecoder decoder = InputFormats.decoder(format, schema, formatSettings(context),
                     new ValuesExpressions(context));
-            fromMemory(decoder, text, blocks.get(), number(settings, "max_insert_block_size"), writer);
+            fromMemory(decoder, text, blocks.get(), context.settings().get(QuerySettings.MAX_INSERT_BLOCK_SIZE),
+                    writer);
         } else {
-            fromStream(decoded(format, text, schema, blocks, settings, context), writer, context);
+            fromStream(decoded(format, text, schema, blocks, context), writer, context);
         }
     }
 
-    private FormatSettings formatSettings(EffectiveSettings settings, QueryContext context) {
-        Map<String, String> known = new HashMap<>();
-        settings.values().forEach((name, value) -> {
-            if (FormatSettings.isKnown(name)) {
-                known.put(name, value);
-            }
-        });
-        return FormatSettings.defaults(context.serverZone()).withSchemas(schemas).with(known);
+    private FormatSettings formatSettings(QueryContext context) {
+        return context.settings().formats(FormatSettings.defaults(context.serverZone()).withSchemas(schemas));
     }
 
     private DecodedData decoded(String format, SentStatement text, Schema schema, Supplier<BlockBuilder> blocks,
-            EffectiveSettings settings, QueryContext context) {
-        int blockRows = Math.clamp(number(settings, "max_insert_block_size"), 1,
+            QueryContext context) {
+        int blockRows = Math.clamp(context.settings().get(QuerySettings.MAX_INSERT_BLOCK_SIZE), 1,
                 StreamDecoder.Limits.DEFAULT.rowCount());
         long mostBytes = mostBlockBytes(context);
         StreamDecoder.Limits limits = new StreamDecoder.Limits(blockRows,
                 Math.min(mostBytes, StreamDecoder.Limits.DEFAULT.blockSizeBytes()),
                 (int) Math.min(mostBytes, StreamDecoder.Limits.DEFAULT.rowSizeBytes()));
-        return new DecodedData(new StreamDecoder(format, schema, formatSettings(settings, context), limits, blocks,
+        return new DecodedData(new StreamDecoder(format, schema, formatSettings(context), limits, blocks,
                 new ValuesExpressions(context)), text.data(), context.allowance()::checkRunning);
     }
 

@@ -10,6 +10,7 @@ import io.millrace.database.table.mergetree.DeduplicateRule;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mergetree.PartitionClause;
 import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
@@ -28,7 +29,6 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** OPTIMIZE, and SYSTEM STOP and START MERGES. They run on this node and do not go through the DDL log. Any thread. */
@@ -65,7 +65,7 @@ public final class MergeStatements {
         return entry.target().map(catalog.catalog()::require).orElse(entry);
     }
 
-    void optimize(DdlStatement.Optimize statement, Map<String, String> settings, QueryContext context) {
+    void optimize(DdlStatement.Optimize statement, QueryContext context) {
         MergeTreeSource table = find(statement.name().inDatabase(context.currentDatabase()));
         if (statement.cluster() != null) {
             tables.shards().requireOneNow("OPTIMIZE ON CLUSTER", ShardCheck.TO_EACH_SHARD);
@@ -78,14 +78,14 @@ public final class MergeStatements {
                 .flatMap(choice -> new PartitionClause(table.meaning(), context).id(choice));
         MergeRule rule = statement.deduplicateBy() == null ? MergeRule.KEEP_ALL
                 : DeduplicateRule.of(columns(statement.deduplicateBy(), table, context), table.meaning(), context);
-        boolean skipsMerged = StatementRunner.number(settings, "optimize_skip_merged_partitions") != 0;
+        boolean skipsMerged = context.settings().get(QuerySettings.OPTIMIZE_SKIP_MERGED_PARTITIONS);
         boolean hasMerged = merges.find(table.replica().tableId())
                 .orElseThrow(() -> new UserException(ErrorCode.ABORTED,
                         "Table " + statement.name() + " was detached or dropped"))
                 .optimize(new OptimizeRequest(partition, statement.isFinal(), rule, PATIENCE, skipsMerged),
                         context.allowance());
         boolean isWholeTable = statement.isFinal() && partition.isEmpty();
-        if (!hasMerged && !isWholeTable && StatementRunner.number(settings, "optimize_throw_if_noop") != 0) {
+        if (!hasMerged && !isWholeTable && context.settings().get(QuerySettings.OPTIMIZE_THROW_IF_NOOP)) {
             throw new UserException(ErrorCode.CANNOT_ASSIGN_OPTIMIZE, "Cannot OPTIMIZE table " + statement.name()
                     + ": there are no parts to merge" + partition.map(id -> " in partition " + id).orElse(""));
         }

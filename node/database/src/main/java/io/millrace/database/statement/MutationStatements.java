@@ -11,6 +11,7 @@ import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mergetree.PartitionClause;
 import io.millrace.database.table.mutation.MutationPlanner;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
@@ -55,20 +56,20 @@ final class MutationStatements {
                         || action instanceof AlterAction.ApplyDeletedMask);
     }
 
-    void alter(DdlStatement.AlterTable statement, Map<String, String> settings, QueryContext context) {
+    void alter(DdlStatement.AlterTable statement, QueryContext context) {
         Submission submission = new Submission(
                 find(statement.name(), statement.cluster(), ErrorCode.NOT_IMPLEMENTED, context), context);
         statement.actions().forEach(submission::add);
-        long sync = StatementRunner.number(settings, "mutations_sync");
+        long sync = context.settings().get(QuerySettings.MUTATIONS_SYNC);
         if (statement.actions().stream().anyMatch(AlterAction.ClearColumn.class::isInstance)) {
-            sync = Math.max(sync, RetentionStatements.alterSync(settings));
+            sync = Math.max(sync, RetentionStatements.alterSync(context));
         }
-        submission.run(statement.actions(), false, settings, sync);
+        submission.run(statement.actions(), false, sync);
     }
 
-    void delete(DdlStatement.DeleteFrom statement, Map<String, String> settings, QueryContext context) {
-        if (StatementRunner.number(settings, "enable_lightweight_delete") == 0
-                || StatementRunner.number(settings, "allow_experimental_lightweight_delete") == 0) {
+    void delete(DdlStatement.DeleteFrom statement, QueryContext context) {
+        if (!context.settings().get(QuerySettings.ENABLE_LIGHTWEIGHT_DELETE)
+                || !context.settings().get(QuerySettings.ALLOW_EXPERIMENTAL_LIGHTWEIGHT_DELETE)) {
             throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
                     "DELETE FROM is turned off by the setting enable_lightweight_delete");
         }
@@ -79,7 +80,7 @@ final class MutationStatements {
         AlterAction shown = new AlterAction.UpdateRows(
                 List.of(new AlterAction.Assignment("_row_exists", Literal.IntegerLiteral.of(0))), statement.partition(),
                 statement.where());
-        submission.run(List.of(shown), true, settings, StatementRunner.number(settings, "lightweight_deletes_sync"));
+        submission.run(List.of(shown), true, context.settings().get(QuerySettings.LIGHTWEIGHT_DELETES_SYNC));
     }
 
     Shows.Answer kill(Statement.Kill statement, QueryContext context) {
@@ -167,11 +168,11 @@ final class MutationStatements {
             return partition;
         }
 
-        void run(List<AlterAction> shown, boolean isLightweight, Map<String, String> settings, long sync) {
+        void run(List<AlterAction> shown, boolean isLightweight, long sync) {
             MutationCommand command = new MutationCommand(shown.stream().map(SqlText::format).toList(),
                     partitions.contains(Optional.empty()) ? List.of()
                             : partitions.stream().flatMap(Optional::stream).toList(),
-                    table.schemaVersion(), isLightweight, planner.program(settings, ddl::requireLevelOf));
+                    table.schemaVersion(), isLightweight, planner.program(ddl::requireLevelOf));
             if (isLightweight) {
                 tryOut(command);
             }

@@ -9,6 +9,7 @@ import io.millrace.database.table.mergetree.AttachedRows;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mergetree.PartitionClause;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement.PartitionChoice;
 import io.millrace.sql.syntax.PartitionCommand;
@@ -24,7 +25,6 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.Field;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -59,14 +59,13 @@ public final class PartitionStatements {
     }
 
     /** Checks a command. Nothing changes until the result is run. */
-    Runnable prepare(PartitionCommand command, TableEntry table, Catalog catalog, Map<String, String> settings,
-            QueryContext context) {
-        if (StatementRunner.number(settings, "alter_partition_verbose_result") != 0) {
+    Runnable prepare(PartitionCommand command, TableEntry table, Catalog catalog, QueryContext context) {
+        if (context.settings().get(QuerySettings.ALTER_PARTITION_VERBOSE_RESULT)) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                     "Partition commands with alter_partition_verbose_result = 1 are not supported");
         }
         PartitionTable own = open(table);
-        Consumer<PartitionChanges> work = new Planner(table, own, catalog, settings, context).plan(command);
+        Consumer<PartitionChanges> work = new Planner(table, own, catalog, context).plan(command);
         return () -> partitions.run(own, context.allowance(), PATIENCE, work);
     }
 
@@ -94,15 +93,12 @@ public final class PartitionStatements {
         private final TableEntry table;
         private final PartitionTable own;
         private final Catalog catalog;
-        private final Map<String, String> settings;
         private final QueryContext context;
 
-        Planner(TableEntry table, PartitionTable own, Catalog catalog, Map<String, String> settings,
-                QueryContext context) {
+        Planner(TableEntry table, PartitionTable own, Catalog catalog, QueryContext context) {
             this.table = table;
             this.own = own;
             this.catalog = catalog;
-            this.settings = settings;
             this.context = context;
         }
 
@@ -140,13 +136,13 @@ public final class PartitionStatements {
 
         private Consumer<PartitionChanges> detach(PartChoice choice) {
             if (choice.name().isEmpty()) {
-                new DropLimits(tables, settings).checkPartition(table, choice.partition());
+                new DropLimits(tables, context.settings()).checkPartition(table, choice.partition());
             }
             return changes -> changes.detach(choice);
         }
 
         private Consumer<PartitionChanges> dropDetached(PartitionCommand.Parts parts) {
-            if (StatementRunner.number(settings, "allow_drop_detached") == 0) {
+            if (!context.settings().get(QuerySettings.ALLOW_DROP_DETACHED)) {
                 throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
                         "DROP DETACHED deletes files for good. Add SETTINGS allow_drop_detached = 1");
             }
@@ -160,12 +156,12 @@ public final class PartitionStatements {
         }
 
         private Consumer<PartitionChanges> replace(PartitionTable source, String partition) {
-            new DropLimits(tables, settings).checkPartition(table, Optional.of(partition));
+            new DropLimits(tables, context.settings()).checkPartition(table, Optional.of(partition));
             return thenAwait(own, changes -> {
                 if (changes.replaceFrom(source, partition)) {
                     return;
                 }
-                if (StatementRunner.number(settings, "allow_replace_partition_from_empty_source") == 0) {
+                if (!context.settings().get(QuerySettings.ALLOW_REPLACE_PARTITION_FROM_EMPTY_SOURCE)) {
                     throw new UserException(ErrorCode.BAD_ARGUMENTS,
                             "Table " + source.name() + " has no rows in partition " + partition
                                     + ". To empty that partition of " + own.name()
@@ -176,7 +172,7 @@ public final class PartitionStatements {
         }
 
         private Consumer<PartitionChanges> thenAwait(PartitionTable filled, Consumer<PartitionChanges> work) {
-            return RetentionStatements.alterSync(settings) < 2 ? work
+            return RetentionStatements.alterSync(context) < 2 ? work
                     : work.andThen(_ -> filled.merges().drops().awaitReplicas(true, PATIENCE));
         }
 

@@ -4,7 +4,6 @@ import io.millrace.database.catalog.NameQualifier;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.ViewSources;
 import io.millrace.database.ddl.CatalogHolder;
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.sql.execution.SelectExecutor;
@@ -27,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * CREATE MATERIALIZED VIEW … POPULATE. The source is read as it was before the view existed, so no row arrives twice. As in ClickHouse,
  * rows that are inserted while the view is being created are missed. Used for one statement.
  */
-record Population(CatalogHolder catalog, LiveTables tables, EffectiveSettings settings, QueryContext context) {
+record Population(CatalogHolder catalog, LiveTables tables, QueryContext context) {
     /** @param ddl runs a statement through the DDL log */
     void run(DdlStatement.CreateMaterializedView s, Consumer<DdlStatement> ddl) {
         if (s.target() != null) {
@@ -62,7 +61,7 @@ record Population(CatalogHolder catalog, LiveTables tables, EffectiveSettings se
     private void fill(TableEntry view, @Nullable Block first, SelectResult rest) {
         Query query = view.query().orElseThrow();
         TableWriter writer = tables.writer(view,
-                Inserts.options(new Statement.InsertSource.FromQuery(query), settings));
+                Inserts.options(new Statement.InsertSource.FromQuery(query), context.settings()));
         BlockGatherer gathered = new BlockGatherer(SelectExecutor.describe(query, context, tables),
                 context.allowance());
         try {

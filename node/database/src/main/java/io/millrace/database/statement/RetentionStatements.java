@@ -16,6 +16,8 @@ import io.millrace.database.table.engine.SmallEngine;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mergetree.PartitionClause;
 import io.millrace.database.table.ttl.Retention;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
@@ -27,7 +29,6 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -71,7 +72,7 @@ public final class RetentionStatements {
         chosen.forEach(entry -> retention.setStopped(entry.uuid(), isStopped));
     }
 
-    void truncate(DdlStatement.Truncate statement, Map<String, String> settings, QueryContext context) {
+    void truncate(DdlStatement.Truncate statement, QueryContext context) {
         QualifiedName name = statement.name().inDatabase(context.currentDatabase());
         Catalog catalog = currentCatalog(name, context);
         if (statement.ifExists() && catalog.attached(name).isEmpty()) {
@@ -80,9 +81,9 @@ public final class RetentionStatements {
         TableEntry table = storing(catalog.require(name), catalog);
         if (table.kind().has(TableKind.Feature.REPLICA)) {
             requireOneShard(statement.cluster());
-            new DropLimits(tables, settings).checkTable(table);
+            new DropLimits(tables, context.settings()).checkTable(table);
             mergesOf(table).drops().dropPartition(Optional.empty(), "TRUNCATE", PATIENCE);
-            awaitReplicas(table, false, alterSync(settings));
+            awaitReplicas(table, false, alterSync(context));
         } else if (table.kind() != TableKind.MATERIALIZED_VIEW) { // the rows of a view with TO are not its own
             if (!(tables.engine(table.uuid()).orElse(null) instanceof SmallEngine)) {
                 requireOneNode(statement.cluster(), "TRUNCATE of a " + table.engineName() + " table");
@@ -92,7 +93,7 @@ public final class RetentionStatements {
     }
 
     /** @param ddl runs the statement through the DDL log, if it belongs there */
-    void alter(DdlStatement.AlterTable statement, Runnable ddl, Map<String, String> settings, QueryContext context) {
+    void alter(DdlStatement.AlterTable statement, Runnable ddl, QueryContext context) {
         List<AlterAction> actions = statement.actions();
         QualifiedName name = statement.name().inDatabase(context.currentDatabase());
         Optional<TableEntry> before = retention.catalog().applied().get().attached(name);
@@ -100,9 +101,9 @@ public final class RetentionStatements {
             before.ifPresent(table -> awaitMutations(table, actions, context));
         }
         if (actions.stream().anyMatch(RetentionStatements::changesParts)) {
-            alterParts(statement, settings, context);
+            alterParts(statement, context);
         } else if (actions.stream().anyMatch(action -> setsTtl(action) || removesTtl(action))) {
-            alterTtl(statement, ddl, settings, context);
+            alterTtl(statement, ddl, context);
         } else {
             ddl.run();
         }
@@ -112,7 +113,7 @@ public final class RetentionStatements {
                 .attached(name)
                 .filter(now -> now.uuid().equals(old.uuid()))
                 .ifPresent(now -> merges.find(now.uuid())
-                        .ifPresent(open -> new ColumnRewrite(old, now).run(open, alterSync(settings)))));
+                        .ifPresent(open -> new ColumnRewrite(old, now).run(open, alterSync(context)))));
     }
 
     private void awaitMutations(TableEntry table, List<AlterAction> actions, QueryContext context) {
@@ -145,7 +146,7 @@ public final class RetentionStatements {
                         && remove.property() == AlterAction.ColumnProperty.TTL);
     }
 
-    private void alterParts(DdlStatement.AlterTable statement, Map<String, String> settings, QueryContext context) {
+    private void alterParts(DdlStatement.AlterTable statement, QueryContext context) {
         QualifiedName name = statement.name().inDatabase(context.currentDatabase());
         boolean onlyFreezes = RescueRule.onlyFreezes(statement);
         Catalog catalog = onlyFreezes && tables.services().rescue().isOn() ? retention.catalog().applied().get()
@@ -163,20 +164,20 @@ public final class RetentionStatements {
         List<Runnable> commands = statement.actions()
                 .stream()
                 .map(action -> action instanceof AlterAction.OnPartition on
-                        ? partitions.prepare(on.command(), table, catalog, settings, context)
-                        : prepare(action, table, settings, context))
+                        ? partitions.prepare(on.command(), table, catalog, context)
+                        : prepare(action, table, context))
                 .toList();
         commands.forEach(Runnable::run);
         if (!onlyFreezes) {
-            awaitReplicas(table, false, alterSync(settings));
+            awaitReplicas(table, false, alterSync(context));
         }
     }
 
-    private Runnable prepare(AlterAction action, TableEntry table, Map<String, String> settings, QueryContext context) {
+    private Runnable prepare(AlterAction action, TableEntry table, QueryContext context) {
         return switch (action) {
             case AlterAction.DropPartition drop -> {
                 Optional<String> partition = partitionOf(table, drop.partition(), context);
-                new DropLimits(tables, settings).checkPartition(table, partition);
+                new DropLimits(tables, context.settings()).checkPartition(table, partition);
                 yield () -> mergesOf(table).drops().dropPartition(partition, "DROP PARTITION", PATIENCE);
             }
             case AlterAction.DropPart(String part) -> {
@@ -198,15 +199,14 @@ public final class RetentionStatements {
                 }
                 Optional<String> partition = Optional.ofNullable(materialize.partition())
                         .flatMap(choice -> partitionOf(table, choice, context));
-                yield () -> materialize(table, partition, settings, context);
+                yield () -> materialize(table, partition, context);
             }
             default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                     "Partition commands and MATERIALIZE TTL are not supported together with other commands: send two statements");
         };
     }
 
-    private void alterTtl(DdlStatement.AlterTable statement, Runnable ddl, Map<String, String> settings,
-            QueryContext context) {
+    private void alterTtl(DdlStatement.AlterTable statement, Runnable ddl, QueryContext context) {
         QualifiedName name = statement.name().inDatabase(context.currentDatabase());
         Optional<TableMerges> open = merges.find(currentCatalog(name, context).require(name).uuid());
         try {
@@ -220,11 +220,11 @@ public final class RetentionStatements {
         open.ifPresent(table -> table.revokeConfirmations(PATIENCE));
         TableEntry table = retention.catalog().applied().get().require(name);
         boolean isWanted = statement.actions().stream().anyMatch(RetentionStatements::setsTtl)
-                && alterSync(settings) > 0
-                && StatementRunner.number(settings, "materialize_ttl_after_modify") != 0;
+                && alterSync(context) > 0
+                && context.settings().get(QuerySettings.MATERIALIZE_TTL_AFTER_MODIFY);
         if (isWanted && !TtlClauses.of(table).isEmpty() && !mergesOf(table).isStopped()) {
             try {
-                materialize(table, Optional.empty(), settings, context);
+                materialize(table, Optional.empty(), context);
             } catch (UserException e) {
                 throw new UserException(e.code(),
                         "The TTL is changed, but not applied to all rows yet. Cause: " + e.getMessage(), e);
@@ -232,10 +232,9 @@ public final class RetentionStatements {
         }
     }
 
-    private void materialize(TableEntry table, Optional<String> partition, Map<String, String> settings,
-            QueryContext context) {
+    private void materialize(TableEntry table, Optional<String> partition, QueryContext context) {
         retention.materialize(table, partition, PATIENCE, context.allowance());
-        awaitReplicas(table, true, Math.max(alterSync(settings), StatementRunner.number(settings, "mutations_sync")));
+        awaitReplicas(table, true, Math.max(alterSync(context), context.settings().get(QuerySettings.MUTATIONS_SYNC)));
     }
 
     private void awaitReplicas(TableEntry table, boolean withParts, long sync) {
@@ -244,9 +243,10 @@ public final class RetentionStatements {
         }
     }
 
-    static long alterSync(Map<String, String> settings) {
-        return StatementRunner.number(settings,
-                settings.containsKey("alter_sync") ? "alter_sync" : "replication_alter_partitions_sync");
+    static long alterSync(QueryContext context) {
+        SettingValues settings = context.settings();
+        return settings.get(settings.isSet(QuerySettings.ALTER_SYNC) ? QuerySettings.ALTER_SYNC
+                : QuerySettings.REPLICATION_ALTER_PARTITIONS_SYNC);
     }
 
     /** In a catalog that lags behind a RENAME, the name could mean another table. */

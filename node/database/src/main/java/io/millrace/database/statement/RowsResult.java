@@ -1,9 +1,10 @@
 package io.millrace.database.statement;
 
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryResult;
 import io.millrace.sql.execution.SelectResult;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.SizeLimit;
@@ -22,7 +23,6 @@ final class RowsResult implements QueryResult.Rows {
 
     private final BlockStream stream;
     private final Optional<String> format;
-    private final EffectiveSettings settings;
     private final QueryContext context;
     private final List<Runnable> closers = new ArrayList<>();
     private final SizeLimit limit;
@@ -33,10 +33,9 @@ final class RowsResult implements QueryResult.Rows {
     private @Nullable Throwable failure;
     private boolean isClosed;
 
-    RowsResult(BlockStream stream, Optional<String> format, EffectiveSettings settings, QueryContext context) {
+    RowsResult(BlockStream stream, Optional<String> format, QueryContext context) {
         this.stream = stream;
         this.format = format;
-        this.settings = settings;
         this.context = context;
         this.limit = SizeLimit.of(SizeLimit.Kind.RESULT, context);
     }
@@ -57,8 +56,13 @@ final class RowsResult implements QueryResult.Rows {
     }
 
     @Override
-    public EffectiveSettings settings() {
-        return settings;
+    public SettingValues settings() {
+        return settingsOf(context);
+    }
+
+    /** For the output format and the log: with {@code readonly} if the statement is, whatever its SETTINGS say. */
+    static SettingValues settingsOf(QueryContext context) {
+        return context.isReadOnly() ? context.settings().with(QuerySettings.READONLY, "1") : context.settings();
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.millrace.database.statement;
 
 import io.millrace.database.session.Session;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.Statement;
@@ -17,7 +19,7 @@ final class SessionChanges {
 
     /** Sets all of the settings and query parameters, or none. */
     static void set(Statement.SetSettings statement, Session session, ProfileLimits limits) {
-        Map<String, String> settings = new HashMap<>();
+        SettingValues settings = SettingValues.DEFAULTS;
         Map<String, String> parameters = new HashMap<>();
         for (Setting setting : statement.settings()) {
             if (setting.name().equals(Setting.PARAMETER)) {
@@ -26,14 +28,14 @@ final class SessionChanges {
             } else if (setting.name().startsWith(Setting.PARAMETER)) {
                 parameters.put(setting.name().substring(Setting.PARAMETER.length()), Settings.text(setting));
             } else {
-                StatementRunner.merge(settings, List.of(setting));
+                settings = settings.with(List.of(setting));
             }
         }
-        if (limits.isBinding() && "0".equals(settings.get("readonly"))) {
+        if (limits.isBinding() && settings.isSet(QuerySettings.READONLY) && settings.get(QuerySettings.READONLY) == 0) {
             throw new UserException(ErrorCode.READONLY,
                     "Cannot modify 'readonly' setting in readonly mode: readonly is set in the user's profile");
         }
-        session.settings().putAll(settings);
+        session.settings(session.settings().with(settings));
         session.parameters().putAll(parameters);
     }
 }

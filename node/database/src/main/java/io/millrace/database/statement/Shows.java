@@ -4,7 +4,6 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.ddl.CatalogHolder;
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.database.session.TemporaryTable;
 import io.millrace.database.system.ShownCodecs;
 import io.millrace.database.system.ShownStatements;
@@ -12,6 +11,7 @@ import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.LiveTables;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.function.tuple.Subcolumn;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
@@ -79,8 +79,8 @@ final class Shows {
         return texts(List.of("statement"), List.of(List.of(new ShownStatements(now, tables::viewColumns).text(table))));
     }
 
-    Answer describe(Statement.Describe s, EffectiveSettings settings, QueryContext context) {
-        boolean withSubcolumns = settings.text("describe_include_subcolumns").filter("1"::equals).isPresent();
+    Answer describe(Statement.Describe s, QueryContext context) {
+        boolean withSubcolumns = context.settings().get(QuerySettings.DESCRIBE_INCLUDE_SUBCOLUMNS);
         List<Described> columns = switch (s.source()) {
             case FromItem.Table t -> context.temporaryTable(t.name())
                     .map(table -> ofColumns(table.definition(), Optional.empty()))
@@ -149,7 +149,7 @@ final class Shows {
     }
 
     private static String typeText(DataType type, QueryContext context) {
-        return context.setting("print_pretty_type_names").orElse("1").equals("1") ? type.prettyText(0) : type.text();
+        return context.settings().get(QuerySettings.PRINT_PRETTY_TYPE_NAMES) ? type.prettyText(0) : type.text();
     }
 
     private static List<Described> ofSchema(Schema schema) {

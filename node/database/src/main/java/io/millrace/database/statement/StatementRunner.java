@@ -1,12 +1,11 @@
 package io.millrace.database.statement;
 
-import io.millrace.database.session.DatabaseConfig;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.database.activity.Activity;
 import io.millrace.database.activity.TrackedQuery;
 import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.ddl.DdlService;
-import io.millrace.database.session.EffectiveSettings;
+import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
@@ -15,9 +14,8 @@ import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.explain.Explanation;
-import io.millrace.sql.settings.KnownSettings;
-import io.millrace.sql.settings.SettingType;
-import io.millrace.sql.settings.Settings;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.Query;
@@ -31,12 +29,12 @@ import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ExternalSchemas;
+import io.millrace.values.text.FormatSetting;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -101,20 +99,22 @@ public final class StatementRunner implements QueryService {
     }
 
     private QueryResult execute(QueryRequest request, StatementLife life) {
-        Map<String, String> profile = config.get().profile();
-        Map<String, String> settings = new HashMap<>(profile);
-        settings.putAll(request.session().settings());
-        request.settings().forEach((name, value) -> settings.put(name, KnownSettings.get().check(name, value)));
-        ProfileLimits limits = ProfileLimits.of(profile, config.get().userProfiles().getOrDefault(request.user(), Map.of()));
-        limits.hold(settings);
+        SettingValues profile = config.get().profile();
+        ProfileLimits limits = ProfileLimits.of(profile,
+                config.get().userProfiles().getOrDefault(request.user(), SettingValues.DEFAULTS));
+        SettingValues settings = limits.held(profile.with(request.session().settings()).with(request.settings()));
         boolean isReadOnly = isReadOnly(settings);
         SentStatement text = read(request, settings, life.tracked());
         ParsedStatement parsed = text.parsed();
         life.tracked().parsed(parsed);
         try {
-            mergeClauses(parsed, settings);
+            for (Setting setting : clauses(parsed)) {
+                settings = settings.with(List.of(setting));
+            }
         } finally {
-            limits.hold(settings); // also for the log of a statement with a wrong setting
+            // The log of a statement with a wrong setting has those before it.
+            settings = limits.held(settings);
+            life.tracked().settings(settings);
         }
         if (isReadOnly(profile) || isReadOnly(request.session().settings())) {
             requireReadOnly(parsed.statement(), "readonly is set in the user's profile or in the session");
@@ -126,32 +126,41 @@ public final class StatementRunner implements QueryService {
         Allowance allowance = allowance(settings, memory);
         isReadOnly |= request.readOnly() || isReadOnly(profile) || isReadOnly(request.session().settings());
         QueryContext context = context(request, settings, limits, allowance, isReadOnly);
-        if (isReadOnly) {
-            settings.put("readonly", "1"); // for the output format, whatever the query's SETTINGS say
-        }
+        life.tracked().settings(RowsResult.settingsOf(context));
         life.begin(parsed.statement(), context);
         request.link().started(context);
-        return allowance.during(() -> run(text, request, settings, context));
+        return allowance.during(() -> run(text, request, context));
     }
 
-    private static void mergeClauses(ParsedStatement parsed, Map<String, String> settings) {
-        merge(settings, parsed.settings());
+    /** The settings in the text of a statement. Later ones win. */
+    private static List<Setting> clauses(ParsedStatement parsed) {
+        List<Setting> all = new ArrayList<>(parsed.settings());
         if (parsed.statement() instanceof Statement.Insert insert) {
             // SETTINGS at the end of the SELECT count for all of the statement.
             if (insert.source() instanceof Statement.InsertSource.FromQuery source) {
-                mergeOf(source.query(), settings);
+                all.addAll(clauseOf(source.query()));
             }
-            merge(settings, insert.settings());
+            all.addAll(insert.settings());
         }
         if (parsed.statement() instanceof Statement.SelectStatement select) {
-            mergeOf(select.query(), settings);
+            all.addAll(clauseOf(select.query()));
         }
+        return all;
     }
 
-    static Allowance allowance(Map<String, String> settings, MemoryBudget memory) {
-        long limitNs = Math.round(Double.parseDouble(text(settings, "max_execution_time")) * 1e9);
-        return new Allowance(memory, number(settings, "max_memory_usage"), limitNs,
-                text(settings, "timeout_overflow_mode").equals("break"));
+    static List<Setting> clauseOf(Query query) {
+        return query instanceof Query.Select select ? select.settings() : List.of();
+    }
+
+    static Allowance allowance(SettingValues settings, MemoryBudget memory) {
+        return new Allowance(memory, settings.get(QuerySettings.MAX_MEMORY_USAGE),
+                settings.get(QuerySettings.MAX_EXECUTION_TIME).toNanos(),
+                settings.get(QuerySettings.TIMEOUT_OVERFLOW_MODE).equals("break"));
+    }
+
+    @Override
+    public void reportRefused(QueryRequest request, UserException reason) {
+        new StatementLife(meters.newStatement(), activity.track(request)).end(QueryProgress.NONE, reason);
     }
 
     @Override
@@ -171,32 +180,17 @@ public final class StatementRunner implements QueryService {
         return query.isPresent();
     }
 
-    private SentStatement read(QueryRequest request, Map<String, String> settings, TrackedQuery tracked) {
+    private SentStatement read(QueryRequest request, SettingValues settings, TrackedQuery tracked) {
         try (Allowance parsing = allowance(settings, memory)) {
             return parsing.during(() -> SentStatement.read(request.text(), MAX_HELD_BYTES,
-                    number(settings, "max_query_size"), request.parameters(),
+                    settings.get(QuerySettings.MAX_QUERY_SIZE), request.parameters(),
                     sent -> tracked.received(sent, settings)));
         }
     }
 
     /** No later level takes back what an earlier one has forbidden. */
-    private static boolean isReadOnly(Map<String, String> settings) {
-        return !settings.getOrDefault("readonly", "0").equals("0");
-    }
-
-    static void mergeOf(Query query, Map<String, String> settings) {
-        if (query instanceof Query.Select select) {
-            merge(settings, select.settings());
-        }
-    }
-
-    static void merge(Map<String, String> settings, List<Setting> clause) {
-        for (Setting setting : clause) {
-            String name = setting.name();
-            settings.put(name, setting.value() == null
-                    ? KnownSettings.get().defaultText(name)
-                    : KnownSettings.get().check(name, Settings.text(setting.value())));
-        }
+    private static boolean isReadOnly(SettingValues settings) {
+        return settings.get(QuerySettings.READONLY) != 0;
     }
 
     private static void requireReadOnly(Statement statement, String reason) {
@@ -215,9 +209,9 @@ public final class StatementRunner implements QueryService {
         }
     }
 
-    private QueryContext context(QueryRequest request, Map<String, String> settings, ProfileLimits limits,
+    private QueryContext context(QueryRequest request, SettingValues settings, ProfileLimits limits,
             Allowance allowance, boolean isReadOnly) {
-        String zone = settings.getOrDefault("session_timezone", "");
+        String zone = settings.text(FormatSetting.SESSION_TIMEZONE);
         return QueryContext.builder()
                 .now(Instant.now())
                 .serverZone(zone.isEmpty() ? config.get().zone() : ZoneId.of(zone))
@@ -226,7 +220,7 @@ public final class StatementRunner implements QueryService {
                 .hostName(config.get().nodeName())
                 .queryId(request.queryId())
                 .uptimeSeconds(Duration.between(startedAt, Instant.now()).toSeconds())
-                .settings(withDefaults(settings))
+                .settings(settings)
                 .parameters(request.parameters())
                 .temporaryTables(TemporaryStatements.visibleTo(request))
                 .macros(config.get().macros())
@@ -238,28 +232,8 @@ public final class StatementRunner implements QueryService {
                 .build();
     }
 
-    private static Map<String, String> withDefaults(Map<String, String> settings) {
-        Map<String, String> defaults = KnownSettings.get().defaults();
-        if (settings.isEmpty()) {
-            return defaults;
-        }
-        Map<String, String> all = new HashMap<>(defaults);
-        all.putAll(settings);
-        return all;
-    }
-
-    static long number(Map<String, String> settings, String name) {
-        return SettingType.Whole.toLong(text(settings, name));
-    }
-
-    static String text(Map<String, String> settings, String name) {
-        return settings.getOrDefault(name, KnownSettings.get().defaultText(name));
-    }
-
-    private QueryResult run(SentStatement text, QueryRequest request, Map<String, String> settings,
-            QueryContext context) {
+    private QueryResult run(SentStatement text, QueryRequest request, QueryContext context) {
         ParsedStatement parsed = text.parsed();
-        EffectiveSettings effective = new EffectiveSettings(settings);
         @Nullable
         String format = parsed.format();
         Statement statement = parsed.statement() instanceof DdlStatement s ? context.userFunctions().expand(s)
@@ -267,8 +241,8 @@ public final class StatementRunner implements QueryService {
         RescueRule.check(statement, tables.services().rescue(), context);
         flushes.before(statement, context);
         return switch (statement) {
-            case Statement.SelectStatement s -> select(s.query(), format, effective, context);
-            case Statement.Insert s -> inserts.run(s, text, request.link(), effective, context);
+            case Statement.SelectStatement s -> select(s.query(), format, context);
+            case Statement.Insert s -> inserts.run(s, text, request.link(), context);
             case Statement.Use s -> {
                 if (!tables.databaseExists(s.database())) {
                     throw new UserException(ErrorCode.UNKNOWN_DATABASE, "Database " + s.database() + " does not exist");
@@ -281,20 +255,20 @@ public final class StatementRunner implements QueryService {
                 yield done(context);
             }
             case Statement.Kill s when s.target() == Statement.KillTarget.MUTATION ->
-                rows(mutations.kill(s, context), format, effective, context);
+                rows(mutations.kill(s, context), format, context);
             case Statement.Kill s -> {
                 retention.requireOneNode(s.cluster(), "KILL QUERY");
-                yield rows(new QueryKill(activity, tables).run(s, context), format, effective, context);
+                yield rows(new QueryKill(activity, tables).run(s, context), format, context);
             }
             case Statement.Explain s ->
-                rows(new Shows.Answer(Explanation.of(s, context, tables)), format, effective, context);
+                rows(new Shows.Answer(Explanation.of(s, context, tables)), format, context);
             case Statement.SystemCommand s when s.command().startsWith("RELOAD DICTIONAR") -> {
                 small.reload(s, context);
                 yield done(context);
             }
             case Statement.SystemCommand s when s.command().equals(InsertFlushes.COMMAND) -> {
                 retention.requireOneNode(s.cluster(), "SYSTEM " + s.command());
-                flushes.run(s, effective, context);
+                flushes.run(s, context);
                 yield done(context);
             }
             case Statement.SystemCommand s -> {
@@ -303,20 +277,19 @@ public final class StatementRunner implements QueryService {
                 }
                 SystemCommands.Answer answer = systemCommands.run(s, context);
                 yield answer.columns().isEmpty() ? done(context)
-                        : rows(Shows.texts(answer.columns(), answer.rows()), format, effective, context);
+                        : rows(Shows.texts(answer.columns(), answer.rows()), format, context);
             }
-            case Statement.ShowTables s -> select(ShowQueries.tables(s, context, tables), format, effective, context);
-            case Statement.ShowDatabases s -> select(ShowQueries.databases(s), format, effective, context);
-            case Statement.ShowCreate s -> rows(shows.create(s, context), format, effective, context);
-            case Statement.ShowColumns s -> select(ShowQueries.columns(s, context, tables), format, effective, context);
-            case Statement.ShowOther s -> select(ShowQueries.other(s, context, tables), format, effective, context);
-            case Statement.Describe s -> rows(shows.describe(s, effective, context), format, effective, context);
+            case Statement.ShowTables s -> select(ShowQueries.tables(s, context, tables), format, context);
+            case Statement.ShowDatabases s -> select(ShowQueries.databases(s), format, context);
+            case Statement.ShowCreate s -> rows(shows.create(s, context), format, context);
+            case Statement.ShowColumns s -> select(ShowQueries.columns(s, context, tables), format, context);
+            case Statement.ShowOther s -> select(ShowQueries.other(s, context, tables), format, context);
+            case Statement.Describe s -> rows(shows.describe(s, context), format, context);
             case Statement.CheckTable s ->
-                rows(new TableCheck(catalog.catalog(), tables, context).run(s), format, effective, context);
-            case Statement.Exists s -> rows(shows.exists(s, context), format, effective, context);
+                rows(new TableCheck(catalog.catalog(), tables, context).run(s), format, context);
+            case Statement.Exists s -> rows(shows.exists(s, context), format, context);
             case DdlStatement s when TemporaryStatements.takes(s, context) -> {
-                new TemporaryStatements(catalog.catalog(), tables, inserts, memory, request.session(), context).run(s,
-                        effective);
+                new TemporaryStatements(catalog.catalog(), tables, inserts, memory, request.session(), context).run(s);
                 yield done(context);
             }
             case DdlStatement s when small.takes(s, context) -> {
@@ -324,31 +297,31 @@ public final class StatementRunner implements QueryService {
                 yield done(context);
             }
             case DdlStatement.CreateMaterializedView s when s.populate() -> {
-                new Population(catalog, tables, effective, context).run(s,
-                        view -> runDdl(view, request, settings, context, effective));
+                new Population(catalog, tables, context).run(s,
+                        view -> runDdl(view, request, context));
                 yield done(context);
             }
-            case DdlStatement.Optimize s -> { merges.optimize(s, settings, context); yield done(context); }
+            case DdlStatement.Optimize s -> { merges.optimize(s, context); yield done(context); }
             case DdlStatement.AlterTable s when IndexStatements.rewritesIndex(s) -> {
                 new IndexStatements(tables, retention).alter(s,
-                        rest -> runDdl(rest, request, settings, context, effective), settings, context);
+                        rest -> runDdl(rest, request, context), context);
                 yield done(context);
             }
-            case DdlStatement.Truncate s -> { retention.truncate(s, settings, context); yield done(context); }
+            case DdlStatement.Truncate s -> { retention.truncate(s, context); yield done(context); }
             case DdlStatement.DeleteFrom s -> {
-                mutations.delete(s, settings, context);
+                mutations.delete(s, context);
                 yield done(context);
             }
             case DdlStatement.AlterTable s when MutationStatements.isMutation(s) -> {
-                mutations.alter(s, settings, context);
+                mutations.alter(s, context);
                 yield done(context);
             }
             case DdlStatement.AlterTable s -> {
-                retention.alter(s, () -> runDdl(s, request, settings, context, effective), settings, context);
+                retention.alter(s, () -> runDdl(s, request, context), context);
                 yield done(context);
             }
             case DdlStatement s -> {
-                runDdl(s, request, settings, context, effective);
+                runDdl(s, request, context);
                 yield done(context);
             }
         };
@@ -358,14 +331,12 @@ public final class StatementRunner implements QueryService {
         return new UserException(ErrorCode.NOT_IMPLEMENTED, what + " is not supported");
     }
 
-    private QueryResult select(Query query, @Nullable String format, EffectiveSettings settings, QueryContext context) {
-        return new RowsResult(SelectExecutor.execute(query, context, tables), Optional.ofNullable(format), settings,
-                context);
+    private QueryResult select(Query query, @Nullable String format, QueryContext context) {
+        return new RowsResult(SelectExecutor.execute(query, context, tables), Optional.ofNullable(format), context);
     }
 
-    private static QueryResult rows(Shows.Answer answer, @Nullable String format, EffectiveSettings settings,
-            QueryContext context) {
-        return new RowsResult(answer.stream(), Optional.ofNullable(format), settings, context);
+    private static QueryResult rows(Shows.Answer answer, @Nullable String format, QueryContext context) {
+        return new RowsResult(answer.stream(), Optional.ofNullable(format), context);
     }
 
     private static QueryResult done(QueryContext context) {
@@ -373,9 +344,7 @@ public final class StatementRunner implements QueryService {
                 new QueryProgress(0, 0, 0, 0, 0, 0, context.elapsedNs(), context.allowance().peakBytes()));
     }
 
-    private void runDdl(DdlStatement statement, QueryRequest request, Map<String, String> settings,
-            QueryContext context,
-            EffectiveSettings effective) {
+    private void runDdl(DdlStatement statement, QueryRequest request, QueryContext context) {
         String database = request.session().database();
         if (!(statement instanceof DdlStatement.CreateDatabase) && !(statement instanceof DdlStatement.Drop)
                 && !tables.databaseExists(database)) {
@@ -384,10 +353,11 @@ public final class StatementRunner implements QueryService {
         if (statement instanceof DdlStatement.Attach attach && attach.kind() == DdlStatement.EntityKind.DATABASE) {
             throw unsupported("ATTACH DATABASE");
         }
-        Duration timeout = settings.containsKey("distributed_ddl_task_timeout")
-                ? Duration.ofSeconds(Math.max(1, number(settings, "distributed_ddl_task_timeout")))
+        SettingValues settings = context.settings();
+        Duration timeout = settings.isSet(QuerySettings.DISTRIBUTED_DDL_TASK_TIMEOUT)
+                ? Duration.ofSeconds(Math.max(1, settings.get(QuerySettings.DISTRIBUTED_DDL_TASK_TIMEOUT)))
                 : config.get().ddlTimeout();
-        new DdlRun(catalog, ddl, tables, inserts).run(statement, database, timeout, effective, context);
+        new DdlRun(catalog, ddl, tables, inserts).run(statement, database, timeout, context);
     }
 
     /** Running statements, by id. */

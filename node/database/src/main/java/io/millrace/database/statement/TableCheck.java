@@ -10,6 +10,7 @@ import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mergetree.PartitionClause;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.PartitionCommand;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
@@ -53,7 +54,8 @@ record TableCheck(Catalog catalog, LiveTables tables, QueryContext context) {
             throw new UserException(ErrorCode.NO_SUCH_DATA_PART,
                     "Table " + statement.name() + " has no part '" + part.name() + "' on this node");
         }
-        Block block = context.settingLong("check_query_single_value_result", 0) == 0 ? byPart(parts) : summary(parts);
+        Block block = !context.settings().get(QuerySettings.CHECK_QUERY_SINGLE_VALUE_RESULT) ? byPart(parts)
+                : summary(parts);
         return new Shows.Answer(BlockStream.of(block.schema(), List.of(block)));
     }
 

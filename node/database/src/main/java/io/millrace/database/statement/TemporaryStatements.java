@@ -7,7 +7,6 @@ import io.millrace.database.catalog.ColumnTypes;
 import io.millrace.database.catalog.Completion;
 import io.millrace.database.catalog.NestedColumns;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.Session;
 import io.millrace.database.session.TemporaryTable;
@@ -64,9 +63,9 @@ record TemporaryStatements(Catalog catalog, LiveTables tables, Inserts inserts, 
         };
     }
 
-    void run(DdlStatement statement, EffectiveSettings settings) {
+    void run(DdlStatement statement) {
         switch (statement) {
-            case DdlStatement.CreateTable s -> create(s, settings);
+            case DdlStatement.CreateTable s -> create(s);
             case DdlStatement.Drop s -> drop(s);
             case DdlStatement.Truncate s -> TemporaryTable.find(s.name(), context).orElseThrow().close();
             default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED,
@@ -92,7 +91,7 @@ record TemporaryStatements(Catalog catalog, LiveTables tables, Inserts inserts, 
         return new UserException(ErrorCode.UNKNOWN_TABLE, "Temporary table " + name + " doesn't exist");
     }
 
-    private void create(DdlStatement.CreateTable create, EffectiveSettings settings) {
+    private void create(DdlStatement.CreateTable create) {
         check(create);
         String name = create.name().name();
         boolean isThere = session.tables().containsKey(name);
@@ -105,12 +104,12 @@ record TemporaryStatements(Catalog catalog, LiveTables tables, Inserts inserts, 
         if (!isThere && create.mode() == DdlStatement.CreateMode.REPLACE) {
             throw missing(create.name());
         }
-        TableEntry entry = entryOf(create, settings);
+        TableEntry entry = entryOf(create);
         TemporaryTable table = new TemporaryTable(name, Definitions.of(entry, List.of()).columns(), Optional.of(entry),
                 new Allowance(memory, 0, 0, false));
         try {
             if (create.as() instanceof DdlStatement.CreateSource.OfQuery source && source.withRows()) {
-                inserts.fill(new TemporaryWriter(table, context), source.query(), settings, context);
+                inserts.fill(new TemporaryWriter(table, context), source.query(), context);
             }
         } catch (RuntimeException | Error e) {
             table.close();
@@ -135,7 +134,7 @@ record TemporaryStatements(Catalog catalog, LiveTables tables, Inserts inserts, 
     }
 
     /** Completes and checks the definition as that of a Memory table in an empty catalog. */
-    private TableEntry entryOf(DdlStatement.CreateTable create, EffectiveSettings settings) {
+    private TableEntry entryOf(DdlStatement.CreateTable create) {
         QualifiedName name = create.name().inDatabase(Catalog.DEFAULT_DATABASE);
         DdlStatement.Storage s = create.storage();
         DdlStatement.Storage storage = new DdlStatement.Storage(
@@ -149,7 +148,7 @@ record TemporaryStatements(Catalog catalog, LiveTables tables, Inserts inserts, 
                 null, model.map(TableEntry::elements).orElse(create.definition()), storage,
                 model.isPresent() ? null : create.as(), create.comment());
         DdlStatement flat = new NestedColumns(catalog, session.database(),
-                StatementRunner.text(settings.values(), NestedColumns.SETTING)).flatten(plain);
+                context.settings()).flatten(plain);
         CatalogStep step = CatalogMachine.propose(Catalog.EMPTY,
                 new Completion(catalog, session.database(), UUID::randomUUID, types()).complete(flat));
         tables.check(Catalog.EMPTY, step);

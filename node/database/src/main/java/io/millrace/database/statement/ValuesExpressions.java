@@ -13,6 +13,7 @@ import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.column.TupleColumnBuilder;
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
@@ -45,7 +46,7 @@ final class ValuesExpressions implements ValuesExpressionFallback {
             return false;
         }
         DataType type = compiled.fields().getFirst().type();
-        if (context.setting("input_format_null_as_default").orElse("1").equals("1")) {
+        if (context.settings().isOn(FormatSetting.INPUT_FORMAT_NULL_AS_DEFAULT)) {
             appendWithDefaults(type, Columns.full(value), field, to);
         } else {
             appendConverted(type, value, field, to);
@@ -87,7 +88,7 @@ final class ValuesExpressions implements ValuesExpressionFallback {
         Column converted = BlockCast.byPosition(given, new Schema(List.of(field)), CastSettings.of(context))
                 .apply(new Block(given, List.of(value), 1))
                 .column(0);
-        if (!context.setting("input_format_integer_overflow").orElse("").equals("wrap")) {
+        if (!context.settings().text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap")) {
             IntegerLoss.check(given.field(0).type(), value, field, converted);
         }
         to.appendFrom(converted, 0);

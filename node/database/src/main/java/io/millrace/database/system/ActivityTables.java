@@ -8,6 +8,7 @@ import io.millrace.database.activity.QueryFacts;
 import io.millrace.database.meter.ClickHouseNames;
 import io.millrace.database.session.ClientFacts;
 import io.millrace.database.session.QueryProgress;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
@@ -80,7 +81,7 @@ final class ActivityTables {
                         context.usage().expectedRows(),
                         context.usage().writtenRows(), context.usage().writtenBytes(),
                         allowance.recentBytes(), allowance.peakBytes(), q.text().text(),
-                        RowSink.lazy(q.text()::shapeHash), q.kind(), pairs(q.settings()), q.database(),
+                        RowSink.lazy(q.text()::shapeHash), q.kind(), pairs(q.settings().texts()), q.database(),
                         profileEvents(new QueryProgress(context.readRows(), context.readBytes(),
                                 context.usage().writtenRows(), context.usage().writtenBytes(), 0, 0,
                                 context.elapsedNs(), 0)));
@@ -150,10 +151,12 @@ final class ActivityTables {
                         RowSink.lazy(() -> e.tables().stream().map(SqlText::name).sorted().toList()), e.errorCode(),
                         e.error(), true, q.user(), q.id(), client.address(), q.user(), q.id(), client.address(),
                         q.startedAt(), client.door().number(), client.osUser(), client.hostName(), client.name(),
-                        client.userAgent(), q.setting("log_comment"),
-                        RowSink.lazy(() -> q.setting("log_profile_events").equals("1") ? profileEvents(p) : List.of()),
+                        client.userAgent(), q.settings().get(QuerySettings.LOG_COMMENT),
+                        RowSink.lazy(() -> q.settings().get(QuerySettings.LOG_PROFILE_EVENTS) ? profileEvents(p)
+                                : List.of()),
                         RowSink.lazy(
-                                () -> q.setting("log_query_settings").equals("1") ? pairs(q.settings()) : List.of()));
+                                () -> q.settings().get(QuerySettings.LOG_QUERY_SETTINGS) ? pairs(q.settings().texts())
+                                        : List.of()));
             }
         });
     }

@@ -6,6 +6,7 @@ import io.millrace.coordination.member.NodeInfo;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.ingest.consume.ConsumerStatus;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.storage.replica.Fetch;
@@ -70,7 +71,7 @@ public interface NodeFacts {
     Map<String, String> macros();
 
     /** Settings of the default profile. */
-    Map<String, String> profile();
+    SettingValues profile();
 
     /** Settings of the section {@code merge_tree} that take effect. */
     Map<String, String> tableDefaults();

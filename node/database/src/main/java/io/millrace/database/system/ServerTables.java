@@ -4,6 +4,7 @@ import io.millrace.database.catalog.EngineName;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.sql.settings.KnownSetting;
 import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.SecretText;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,10 +26,9 @@ final class ServerTables {
                 default String
                 is_obsolete UInt8
                 """, (sink, scan) -> {
+            SettingValues settings = node.profile().with(scan.context().settings());
             for (KnownSetting s : KnownSettings.get().all()) {
-                String value = scan.context()
-                        .setting(s.name())
-                        .orElse(node.profile().getOrDefault(s.name(), s.defaultText()));
+                String value = settings.text(s);
                 sink.row(s.name(), SecretText.shown(s.name(), value), !value.equals(s.defaultText()), s.description(),
                         null, null, 0,
                         s.type().text(), s.defaultText(), s.description().startsWith("Obsolete"));

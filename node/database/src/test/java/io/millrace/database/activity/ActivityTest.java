@@ -1,19 +1,20 @@
 package io.millrace.database.activity;
 
-import java.time.ZoneOffset;
-import java.time.Duration;
-import io.millrace.database.session.DatabaseConfig;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.Session;
 import io.millrace.sql.parser.SqlWords;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -23,7 +24,8 @@ import org.junit.jupiter.api.Test;
 final class ActivityTest {
     private final Activity activity = new Activity("admin"::equals, 20_000);
 
-    private void run(String user, String text, Map<String, String> settings, Throwable failure) {
+    private void run(String user, String text, Map<String, String> texts, Throwable failure) {
+        SettingValues settings = SettingValues.of(texts);
         TrackedQuery query = activity.track(new QueryRequest("id", new Session("default"), user,
                 InputStream.nullInputStream(), settings, Map.of(), false));
         query.received(text.getBytes(StandardCharsets.UTF_8), settings);
@@ -56,10 +58,12 @@ final class ActivityTest {
 
     @Test
     void aReadOnlyDefaultProfileHidesOthersStatements() {
-        DatabaseConfig config = new DatabaseConfig("n", ZoneOffset.UTC, Map.of(), Duration.ZERO, Map.of("readonly", "1"),
-                Map.of("a", Map.of(), "b", Map.of()));
+        DatabaseConfig config = new DatabaseConfig("n", ZoneOffset.UTC, Map.of(), Duration.ZERO,
+                SettingValues.of(Map.of("readonly", "1")),
+                Map.of("a", SettingValues.DEFAULTS, "b", SettingValues.DEFAULTS));
         Activity ofNode = Activity.of(() -> config);
-        ofNode.track(new QueryRequest("id", new Session("default"), "a", InputStream.nullInputStream(), Map.of(),
+        ofNode.track(new QueryRequest("id", new Session("default"), "a", InputStream.nullInputStream(),
+                SettingValues.DEFAULTS,
                 Map.of(), false))
                 .end(QueryProgress.NONE, null);
         assertThat(ofNode.log("a")).isNotEmpty();

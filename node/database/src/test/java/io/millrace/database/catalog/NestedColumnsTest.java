@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.database.system.ShownStatements;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.SqlText;
 import java.util.List;
@@ -14,7 +16,8 @@ final class NestedColumnsTest {
 
     /** Through the text of the log and the bytes of the store. */
     private static Catalog stored(String columns, String flatten) {
-        DdlStatement statement = new NestedColumns(Catalog.EMPTY, "default", flatten)
+        DdlStatement statement = new NestedColumns(Catalog.EMPTY, "default",
+                SettingValues.DEFAULTS.with(QuerySettings.FLATTEN_NESTED, flatten))
                 .flatten(Catalogs.parse("CREATE TABLE t (" + columns + ") ENGINE = Null"));
         return CatalogCodec.decode(CatalogCodec.encode(Catalogs.after(SqlText.format(statement))));
     }

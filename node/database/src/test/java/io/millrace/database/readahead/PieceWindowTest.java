@@ -3,6 +3,8 @@ package io.millrace.database.readahead;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.Granules;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ReadAhead;
@@ -15,7 +17,6 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.ColumnShapes;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -79,7 +80,7 @@ class PieceWindowTest {
 
     private QueryContext context(String maxThreads) {
         return QueryContext.builder()
-                .settings(Map.of("max_threads", maxThreads))
+                .settings(SettingValues.DEFAULTS.with(QuerySettings.MAX_THREADS, maxThreads))
                 .readAhead(new SpareThreads(3, memory, task -> {
                     pool.execute(task);
                     return true;

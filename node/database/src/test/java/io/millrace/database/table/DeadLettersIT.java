@@ -27,7 +27,6 @@ import io.millrace.database.catalog.Catalogs;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.ddl.CurrentCatalog;
 import io.millrace.database.deadletter.DeadLetterTables;
-import io.millrace.database.deadletter.ViewErrorMode;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.MergeServices;
 import io.millrace.database.table.definition.TableServices;
@@ -51,6 +50,8 @@ import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.background.Merges;
@@ -103,7 +104,7 @@ final class DeadLettersIT {
     private static final String LETTERS = " SETTINGS materialized_view_error_mode = 'dead_letter_queue'";
     private static final String STORED = " ENGINE = MergeTree ORDER BY id";
 
-    private volatile Map<String, String> profile = Map.of();
+    private volatile SettingValues profile = SettingValues.DEFAULTS;
     /** Each runs once. */
     private final Map<String, Runnable> atStep = new ConcurrentHashMap<>();
     private final ServerSocket broker = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -330,7 +331,7 @@ final class DeadLettersIT {
         SourceBlock block = block(true, "1,1", "2,x", "3,y");
         assertThatThrownBy(() -> commit(block)).isInstanceOfSatisfying(PoisonException.class,
                 e -> assertThat(e.stops()).extracting(r -> r.message().offset()).containsExactly(1L));
-        profile = Map.of(ViewErrorMode.IGNORE_ERRORS, "1");
+        profile = SettingValues.DEFAULTS.with(QuerySettings.MATERIALIZED_VIEWS_IGNORE_ERRORS, "1");
         assertThat(commit(block)).hasSize(2);
         assertThat(all("id", "t") + all("kafka_offset", "system.dead_letter_queue")).isEqualTo("[1][]");
     }

@@ -1,9 +1,11 @@
 package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigNode;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingKey;
+import io.millrace.sql.settings.SettingValues;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Set;
+import java.util.List;
 
 /**
  * What HTTP's clients may ask for, and how long they may take. Bodies may have any size: they are read as they come.
@@ -20,28 +22,26 @@ import java.util.Set;
 public record HttpLimits(int maxConnections, int maxStatements, Duration keepAlive, Duration headTimeout,
         Duration receiveTimeout, Duration sendTimeout, int maxLineBytes, int maxHeaderBytes) {
     private static final String PROFILE = "profiles.default.";
-    private static final Set<String> SETTINGS = Set.of("http_headers_read_timeout", "http_receive_timeout",
-            "http_send_timeout", "http_max_uri_size", "http_max_request_header_size");
+    private static final List<SettingKey<?>> SETTINGS = List.of(QuerySettings.HTTP_HEADERS_READ_TIMEOUT,
+            QuerySettings.HTTP_RECEIVE_TIMEOUT, QuerySettings.HTTP_SEND_TIMEOUT, QuerySettings.HTTP_MAX_URI_SIZE,
+            QuerySettings.HTTP_MAX_REQUEST_HEADER_SIZE);
     /** Where nothing is configured. */
-    public static final HttpLimits DEFAULT = parse(ConfigNode.empty("clickhouse"), Map.of());
+    public static final HttpLimits DEFAULT = parse(ConfigNode.empty("clickhouse"), SettingValues.DEFAULTS);
 
-    /** @param profile what the default profile sets, checked */
-    static HttpLimits parse(ConfigNode root, Map<String, String> profile) {
+    /** @param profile what the default profile sets */
+    static HttpLimits parse(ConfigNode root, SettingValues profile) {
         return new HttpLimits((int) key(root, "max_connections", 4096, 1_000_000),
                 (int) key(root, "max_concurrent_queries", 100, 1_000_000),
                 Duration.ofSeconds(key(root, "keep_alive_timeout", 30, 86_400)),
-                seconds(profile, "http_headers_read_timeout", 30),
-                seconds(profile, "http_receive_timeout", 30),
-                // more than ClickHouse's: people look at the first rows before they fetch the next
-                seconds(profile, "http_send_timeout", 300),
-                size(profile, "http_max_uri_size", 1 << 20),
-                // less than ClickHouse's: nobody has a header of 10 MB
-                size(profile, "http_max_request_header_size", 1 << 17));
+                seconds(profile, QuerySettings.HTTP_HEADERS_READ_TIMEOUT),
+                seconds(profile, QuerySettings.HTTP_RECEIVE_TIMEOUT),
+                seconds(profile, QuerySettings.HTTP_SEND_TIMEOUT), size(profile, QuerySettings.HTTP_MAX_URI_SIZE),
+                size(profile, QuerySettings.HTTP_MAX_REQUEST_HEADER_SIZE));
     }
 
     /** Whether a key such as {@code profiles.default.http_send_timeout} says one of these, and so holds from a node's start. */
     static boolean isOfProfile(String key) {
-        return key.startsWith(PROFILE) && SETTINGS.contains(key.substring(PROFILE.length()));
+        return SETTINGS.stream().anyMatch(setting -> key.equals(PROFILE + setting));
     }
 
     /** As in ClickHouse, 0 is no limit. */
@@ -49,18 +49,16 @@ public record HttpLimits(int maxConnections, int maxStatements, Duration keepAli
         return root.value(key).map(text -> unlimited(NodeConfigParser.number(key, text, 0, max), max)).orElse(usual);
     }
 
-    private static Duration seconds(Map<String, String> profile, String setting, long usual) {
-        return Duration.ofSeconds(setting(profile, setting, usual, 86_400));
+    private static Duration seconds(SettingValues profile, SettingKey<?> setting) {
+        return Duration.ofSeconds(setting(profile, setting, 86_400));
     }
 
-    private static int size(Map<String, String> profile, String setting, int usual) {
-        return (int) setting(profile, setting, usual, 1 << 30);
+    private static int size(SettingValues profile, SettingKey<?> setting) {
+        return (int) setting(profile, setting, 1 << 30);
     }
 
-    private static long setting(Map<String, String> profile, String setting, long usual, long max) {
-        String text = profile.get(setting);
-        return text == null ? usual
-                : unlimited(NodeConfigParser.number(PROFILE + setting, text, 0, max), max);
+    private static long setting(SettingValues profile, SettingKey<?> setting, long max) {
+        return unlimited(NodeConfigParser.number(PROFILE + setting, profile.text(setting), 0, max), max);
     }
 
     private static long unlimited(long limit, long max) {

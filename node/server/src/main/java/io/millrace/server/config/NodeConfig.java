@@ -1,9 +1,9 @@
 package io.millrace.server.config;
 
-import io.millrace.database.session.DatabaseConfig;
 import io.millrace.api.configfile.ConfigNode;
 import io.millrace.database.namedcollection.NamedCollection;
-import io.millrace.sql.syntax.SecretText;
+import io.millrace.database.session.DatabaseConfig;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.storage.replica.ChoreLimits;
 import io.millrace.storage.transfer.ClusterSecret;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param macros {@code shard}, {@code replica} and any others
  * @param kafka the {@code <kafka>} section as it stands in the file
  * @param registryLogins bearer tokens for schema registries
- * @param profile settings of {@code profiles.default}, checked
+ * @param profile settings of {@code profiles.default}
  * @param users by name; passwords are never printed
  * @param http what HTTP's clients may ask for
  * @param availability when they are to use this node
@@ -64,7 +64,7 @@ public record NodeConfig(
         Map<String, NamedCollection> collections,
         Optional<String> availabilityZone,
         List<RegistryLogin> registryLogins,
-        Map<String, String> profile,
+        SettingValues profile,
         Map<String, User> users,
         ZoneId zone,
         Logger logger,
@@ -79,7 +79,6 @@ public record NodeConfig(
     public NodeConfig {
         macros = Map.copyOf(macros);
         registryLogins = List.copyOf(registryLogins);
-        profile = Map.copyOf(profile);
         users = Map.copyOf(users);
     }
 
@@ -177,13 +176,15 @@ public record NodeConfig(
         return "NodeConfig[nodeName=" + nodeName + ", path=" + path + ", listenHost=" + listenHost + ", advertisedHost="
                 + advertisedHost + ", httpPort=" + httpPort + ", transferPort=" + transferPort + ", rpcPort=" + rpcPort
                 + ", securePorts=" + securePorts + ", secret=" + secret + ", zooKeeper=" + zooKeeper + ", macros="
-                + macros + ", profile=" + SecretText.shown(profile) + ", users="
+                + macros + ", profile=" + profile + ", users="
                 + users.keySet()
                 + ", zone=" + zone + ", logger=" + logger + (test.equals(Test.NONE) ? "" : ", test=" + test) + "]";
     }
 
     public DatabaseConfig database() {
         return new DatabaseConfig(nodeName, zone, macros, ddlTimeout, profile,
-                users.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, user -> user.getValue().settings())));
+                users.entrySet()
+                        .stream()
+                        .collect(Collectors.toMap(Map.Entry::getKey, user -> user.getValue().settings())));
     }
 }

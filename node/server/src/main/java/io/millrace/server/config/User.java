@@ -1,24 +1,21 @@
 package io.millrace.server.config;
 
-import java.util.Map;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 
 /**
  * Somebody who may ask.
  *
- * @param settings of the user's profile, checked; a session starts with them
+ * @param settings of the user's profile; a session starts with them
  */
-public record User(Password password, Networks networks, Map<String, String> settings) {
+public record User(Password password, Networks networks, SettingValues settings) {
     /** From everywhere, with the default profile. */
     public User(Password password) {
-        this(password, Networks.ALL, Map.of());
-    }
-
-    public User {
-        settings = Map.copyOf(settings);
+        this(password, Networks.ALL, SettingValues.DEFAULTS);
     }
 
     /** Whether the profile forbids to change anything; a statement cannot lift that. */
     public boolean isReadOnly() {
-        return !settings.getOrDefault("readonly", "0").equals("0");
+        return settings.get(QuerySettings.READONLY) != 0;
     }
 }

@@ -2,7 +2,8 @@ package io.millrace.server.config;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigNode;
-import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.error.UserException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +26,7 @@ final class UsersSection {
             "ssl_certificates", "ssh_keys", "http_authentication");
     private static final String DEFAULT = "default";
 
-    private final Map<String, Map<String, String>> profiles = new LinkedHashMap<>();
+    private final Map<String, SettingValues> profiles = new LinkedHashMap<>();
     private final Map<String, User> users = new LinkedHashMap<>();
 
     private UsersSection() {}
@@ -37,13 +38,14 @@ final class UsersSection {
         root.child("users").ifPresent(all -> all.children().forEach(section::user));
         if (section.users.isEmpty()) {
             section.users.put(DEFAULT,
-                    new User(Password.NONE, Networks.THIS_MACHINE, section.withDefaultReadonly(Map.of())));
+                    new User(Password.NONE, Networks.THIS_MACHINE,
+                            section.withDefaultReadonly(SettingValues.DEFAULTS)));
         }
         return section;
     }
 
-    Map<String, String> defaultProfile() {
-        return profiles.getOrDefault(DEFAULT, Map.of());
+    SettingValues defaultProfile() {
+        return profiles.getOrDefault(DEFAULT, SettingValues.DEFAULTS);
     }
 
     Map<String, User> users() {
@@ -51,18 +53,18 @@ final class UsersSection {
     }
 
     /** An element {@code profile} within a profile takes in another one, for what it does not say itself. */
-    private Map<String, String> profile(ConfigNode all, ConfigNode profile, int depth) {
+    private SettingValues profile(ConfigNode all, ConfigNode profile, int depth) {
         String path = "profiles." + profile.name() + ".";
         if (depth > all.children().size()) {
             throw new ConfigException(path + "profile inherits from itself");
         }
-        Map<String, String> settings = new LinkedHashMap<>();
+        SettingValues settings = SettingValues.DEFAULTS;
         for (ConfigNode child : profile.children()) {
             if (child.name().equals("profile")) {
                 ConfigNode other = all.child(child.text())
                         .orElseThrow(() -> new ConfigException(path + "profile names '" + child.text()
                                 + "', which is not in the section profiles"));
-                settings.putAll(profile(all, other, depth + 1));
+                settings = settings.with(profile(all, other, depth + 1));
             }
         }
         for (ConfigNode child : profile.children()) {
@@ -72,7 +74,7 @@ final class UsersSection {
             }
             if (!child.name().equals("profile")) {
                 try {
-                    settings.put(child.name(), KnownSettings.get().check(child.name(), child.text()));
+                    settings = settings.with(child.name(), child.text());
                 } catch (UserException e) {
                     throw new ConfigException(path + child.name() + ": " + e.getMessage(), e);
                 }
@@ -106,7 +108,7 @@ final class UsersSection {
                     + "; remove one of them");
         }
         String profile = user.value("profile").orElse(DEFAULT);
-        Map<String, String> settings = profiles.get(profile);
+        SettingValues settings = profiles.get(profile);
         if (settings == null && !profile.equals(DEFAULT)) {
             throw new ConfigException(path + "profile names '" + profile + "', which is not in the section profiles");
         }
@@ -114,17 +116,14 @@ final class UsersSection {
         boolean isUndecided = user.name().equals(DEFAULT) && password.isEmpty() && !isOpen;
         users.put(user.name(), new User(password,
                 networks(path, user, isUndecided ? Networks.THIS_MACHINE : Networks.ALL),
-                withDefaultReadonly(settings == null || profile.equals(DEFAULT) ? Map.of() : settings)));
+                withDefaultReadonly(settings == null || profile.equals(DEFAULT) ? SettingValues.DEFAULTS : settings)));
     }
 
     /** Statements read the default profile themselves, but the admin RPC sees only the user. */
-    private Map<String, String> withDefaultReadonly(Map<String, String> own) {
-        Map<String, String> settings = new LinkedHashMap<>(own);
-        String readonly = defaultProfile().getOrDefault("readonly", "0");
-        if (!readonly.equals("0")) {
-            settings.putIfAbsent("readonly", readonly);
-        }
-        return settings;
+    private SettingValues withDefaultReadonly(SettingValues own) {
+        SettingValues profile = defaultProfile();
+        return own.isSet(QuerySettings.READONLY) || profile.get(QuerySettings.READONLY) == 0 ? own
+                : own.with(QuerySettings.READONLY, profile.text(QuerySettings.READONLY));
     }
 
     private static Password password(String path, ConfigNode node) {

@@ -92,7 +92,7 @@ public final class NodeSchemas implements ExternalSchemas {
     /** The default profile is read each time, so that running tables get a new password. */
     private RegistryAddress address(FormatSettings settings) {
         String own = settings.text(URL);
-        return RegistryAddress.parse(own.isEmpty() ? config.get().profile().getOrDefault(URL.settingName(), "") : own);
+        return RegistryAddress.parse(own.isEmpty() ? config.get().profile().text(URL) : own);
     }
 
     @Override

@@ -1,11 +1,12 @@
 package io.millrace.server.http;
 
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.formats.output.BlockEncoder;
 import io.millrace.formats.output.NativeEncoder;
 import io.millrace.formats.output.OutputFormats;
 import io.millrace.formats.output.OutputStatistics;
 import io.millrace.server.formatschema.ReadOnlySchemas;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.ExternalSchemas;
 import io.millrace.values.text.FormatSettings;
@@ -29,10 +30,10 @@ public final class FormatEncodings implements OutputEncodings {
     }
 
     @Override
-    public OutputEncoding open(String format, Schema schema, EffectiveSettings settings, long clientRevision) {
-        FormatSettings allowed = settings.text("readonly").orElse("0").equals("0") ? defaults
+    public OutputEncoding open(String format, Schema schema, SettingValues settings, long clientRevision) {
+        FormatSettings allowed = settings.get(QuerySettings.READONLY) == 0 ? defaults
                 : defaults.withSchemas(new ReadOnlySchemas(defaults.schemas()));
-        FormatSettings chosen = allowed.with(settings.values());
+        FormatSettings chosen = settings.formats(allowed);
         return new Encoding(format,
                 format.equalsIgnoreCase("Native")
                         ? new NativeEncoder(schema, chosen,

@@ -1,6 +1,7 @@
 package io.millrace.server.http;
 
 import io.millrace.database.session.QueryProgress;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.QueryUsage;
 import java.util.concurrent.Future;
@@ -26,8 +27,9 @@ final class ProgressHeaders {
     }
 
     synchronized void start(QueryContext context) {
-        if (context.settingLong("send_progress_in_http_headers", 0) != 0) {
-            schedule(context, Math.max(SHORTEST_MS, context.settingLong("http_headers_progress_interval_ms", 0)));
+        if (context.settings().get(QuerySettings.SEND_PROGRESS_IN_HTTP_HEADERS)) {
+            schedule(context,
+                    Math.max(SHORTEST_MS, context.settings().get(QuerySettings.HTTP_HEADERS_PROGRESS_INTERVAL_MS)));
         }
     }
 

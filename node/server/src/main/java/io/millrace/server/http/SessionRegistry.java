@@ -4,7 +4,6 @@ import io.millrace.database.session.Session;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -116,9 +115,7 @@ final class SessionRegistry {
             return;
         }
         if (held.databaseOverride != null) {
-            Map<String, String> changed = new HashMap<>(held.session.settings());
-            found.session.settings().clear();
-            found.session.settings().putAll(changed);
+            found.session.settings(held.session.settings());
             if (!held.session.database().equals(held.databaseOverride)) {
                 found.session.use(held.session.database());
             }

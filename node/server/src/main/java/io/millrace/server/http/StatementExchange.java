@@ -3,7 +3,6 @@ package io.millrace.server.http;
 import io.millrace.api.http.ResponseCompression;
 import io.millrace.database.session.ClientFacts;
 import io.millrace.database.session.ClientLink;
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
@@ -17,6 +16,8 @@ import io.millrace.server.wire.ClientGoneException;
 import io.millrace.server.wire.ErrorReport;
 import io.millrace.server.wire.NativeFrames;
 import io.millrace.server.wire.RowWindow;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -177,15 +178,16 @@ final class StatementExchange implements ClientLink {
         session.session()
                 .client(ClientFacts.http(exchange.responses().clientAddress(),
                         exchange.header(HttpHeaderNames.USER_AGENT)));
-        known.user().settings().forEach(session.session().settings()::putIfAbsent);
+        session.session().inherit(known.user().settings());
         if (exchange.header(HttpHeaderNames.USER_AGENT).contains("clickhouse-java-v2/")) {
             // This client's Native reader does not know dictionaries: it returns empty rows, without an error.
             session.session()
-                    .settings()
-                    .putIfAbsent(FormatSetting.LOW_CARDINALITY_ALLOW_IN_NATIVE_FORMAT.settingName(), "0");
+                    .inherit(SettingValues.DEFAULTS
+                            .with(FormatSetting.LOW_CARDINALITY_ALLOW_IN_NATIVE_FORMAT.settingName(), "0"));
         }
         externalTables.decode(
-                () -> FormatSettings.defaults(zone).with(session.session().settings()).with(parameters.settings()),
+                () -> parameters.settings()
+                        .formats(session.session().settings().formats(FormatSettings.defaults(zone))),
                 queries);
         boolean readOnly = !exchange.method().equals(HttpMethod.POST) || known.user().isReadOnly();
         try (InputStream text = statementText(parameters.query(), body)) {
@@ -255,24 +257,26 @@ final class StatementExchange implements ClientLink {
     }
 
     private void encode(QueryResult.Rows rows, StatementParameters parameters) throws IOException {
-        EffectiveSettings settings = rows.settings();
+        SettingValues settings = rows.settings();
         String format = rows.format()
                 .or(() -> headerOr("X-ClickHouse-Format", parameters.text("default_format")))
                 .orElse(DEFAULT_FORMAT);
         OutputEncoding opened = encodings.open(format, rows.schema(), settings,
                 parameters.number("client_protocol_version").orElse(0L));
         encoding = opened;
-        settings.text("session_timezone").filter(zone -> !zone.isEmpty()).ifPresent(headers::zone);
+        Optional.of(settings.text(FormatSetting.SESSION_TIMEZONE))
+                .filter(zone -> !zone.isEmpty())
+                .ifPresent(headers::zone);
         parameters.number("buffer_size")
-                .or(() -> settings.text("http_response_buffer_size").map(Long::parseUnsignedLong).filter(n -> n != 0))
+                .or(() -> Optional.of(settings.get(QuerySettings.HTTP_RESPONSE_BUFFER_SIZE)).filter(n -> n != 0))
                 .ifPresent(bytes -> answer.holdBack(Math.clamp(bytes, 0, 1 << 30)));
-        if (settings.text("wait_end_of_query").orElse("0").equals("1")) {
+        if (settings.get(QuerySettings.WAIT_END_OF_QUERY)) {
             answer.waitForEnd();
         }
-        if (settings.text("enable_http_compression").orElse("1").equals("1")) {
+        if (settings.get(QuerySettings.ENABLE_HTTP_COMPRESSION)) {
             compression = ResponseCompression.choose(exchange.header(HttpHeaderNames.ACCEPT_ENCODING));
         }
-        int level = Math.clamp(settings.text("http_zlib_compression_level").map(Integer::parseInt).orElse(3), 1, 9);
+        int level = Math.clamp(settings.get(QuerySettings.HTTP_ZLIB_COMPRESSION_LEVEL), 1, 9);
         OutputStream target = compression.open(answer, level);
         compressor = target;
         OutputStream stream = parameters.flag("compress") ? NativeFrames.writer(target) : target;

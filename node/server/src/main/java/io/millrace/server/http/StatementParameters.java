@@ -1,6 +1,7 @@
 package io.millrace.server.http;
 
 import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.LinkedHashMap;
@@ -14,10 +15,9 @@ import java.util.Set;
  * other name is a setting and must be known.
  *
  * @param query empty without one
- * @param settings name to canonical value
  * @param parameters name without {@code param_} to the text as it was sent
  */
-record StatementParameters(byte[] query, Map<String, String> reserved, Map<String, String> settings,
+record StatementParameters(byte[] query, Map<String, String> reserved, SettingValues settings,
         Map<String, String> parameters) {
     private static final Set<String> RESERVED = Set.of("query_id", "database", "default_format", "user", "password",
             "quota_key", "compress", "decompress", "buffer_size", "session_id", "session_timeout", "session_check",
@@ -26,7 +26,6 @@ record StatementParameters(byte[] query, Map<String, String> reserved, Map<Strin
 
     StatementParameters {
         reserved = Map.copyOf(reserved);
-        settings = Map.copyOf(settings);
         parameters = Map.copyOf(parameters);
     }
 
@@ -55,7 +54,7 @@ record StatementParameters(byte[] query, Map<String, String> reserved, Map<Strin
                 settings.put(name, KnownSettings.get().check(name, pair.text()));
             }
         }
-        return new StatementParameters(query, reserved, settings, parameters);
+        return new StatementParameters(query, reserved, SettingValues.ofChecked(settings), parameters);
     }
 
     /** Without the settings, of which one may be wrong: enough to know who asks and how to answer. */
@@ -72,7 +71,8 @@ record StatementParameters(byte[] query, Map<String, String> reserved, Map<Strin
     /** Names alone: there may be a password among them. */
     @Override
     public String toString() {
-        return "StatementParameters[" + reserved.keySet() + ", " + settings.keySet() + ", " + parameters.keySet() + "]";
+        return "StatementParameters[" + reserved.keySet() + ", " + settings.texts().keySet() + ", "
+                + parameters.keySet() + "]";
     }
 
     Optional<String> text(String name) {

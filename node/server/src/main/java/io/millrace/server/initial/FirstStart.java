@@ -14,6 +14,8 @@ import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
 import io.millrace.database.session.Session;
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -139,7 +141,7 @@ public final class FirstStart {
         byte[] text = statement.text().getBytes(StandardCharsets.UTF_8);
         QueryRequest request = new QueryRequest(UUID.randomUUID().toString(), session, USER,
                 new ByteArrayInputStream(text),
-                Map.of("insert_deduplication_token",
+                SettingValues.DEFAULTS.with(QuerySettings.INSERT_DEDUPLICATION_TOKEN,
                         LEASE + "-" + statement.file() + "-" + statement.number() + "-" + statement.hash()),
                 Map.of(), false);
         try (QueryResult result = queries.execute(request)) {

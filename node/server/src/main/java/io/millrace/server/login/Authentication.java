@@ -9,6 +9,7 @@ import io.millrace.server.config.Password;
 import io.millrace.server.config.User;
 import io.millrace.server.login.Verdict.Known;
 import io.millrace.server.login.Verdict.Refused;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.net.InetAddress;
@@ -37,7 +38,7 @@ public final class Authentication {
     /** As a node without a section {@code users}: user default, without a password, on this machine alone. */
     public static Authentication ofThisMachine() {
         Map<String, User> users = Map.of(Credentials.DEFAULT_USER,
-                new User(Password.NONE, Networks.THIS_MACHINE, Map.of()));
+                new User(Password.NONE, Networks.THIS_MACHINE, SettingValues.DEFAULTS));
         return new Authentication(() -> users, Ticker.SYSTEM, Meters.NONE);
     }
 

@@ -41,6 +41,11 @@ final class AwaitedQueries implements QueryService {
         return await().execute(request);
     }
 
+    @Override
+    public void reportRefused(QueryRequest request, UserException reason) {
+        await().reportRefused(request, reason);
+    }
+
     private QueryService await() {
         try {
             boolean isReady = ready.await(patience.toMillis(), TimeUnit.MILLISECONDS);

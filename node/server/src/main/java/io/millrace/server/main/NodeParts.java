@@ -67,8 +67,9 @@ import io.millrace.server.initial.FirstStart;
 import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.rpc.AdminServer;
-import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.ServerVersion;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.SizeLimit;
 import io.millrace.storage.background.MergeLimits;
@@ -131,7 +132,7 @@ final class NodeParts {
     private final NodeSchemas schemas;
     private final Ticker ticker = Ticker.SYSTEM;
     /** Of the default profile, for what belongs to no session. Follows the configuration. */
-    private volatile Map<String, String> serverSettings;
+    private volatile SettingValues serverSettings;
 
     NodeParts(ConfigInForce inForce, Authentication authentication, NodeCertificates certificates, PartStore store,
             String installationId, String instanceId, String zooKeeperServers, Map<String, Integer> httpPorts,
@@ -360,7 +361,8 @@ final class NodeParts {
                 new BlockInserter(context, VISIBLE_TIMEOUT), new Macros(config.macros()), ledgers,
                 FormatSettings.defaults(config.zone()).withSchemas(schemas),
                 kafka, kafkaDefaults(),
-                setting("max_partitions_per_insert_block"), config.zone(), serverContexts(), ticker, failpoints, meters,
+                config.profile().get(QuerySettings.MAX_PARTITIONS_PER_INSERT_BLOCK), config.zone(), serverContexts(),
+                ticker, failpoints, meters,
                 merging, retention);
         return new LiveTables(services);
     }
@@ -369,15 +371,11 @@ final class NodeParts {
         return config.advertisedHost() + ":" + port;
     }
 
-    private long setting(String name) {
-        return Long.parseLong(config.profile().getOrDefault(name, KnownSettings.get().defaultText(name)));
-    }
-
     private KafkaTableSettings.SessionDefaults kafkaDefaults() {
-        return new KafkaTableSettings.SessionDefaults(setting("kafka_disable_num_consumers_limit") == 1,
-                Duration.ofMillis(setting("stream_flush_interval_ms")),
-                Duration.ofMillis(setting("stream_poll_timeout_ms")),
-                setting("max_insert_block_size"), (int) setting("max_block_size"));
+        SettingValues profile = config.profile();
+        return new KafkaTableSettings.SessionDefaults(profile.get(QuerySettings.KAFKA_DISABLE_NUM_CONSUMERS_LIMIT),
+                profile.get(QuerySettings.STREAM_FLUSH_INTERVAL_MS), profile.get(QuerySettings.STREAM_POLL_TIMEOUT_MS),
+                profile.get(QuerySettings.MAX_INSERT_BLOCK_SIZE), profile.get(QuerySettings.MAX_BLOCK_SIZE).intValue());
     }
 
     /** Surroundings of views, defaults and keys, which belong to no session. */
@@ -395,12 +393,8 @@ final class NodeParts {
                 .build();
     }
 
-    private static Map<String, String> serverSettings(NodeConfig config) {
-        Map<String, String> settings = new HashMap<>();
-        KnownSettings.get().all().forEach(s -> settings.put(s.name(), s.defaultText()));
-        settings.putAll(config.profile());
+    private static SettingValues serverSettings(NodeConfig config) {
         // Limits are for statements: nothing of a block from Kafka may be left out, or keep it from being inserted.
-        settings.keySet().removeIf(SizeLimit::isSetting);
-        return settings;
+        return config.profile().without(SizeLimit::isSetting);
     }
 }

@@ -21,6 +21,7 @@ import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.outbox.Outbox;
 import io.millrace.ingest.consume.ConsumerStatus;
 import io.millrace.server.config.ConfigInForce;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
@@ -152,7 +153,7 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
     }
 
     @Override
-    public Map<String, String> profile() {
+    public SettingValues profile() {
         return inForce.get().profile();
     }
 

@@ -1,8 +1,9 @@
 package io.millrace.server.tcp;
 
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.formats.output.NativeEncoder;
 import io.millrace.server.wire.NativeFrames;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -24,8 +25,8 @@ record BlockPackets(int revision, FormatSettings settings, Optional<NativeFrames
     private static final int MAX_ZSTD_LEVEL = 22;
 
     /** As the settings of a statement say. */
-    static BlockPackets forStatement(int revision, boolean isCompressed, ZoneId zone, EffectiveSettings settings) {
-        String method = settings.text("network_compression_method").orElse("LZ4");
+    static BlockPackets forStatement(int revision, boolean isCompressed, ZoneId zone, SettingValues settings) {
+        String method = settings.get(QuerySettings.NETWORK_COMPRESSION_METHOD);
         NativeFrames.Packing packing = switch (method.toUpperCase(Locale.ROOT)) {
             case "LZ4", "LZ4HC" -> NativeFrames.Packing.LZ4;
             case "ZSTD" -> NativeFrames.Packing.ZSTD;
@@ -33,8 +34,8 @@ record BlockPackets(int revision, FormatSettings settings, Optional<NativeFrames
             default -> throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Setting network_compression_method is '" + method + "', but must be NONE, ZSTD, LZ4 or LZ4HC");
         };
-        long level = settings.text("network_zstd_compression_level").map(Long::parseLong).orElse(1L);
-        return new BlockPackets(revision, FormatSettings.defaults(zone).with(settings.values()),
+        long level = settings.get(QuerySettings.NETWORK_ZSTD_COMPRESSION_LEVEL);
+        return new BlockPackets(revision, settings.formats(FormatSettings.defaults(zone)),
                 isCompressed ? Optional.of(packing) : Optional.empty(), Math.clamp(level, 1, MAX_ZSTD_LEVEL));
     }
 

@@ -8,7 +8,6 @@ import io.millrace.server.wire.ClientGoneException;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
-import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -131,7 +130,7 @@ final class Conversation implements Runnable {
         return switch (services.authentication()
                 .check(hello.credentials(), socket.clientAddress(), "clickhouse-client takes it as --password")) {
             case Verdict.Known known -> {
-                known.user().settings().forEach(session.settings()::putIfAbsent);
+                session.inherit(known.user().settings());
                 yield known;
             }
             case Verdict.Refused refused -> {
@@ -142,8 +141,7 @@ final class Conversation implements Runnable {
     }
 
     private TcpTimeouts timeouts(Session session) {
-        return new TcpTimeouts(name -> Optional
-                .ofNullable(session.settings().getOrDefault(name, services.config().get().profile().get(name))));
+        return new TcpTimeouts(services.config().get().profile().with(session.settings()));
     }
 
     /** @return false if the conversation should end instead */

@@ -2,7 +2,6 @@ package io.millrace.server.tcp;
 
 import io.millrace.database.session.ClientFacts;
 import io.millrace.database.session.ClientLink;
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
@@ -13,11 +12,13 @@ import io.millrace.server.wire.Admission;
 import io.millrace.server.wire.ClientGoneException;
 import io.millrace.server.wire.ErrorReport;
 import io.millrace.server.wire.RowWindow;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.io.ByteArrayInputStream;
@@ -31,6 +32,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -133,9 +135,7 @@ final class TcpStatement implements ClientLink {
             readExternalTables();
             byte[] text = FileClauses.removedFor(hello.clientName(), query.text());
             slot = services.admission().beginStatement();
-            try (QueryResult result = services.queries()
-                    .execute(new QueryRequest(queryId, session, user.name(), new ByteArrayInputStream(text),
-                            query.settings(), query.parameters(), user.user().isReadOnly(), this))) {
+            try (QueryResult result = execute(query, text)) {
                 return result instanceof QueryResult.Rows rows ? rows.during(() -> sendUntilCancelled(rows))
                         : result.progress();
             } finally {
@@ -144,6 +144,19 @@ final class TcpStatement implements ClientLink {
         } finally {
             externalTables.values().forEach(TemporaryTable::close);
         }
+    }
+
+    private QueryResult execute(QueryPacket query, byte[] text) {
+        Function<SettingValues, QueryRequest> request = settings -> new QueryRequest(queryId, session, user.name(),
+                new ByteArrayInputStream(text), settings, query.parameters(), user.user().isReadOnly(), this);
+        SettingValues checked;
+        try {
+            checked = SettingValues.of(query.settings());
+        } catch (UserException e) {
+            services.queries().reportRefused(request.apply(SettingValues.DEFAULTS), e);
+            throw e;
+        }
+        return services.queries().execute(request.apply(checked));
     }
 
     private void readExternalTables() {
@@ -166,7 +179,7 @@ final class TcpStatement implements ClientLink {
 
     @Override
     public void started(QueryContext context) {
-        TcpTimeouts timeouts = new TcpTimeouts(context::setting);
+        TcpTimeouts timeouts = new TcpTimeouts(context.settings());
         socket.limitWaits(timeouts.receive(), timeouts.send());
         running = context;
     }
@@ -179,14 +192,14 @@ final class TcpStatement implements ClientLink {
     // step 3
     @Override
     public Optional<Supplier<@Nullable Block>> requestRows(TableDefinition table, Schema columns,
-            EffectiveSettings settings) {
+            SettingValues settings) {
         hasRequestedRows = true;
         output.stopProgress();
         boolean hasDefaults = table.columns()
                 .stream()
                 .anyMatch(column -> column.expression() != null && columns.indexOf(column.name()) >= 0);
         if (hasDefaults && hello.revision() >= Revisions.COLUMN_DEFAULTS
-                && settings.text("input_format_defaults_for_omitted_fields").orElse("1").equals("1")) {
+                && settings.isOn(FormatSetting.INPUT_FORMAT_DEFAULTS_FOR_OMITTED_FIELDS)) {
             output.send(ServerPackets.tableColumns(table));
         }
         output.send(blockPackets(settings).header(columns));
@@ -242,7 +255,7 @@ final class TcpStatement implements ClientLink {
         output.send(blocks.endMark());
     }
 
-    private BlockPackets blockPackets(EffectiveSettings settings) {
+    private BlockPackets blockPackets(SettingValues settings) {
         return BlockPackets.forStatement(hello.revision(), input.isCompressed(), services.config().get().zone(),
                 settings);
     }

@@ -1,29 +1,26 @@
 package io.millrace.server.tcp;
 
-import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.function.Function;
 
 /** How long a connection waits for its client, as the settings say. 0 is no limit. */
-record TcpTimeouts(Function<String, Optional<String>> settings) {
+record TcpTimeouts(SettingValues settings) {
     private static final Duration NO_LIMIT = Duration.ofDays(3650);
 
     Duration idle() {
-        return seconds("idle_connection_timeout");
+        return limit(Duration.ofSeconds(settings.get(QuerySettings.IDLE_CONNECTION_TIMEOUT)));
     }
 
     Duration receive() {
-        return seconds("receive_timeout");
+        return limit(settings.get(QuerySettings.RECEIVE_TIMEOUT));
     }
 
     Duration send() {
-        return seconds("send_timeout");
+        return limit(settings.get(QuerySettings.SEND_TIMEOUT));
     }
 
-    private Duration seconds(String name) {
-        long timeoutMs = (long) (1000
-                * Double.parseDouble(settings.apply(name).orElseGet(() -> KnownSettings.get().defaultText(name))));
-        return timeoutMs <= 0 || timeoutMs > NO_LIMIT.toMillis() ? NO_LIMIT : Duration.ofMillis(timeoutMs);
+    private static Duration limit(Duration timeout) {
+        return timeout.compareTo(NO_LIMIT) > 0 || timeout.toMillis() <= 0 ? NO_LIMIT : timeout;
     }
 }

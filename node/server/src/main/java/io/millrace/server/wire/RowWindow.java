@@ -1,7 +1,7 @@
 package io.millrace.server.wire;
 
-import io.millrace.database.session.EffectiveSettings;
-import io.millrace.sql.settings.SettingType;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.type.Block;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,10 +13,10 @@ public final class RowWindow {
     private long toSend;
 
     /** @param rows the answer, block by block; asked no more once there is enough */
-    public RowWindow(EffectiveSettings settings, Supplier<@Nullable Block> rows) {
+    public RowWindow(SettingValues settings, Supplier<@Nullable Block> rows) {
         this.rows = rows;
-        this.toSkip = settings.text("offset").map(SettingType.Whole::toLong).orElse(0L);
-        long limit = settings.text("limit").map(SettingType.Whole::toLong).orElse(0L);
+        this.toSkip = settings.get(QuerySettings.OFFSET);
+        long limit = settings.get(QuerySettings.LIMIT);
         this.toSend = limit == 0 ? Long.MAX_VALUE : limit;
     }
 

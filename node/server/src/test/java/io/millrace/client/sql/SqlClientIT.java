@@ -196,7 +196,7 @@ final class SqlClientIT {
                 "SELECT {x:String}")).isZero();
         FakeQueryService.Asked asked = fixture.queries.asked.remove();
         assertThat(asked.request().user()).isEqualTo("reader");
-        assertThat(asked.request().settings()).containsEntry("max_block_size", "7");
+        assertThat(asked.request().settings().texts()).containsEntry("max_block_size", "7");
         assertThat(asked.request().parameters()).containsEntry("x", "a b");
         assertThat(run("--password=wrong", "SELECT 1")).isEqualTo(1);
         assertThat(err.toString(StandardCharsets.UTF_8)).contains("Code: 516.");

@@ -4,17 +4,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.api.configfile.ConfigFiles;
+import io.millrace.sql.settings.SettingValues;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Writes configuration files and parses them. */
 abstract class ConfigFixture {
     /** What somebody is who has neither a password nor a word about it. */
-    static final User HERE_ONLY = new User(Password.NONE, Networks.THIS_MACHINE, Map.of());
+    static final User HERE_ONLY = new User(Password.NONE, Networks.THIS_MACHINE, SettingValues.DEFAULTS);
 
     @TempDir
     Path dir;

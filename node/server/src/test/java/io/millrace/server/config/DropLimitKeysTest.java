@@ -13,7 +13,8 @@ class DropLimitKeysTest {
         ConfigNode root = new ConfigNode("clickhouse", "", List.of(new ConfigNode("display_name", "n1", List.of()),
                 new ConfigNode("max_table_size_to_drop", "50GB", List.of()),
                 new ConfigNode("max_partition_size_to_drop", "1000", List.of())));
-        assertThat(NodeConfigParser.parse(root).profile()).isEqualTo(Map.of("max_partition_size_to_drop", "1000"));
+        assertThat(NodeConfigParser.parse(root).profile().texts())
+                .isEqualTo(Map.of("max_partition_size_to_drop", "1000"));
         assertThat(ConfigKeys.withoutEffect(root))
                 .containsExactly("max_table_size_to_drop ('50GB' is not a number of bytes)");
     }

@@ -125,7 +125,7 @@ final class NodeConfigTest extends ConfigFixture {
         assertThat(config.macros()).isEqualTo(Map.of("shard", "02", "replica", "r2", "extra", "x"));
         assertThat(config.zooKeeper())
                 .isEqualTo(zooKeeper("zk1:2182", "zk2:2181"));
-        assertThat(config.profile()).isEqualTo(Map.of("max_block_size", "7"));
+        assertThat(config.profile().texts()).isEqualTo(Map.of("max_block_size", "7"));
         assertThat(config.users()).isEqualTo(Map.of("default", new User(Password.plain("s3cret")), "reader",
                 new User(Password.NONE)));
         assertThat(config.ddlTimeout()).isEqualTo(Duration.ofSeconds(5));
@@ -327,7 +327,7 @@ final class NodeConfigTest extends ConfigFixture {
         assertThat(config.listenHost()).isEqualTo("0.0.0.0");
         assertThat(config.macros()).containsEntry("shard", "07");
         assertThat(config.zooKeeper()).isNull();
-        assertThat(config.profile()).isEqualTo(Map.of("max_block_size", "100"));
+        assertThat(config.profile().texts()).isEqualTo(Map.of("max_block_size", "100"));
         assertThat(config.users()).containsOnlyKeys("reader");
         User reader = config.users().get("reader");
         assertThat(reader.isReadOnly()).isTrue();

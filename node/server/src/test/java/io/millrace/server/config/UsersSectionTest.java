@@ -108,7 +108,7 @@ final class UsersSectionTest extends ConfigFixture {
     void aProfileMayTakeInAnother() {
         String profiles = "<profiles><a><profile>b</profile><max_block_size>1</max_block_size></a>"
                 + "<b><max_block_size>2</max_block_size><readonly>2</readonly></b></profiles>";
-        assertThat(parse(profiles + "<users><u><profile>a</profile></u></users>").users().get("u").settings())
+        assertThat(parse(profiles + "<users><u><profile>a</profile></u></users>").users().get("u").settings().texts())
                 .isEqualTo(Map.of("max_block_size", "1", "readonly", "2"));
         refused("<users><u><profile>c</profile></u></users>", "users.u.profile names 'c'");
         refused("<profiles><a><profile>a</profile></a></profiles>", "inherits from itself");

@@ -1,10 +1,10 @@
 package io.millrace.server.http;
 
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.database.session.QueryProgress;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
@@ -59,7 +59,7 @@ public final class FakeQueryService implements QueryService {
     }
 
     public static FakeRows rows(QueryRequest request, String... values) {
-        return new FakeRows(Optional.empty(), request.settings(), List.of(block(values)).iterator()::next, 1);
+        return new FakeRows(Optional.empty(), request.settings().texts(), List.of(block(values)).iterator()::next, 1);
     }
 
     public static QueryResult done(long writtenRows) {
@@ -82,7 +82,7 @@ public final class FakeQueryService implements QueryService {
     /** Rows from a source. */
     public static final class FakeRows implements QueryResult.Rows {
         private final Optional<String> format;
-        private final Map<String, String> settings;
+        private final SettingValues settings;
         private final Blocks source;
         private final int blockCount;
         private int sent;
@@ -91,7 +91,7 @@ public final class FakeQueryService implements QueryService {
 
         public FakeRows(Optional<String> format, Map<String, String> settings, Blocks source, int blockCount) {
             this.format = format;
-            this.settings = settings;
+            this.settings = SettingValues.of(settings);
             this.source = source;
             this.blockCount = blockCount;
         }
@@ -107,8 +107,8 @@ public final class FakeQueryService implements QueryService {
         }
 
         @Override
-        public EffectiveSettings settings() {
-            return new EffectiveSettings(settings);
+        public SettingValues settings() {
+            return settings;
         }
 
         @Override

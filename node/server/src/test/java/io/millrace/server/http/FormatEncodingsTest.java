@@ -3,8 +3,8 @@ package io.millrace.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.formats.output.OutputStatistics;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ExternalSchemas;
@@ -19,7 +19,7 @@ final class FormatEncodingsTest {
     private final FormatEncodings formats = new FormatEncodings(ZoneId.of("UTC"), ExternalSchemas.NONE);
 
     private String encode(String format, Map<String, String> settings) throws IOException {
-        OutputEncoding encoding = formats.open(format, FakeQueryService.TEXT, new EffectiveSettings(settings), 0);
+        OutputEncoding encoding = formats.open(format, FakeQueryService.TEXT, SettingValues.of(settings), 0);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         encoding.begin(out);
         encoding.block(FakeQueryService.block("a", "b,\"c"), out);
@@ -43,10 +43,10 @@ final class FormatEncodingsTest {
 
     @Test
     void namesItsContentType() {
-        OutputEncoding csv = formats.open("CSVWithNames", FakeQueryService.TEXT, new EffectiveSettings(Map.of()), 0);
+        OutputEncoding csv = formats.open("CSVWithNames", FakeQueryService.TEXT, SettingValues.DEFAULTS, 0);
         assertThat(csv.contentType()).isEqualTo("text/csv; charset=UTF-8; header=present");
         assertThat(csv.formatName()).isEqualTo("CSVWithNames");
-        assertThatThrownBy(() -> formats.open("Nope", FakeQueryService.TEXT, new EffectiveSettings(Map.of()), 0))
+        assertThatThrownBy(() -> formats.open("Nope", FakeQueryService.TEXT, SettingValues.DEFAULTS, 0))
                 .isInstanceOfSatisfying(UserException.class,
                         e -> assertThat(e.code()).isEqualTo(ErrorCode.UNKNOWN_FORMAT));
     }

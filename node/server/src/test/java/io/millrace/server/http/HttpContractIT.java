@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.database.session.QueryRequest;
 import io.millrace.server.http.RawClient.Answer;
 import io.millrace.server.wire.NativeFrames;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.ByteArrayInputStream;
@@ -151,7 +153,7 @@ final class HttpContractIT {
         client.post("/?database=a&max_block_size=10&param_x=1%092&wait_end_of_query=true&readonly=0", "SELECT 1");
         QueryRequest request = lastRequest();
         assertThat(request.session().database()).isEqualTo("a");
-        assertThat(request.settings()).containsExactlyInAnyOrderEntriesOf(
+        assertThat(request.settings().texts()).containsExactlyInAnyOrderEntriesOf(
                 Map.of("max_block_size", "10", "wait_end_of_query", "1", "readonly", "0"));
         assertThat(request.parameters()).isEqualTo(Map.of("x", "1\t2"));
         assertThat(request.readOnly()).isFalse();
@@ -163,9 +165,10 @@ final class HttpContractIT {
     void onlyTheJavaClientGetsNativeWithoutDictionaries() throws IOException {
         byte[] statement = "SELECT 1".getBytes(StandardCharsets.UTF_8);
         client.post("/", statement, "User-Agent: shop clickhouse-java-v2/0.11.2 (Linux)\r\n");
-        assertThat(lastRequest().session().settings()).containsEntry("low_cardinality_allow_in_native_format", "0");
+        assertThat(lastRequest().session().settings().texts()).containsEntry("low_cardinality_allow_in_native_format",
+                "0");
         client.post("/", statement, "User-Agent: curl/8\r\n");
-        assertThat(lastRequest().session().settings()).isEmpty();
+        assertThat(lastRequest().session().settings().texts()).isEmpty();
     }
 
     @Test
@@ -284,7 +287,7 @@ final class HttpContractIT {
         assertThat(answer.text()).isEqualTo("SELECT {x:String}\n\n");
         QueryRequest request = lastRequest();
         assertThat(request.parameters()).isEqualTo(Map.of("x", "abc"));
-        assertThat(request.settings()).isEqualTo(Map.of("max_block_size", "5"));
+        assertThat(request.settings().texts()).isEqualTo(Map.of("max_block_size", "5"));
         String file = "--b\r\nContent-Disposition: form-data; name=\"ext\"; filename=\"f\"\r\n\r\n1\r\n--b--\r\n";
         assertThat(client.post("/?query=SELECT+1", file.getBytes(StandardCharsets.UTF_8),
                 "Content-Type: multipart/form-data; boundary=b\r\n").text()).startsWith("Code: 36.")
@@ -349,13 +352,13 @@ final class HttpContractIT {
     void sessionsKeepWhatIsSet() throws IOException {
         fixture.queries.behaviour = (request, text) -> {
             request.session().use("d2");
-            request.session().settings().put("max_block_size", "3");
+            request.session().settings(SettingValues.DEFAULTS.with(QuerySettings.MAX_BLOCK_SIZE, "3"));
             return FakeQueryService.done(0);
         };
         client.post("/?session_id=s1", "USE d2");
         fixture.queries.asked.clear();
         client.post("/?session_id=s1", "SELECT 1");
-        assertThat(lastRequest().session().settings()).isEqualTo(Map.of("max_block_size", "3"));
+        assertThat(lastRequest().session().settings().texts()).isEqualTo(Map.of("max_block_size", "3"));
         assertThat(client.post("/?session_id=other&session_check=1", "SELECT 1").text()).startsWith("Code: 372.");
         assertThat(client.post("/?session_id=s1&session_timeout=99999", "SELECT 1").text()).startsWith("Code: 374.");
     }

@@ -119,10 +119,10 @@ final class LongAnswersIT extends WithHttpServer {
 
     @Test
     void aClientThatWaitsForTheEndGetsARealErrorHoweverLate() throws IOException {
-        fixture.queries.behaviour = (request, text) -> failingAfter(50, ROW, request.settings());
+        fixture.queries.behaviour = (request, text) -> failingAfter(50, ROW, request.settings().texts());
         try (RawClient client = fixture.connect()) {
             assertThat(client.post("/?wait_end_of_query=1", "SELECT").status()).isEqualTo(500);
-            fixture.queries.behaviour = (request, text) -> long100KiBBlocks(request.settings(), 50);
+            fixture.queries.behaviour = (request, text) -> long100KiBBlocks(request.settings().texts(), 50);
             Answer answer = client.post("/?wait_end_of_query=1", "SELECT");
             assertThat(answer.header("Content-Length")).isEqualTo(Integer.toString(50 * 1024 * 100));
             assertThat(answer.header("X-ClickHouse-Summary")).contains("\"result_rows\":\"51200\"");

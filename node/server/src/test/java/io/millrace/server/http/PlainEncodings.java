@@ -1,7 +1,7 @@
 package io.millrace.server.http;
 
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.formats.output.OutputStatistics;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 final class PlainEncodings implements OutputEncodings {
 
     @Override
-    public OutputEncoding open(String format, Schema schema, EffectiveSettings settings, long clientRevision) {
+    public OutputEncoding open(String format, Schema schema, SettingValues settings, long clientRevision) {
         return switch (format) {
             case "TabSeparated", "TSV", "TabSeparatedRaw" ->
                 new Lines("TabSeparated", "text/tab-separated-values; charset=UTF-8");

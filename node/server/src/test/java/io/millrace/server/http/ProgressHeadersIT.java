@@ -32,7 +32,7 @@ final class ProgressHeadersIT extends WithHttpServer {
             if (text.equals("BAD")) {
                 throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Late");
             }
-            return long100KiBBlocks(request.settings(), Integer.parseInt(text));
+            return long100KiBBlocks(request.settings().texts(), Integer.parseInt(text));
         };
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.database.session.TemporaryTable;
 import io.millrace.server.http.SessionRegistry.Held;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
 import io.millrace.values.error.ErrorCode;
@@ -110,19 +112,19 @@ final class SessionRegistryTest {
     void aDatabaseForOneRequestDoesNotStayButUseAndSetDo() {
         Held one = hold("default", "session_id=s", Optional.of("once"));
         assertThat(one.session().database()).isEqualTo("once");
-        one.session().settings().put("max_block_size", "1");
+        one.session().settings(SettingValues.DEFAULTS.with(QuerySettings.MAX_BLOCK_SIZE, "1"));
         one.release();
         Held two = hold("session_id=s");
         assertThat(two.session().database()).isEqualTo("default");
-        assertThat(two.session().settings()).containsEntry("max_block_size", "1");
+        assertThat(two.session().settings().texts()).containsEntry("max_block_size", "1");
         two.release();
         Held three = hold("default", "session_id=s", Optional.of("once"));
         three.session().use("stays");
-        three.session().settings().remove("max_block_size");
+        three.session().settings(SettingValues.DEFAULTS);
         three.release();
         Held four = hold("session_id=s");
         assertThat(four.session().database()).isEqualTo("stays");
-        assertThat(four.session().settings()).isEmpty();
+        assertThat(four.session().settings().texts()).isEmpty();
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.millrace.server.config.Password;
 import io.millrace.server.config.User;
 import io.millrace.server.login.Verdict.Known;
 import io.millrace.server.login.Verdict.Refused;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.net.InetAddress;
@@ -31,7 +32,8 @@ final class AuthenticationTest {
     private static final InetAddress OTHER = InetAddress.ofLiteral("203.0.113.6");
 
     private final HandTicker ticker = new HandTicker();
-    private Map<String, User> users = Map.of("default", new User(Password.NONE, Networks.THIS_MACHINE, Map.of()), "bob",
+    private Map<String, User> users = Map.of("default",
+            new User(Password.NONE, Networks.THIS_MACHINE, SettingValues.DEFAULTS), "bob",
             new User(Password.plain("pw")));
     private final Authentication authentication = new Authentication(() -> users, ticker, Meters.NONE);
 
@@ -155,7 +157,7 @@ final class AuthenticationTest {
 
     @Test
     void aRightPasswordFromAForeignNetworkIsAsWrongAsAnyOther() {
-        users = Map.of("bob", new User(Password.plain("pw"), Networks.THIS_MACHINE, Map.of()));
+        users = Map.of("bob", new User(Password.plain("pw"), Networks.THIS_MACHINE, SettingValues.DEFAULTS));
         assertThat(refused("bob", "pw", ELSEWHERE).why()).hasMessage(refused("bob", "x", ELSEWHERE).why().getMessage());
     }
 

@@ -29,6 +29,8 @@ import io.millrace.server.config.Password;
 import io.millrace.server.config.User;
 import io.millrace.server.failpoint.ArmedFailpoints;
 import io.millrace.server.login.Authentication;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +44,8 @@ import org.junit.jupiter.api.Test;
 final class CallerCheckTest {
     private final Authentication authentication = new Authentication(
             () -> Map.of("default", new User(Password.plain("s3cret")), "reader",
-                    new User(Password.plain("pw"), Networks.ALL, Map.of("readonly", "1"))),
+                    new User(Password.plain("pw"), Networks.ALL,
+                            SettingValues.DEFAULTS.with(QuerySettings.READONLY, "1"))),
             Ticker.SYSTEM, Meters.NONE);
     private AdminServer server;
     private ManagedChannel channel;

@@ -2,7 +2,7 @@ package io.millrace.server.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.database.session.EffectiveSettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ final class RowWindowTest {
         "0, 18446744073709551615, 3 4 5", "18446744073709551615, 0, ''"})
     void leavesOutTheFirstRowsAndStopsAfterEnough(String offset, String limit, String rowCounts) {
         Iterator<Block> blocks = Stream.of(3, 4, 5).map(n -> new Block(new Schema(List.of()), List.of(), n)).iterator();
-        RowWindow window = new RowWindow(new EffectiveSettings(Map.of("offset", offset, "limit", limit)),
+        RowWindow window = new RowWindow(SettingValues.of(Map.of("offset", offset, "limit", limit)),
                 () -> blocks.hasNext() ? blocks.next() : null);
         List<String> sent = new ArrayList<>();
         for (Block block = window.next(); block != null; block = window.next()) {

@@ -8,6 +8,7 @@ import io.millrace.sql.expression.Parts;
 import io.millrace.sql.fill.FillAxis;
 import io.millrace.sql.plan.FillNode;
 import io.millrace.sql.plan.OrderColumn;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Query;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -30,7 +31,7 @@ final class FillStep {
     /** @param sortKeys one for each of {@code orderBy} */
     FillNode plan(PlannedQuery sorted, List<Query.OrderBy> orderBy, List<OrderColumn> sortKeys,
             @Nullable List<Query.Interpolation> interpolate) {
-        boolean usesPrefix = scope.analyzer().isOn("use_with_fill_by_sorting_prefix");
+        boolean usesPrefix = scope.analyzer().setting(QuerySettings.USE_WITH_FILL_BY_SORTING_PREFIX);
         List<Bound.Slot> prefix = new ArrayList<>();
         List<Bound.Slot> keys = new ArrayList<>();
         List<FillAxis> axes = new ArrayList<>();

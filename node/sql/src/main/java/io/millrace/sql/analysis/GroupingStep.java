@@ -11,6 +11,7 @@ import io.millrace.sql.plan.AggregateNode;
 import io.millrace.sql.plan.GroupingNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
@@ -59,7 +60,7 @@ final class GroupingStep {
 
     /** Whether keys become Nullable. */
     boolean usesNulls() {
-        return clause.hasSets() && scope.analyzer().isOn("group_by_use_nulls");
+        return clause.hasSets() && scope.analyzer().setting(QuerySettings.GROUP_BY_USE_NULLS);
     }
 
     /** Whether the aggregation by all keys is all there is to do. */
@@ -146,7 +147,8 @@ final class GroupingStep {
         if (!clause.withTotals()) {
             return;
         }
-        KnownSettings.get().check("totals_mode", scope.analyzer().setting("totals_mode"));
+        KnownSettings.get()
+                .check(QuerySettings.TOTALS_MODE.name(), scope.analyzer().setting(QuerySettings.TOTALS_MODE));
         if (keys.isEmpty() && scope.aggregates().isEmpty()) {
             throw ExpressionBinder.notSupported("WITH TOTALS without aggregation");
         }

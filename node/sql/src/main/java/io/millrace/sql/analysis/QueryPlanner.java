@@ -6,14 +6,13 @@ import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.plan.LimitNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.SettingsNode;
-import io.millrace.sql.settings.KnownSettings;
-import io.millrace.sql.settings.SettingType;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.settings.ViewSettings;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Where the analysis of a query starts. Stateless. */
@@ -34,19 +33,17 @@ public final class QueryPlanner {
     }
 
     /** Table filters at the end of a statement apply to all members of its UNION. */
-    private static Map<String, String> finalFilters(Analyzer analyzer, Query.Union union) {
+    private static SettingValues finalFilters(Analyzer analyzer, Query.Union union) {
         String filters = !analyzer.isInSubquery() && union.members().getLast() instanceof Query.Select last
-                ? Settings.texts(last.settings()).get(Settings.TABLE_FILTERS)
+                ? Settings.texts(last.settings()).get(QuerySettings.ADDITIONAL_TABLE_FILTERS.name())
                 : null;
-        return filters == null ? Map.of() : Map.of(Settings.TABLE_FILTERS, filters);
+        return filters == null ? SettingValues.DEFAULTS
+                : SettingValues.DEFAULTS.with(QuerySettings.ADDITIONAL_TABLE_FILTERS, filters);
     }
 
     private static PlannedQuery select(Analyzer analyzer, Query.Select select, @Nullable SelectScope outer) {
-        Map<String, String> settings = Settings.texts(select.settings());
-        settings.replaceAll(KnownSettings.get()::spelled);
-        if (analyzer.isMaterializedView()) {
-            ViewSettings.removeUnmarked(settings);
-        }
+        SettingValues written = SettingValues.ofLenient(select.settings());
+        SettingValues settings = analyzer.isMaterializedView() ? ViewSettings.applied(written) : written;
         PlannedQuery planned = analyzer.withSettings(settings, new SelectAnalyzer(analyzer, select, outer)::plan);
         if (settings.isEmpty()) {
             return planned;
@@ -57,9 +54,9 @@ public final class QueryPlanner {
     }
 
     /** The settings {@code limit} and {@code offset} of a subquery. Those of a statement are applied when its answer is sent. */
-    private static PlanNode limited(PlanNode node, Map<String, String> settings) {
-        long limit = SettingType.Whole.toLong(settings.getOrDefault("limit", "0"));
-        long offset = SettingType.Whole.toLong(settings.getOrDefault("offset", "0"));
+    private static PlanNode limited(PlanNode node, SettingValues settings) {
+        long limit = settings.get(QuerySettings.LIMIT);
+        long offset = settings.get(QuerySettings.OFFSET);
         return limit == 0 && offset == 0 ? node : new LimitNode(node, limit == 0 ? Long.MAX_VALUE : limit, offset);
     }
 }

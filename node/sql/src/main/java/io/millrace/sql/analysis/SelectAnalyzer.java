@@ -22,6 +22,7 @@ import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.SortNode;
 import io.millrace.sql.plan.TiesNode;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
@@ -129,11 +130,8 @@ final class SelectAnalyzer {
 
     /** A bare number is the place of a column in the SELECT list. */
     private Bound positional(Expression expression) {
-        if (expression instanceof Literal.IntegerLiteral i && i.value().signum() != 0 && analyzer.context()
-                .setting(
-                        "enable_positional_arguments")
-                .filter(v -> v.equals("0"))
-                .isEmpty()) {
+        if (expression instanceof Literal.IntegerLiteral i && i.value().signum() != 0
+                && analyzer.context().settings().get(QuerySettings.ENABLE_POSITIONAL_ARGUMENTS)) {
             int place = i.value().intValue() < 0 ? items.size() + i.value().intValue() + 1 : i.value().intValue();
             if (place < 1 || place > items.size()) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, "Positional argument number " + i.value()
@@ -159,7 +157,7 @@ final class SelectAnalyzer {
                 && unfoldings.isEmpty() && qualify == null && binder.windows().calls().isEmpty();
 
         // Only a scan checks that the replica is up to date.
-        boolean mustScan = analyzer.context().settingLong("select_sequential_consistency", 0) != 0;
+        boolean mustScan = analyzer.context().settings().get(QuerySettings.SELECT_SEQUENTIAL_CONSISTENCY) != 0;
         PlanNode known = aggregated && grouping.isPlain() && !mustScan && filter == null && having == null
                 ? new CountShortcut(scope, grouping.keys()).plan()
                 : null;

@@ -12,6 +12,8 @@ import io.millrace.sql.plan.ProjectNode;
 import io.millrace.sql.plan.SetFilterNode;
 import io.millrace.sql.plan.UnionNode;
 import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.syntax.Query;
 import io.millrace.values.cast.Supertype;
 import io.millrace.values.error.ErrorCode;
@@ -19,7 +21,6 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,8 +79,12 @@ record SetOperations(Analyzer analyzer, Query.Union union) {
         if (written != null) {
             return written;
         }
-        String setting = mode.operation().name().toLowerCase(Locale.ROOT) + "_default_mode";
-        return switch (KnownSettings.get().check(setting, analyzer.setting(setting))) {
+        SettingKey<String> setting = switch (mode.operation()) {
+            case UNION -> QuerySettings.UNION_DEFAULT_MODE;
+            case EXCEPT -> QuerySettings.EXCEPT_DEFAULT_MODE;
+            case INTERSECT -> QuerySettings.INTERSECT_DEFAULT_MODE;
+        };
+        return switch (KnownSettings.get().check(setting.name(), analyzer.setting(setting))) {
             case "ALL" -> false;
             case "DISTINCT" -> true;
             default -> throw new UserException(ErrorCode.EXPECTED_ALL_OR_DISTINCT,

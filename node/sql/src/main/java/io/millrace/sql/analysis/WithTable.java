@@ -9,13 +9,13 @@ import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.RecursionNode;
 import io.millrace.sql.plan.ValuesNode;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 
 /** Plans one use of {@code WITH name AS (query)}. */
@@ -98,7 +98,7 @@ final class WithTable {
     }
 
     private Function<List<Batch>, RecursionNode.Step> steps(SetOperations members, PlannedQuery first) {
-        Map<String, String> settings = analyzer.clauseSettings();
+        SettingValues settings = analyzer.clauseSettings();
         return rows -> {
             long heldBefore = analyzer.heldBytes();
             PlannedQuery step = analyzer.withSettings(settings, () -> step(members, first, rows));

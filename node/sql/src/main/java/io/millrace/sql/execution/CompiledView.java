@@ -151,7 +151,7 @@ public final class CompiledView {
     /** The settings of a view's error mode do not change its rows. */
     private static PlanNode withoutErrorMode(PlanNode node) {
         return node instanceof SettingsNode clause
-                && clause.settings().keySet().stream().allMatch(name -> name.startsWith("materialized_view"))
+                && clause.settings().without(name -> name.startsWith("materialized_view")).isEmpty()
                         ? clause.input()
                         : node;
     }

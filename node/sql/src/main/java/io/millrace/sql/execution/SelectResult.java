@@ -6,6 +6,7 @@ import io.millrace.sql.operator.Run;
 import io.millrace.sql.operator.TotalsRow;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.plan.SettingsNode;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.type.Block;
@@ -31,7 +32,7 @@ public final class SelectResult implements BlockStream {
         this.plan = plan;
         QueryContext context = plan instanceof SettingsNode clause ? run.context().withSettings(clause.settings())
                 : run.context();
-        this.wantsExtremes = context.settingLong("extremes", 0) != 0;
+        this.wantsExtremes = context.settings().get(QuerySettings.EXTREMES);
         this.operator = Operator.open(plan, run);
     }
 

@@ -73,7 +73,7 @@ record StepText(String name, String description, String memory, List<String> act
                 new StepText(node.keepsMatched() ? "Intersect" : "Except", "", "holds the distinct right rows");
             case RecursionNode node -> new StepText("Recursion", node.name(), "holds the rows of two steps");
             case SettingsNode node ->
-                new StepText("Settings", String.join(", ", new TreeSet<>(node.settings().keySet())), STREAMS);
+                new StepText("Settings", String.join(", ", new TreeSet<>(node.settings().texts().keySet())), STREAMS);
         };
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.sql.function;
 
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.cast.Supertype;
 import io.millrace.values.error.ErrorCode;
@@ -20,7 +21,7 @@ public final class CastSettings {
 
     /** Whether a text that is not an IP address becomes the zero address. */
     public static boolean forgivesAddresses(FunctionContext context) {
-        return context.setting("cast_ipv4_ipv6_default_on_conversion_error").orElse("0").equals("1");
+        return context.settings().get(QuerySettings.CAST_IPV4_IPV6_DEFAULT_ON_CONVERSION_ERROR);
     }
 
     /** The type of a choice among values. If they have no common type it is a Variant, unless the query turns that off. */
@@ -29,7 +30,7 @@ public final class CastSettings {
             return Supertype.of(types);
         } catch (UserException e) {
             if (e.code() != ErrorCode.NO_COMMON_TYPE
-                    || context.setting("use_variant_as_common_type").orElse("1").equals("0")
+                    || !context.settings().get(QuerySettings.USE_VARIANT_AS_COMMON_TYPE)
                     || types.stream().anyMatch(StateType::isIn)) {
                 throw e;
             }
@@ -45,11 +46,12 @@ public final class CastSettings {
             changed.put(FormatSetting.INPUT_FORMAT_IPV6_DEFAULT_ON_CONVERSION_ERROR.settingName(), "1");
         }
         for (FormatSetting setting : DynamicCasts.TEXT_SETTINGS) {
-            context.setting(setting.settingName())
-                    .filter(value -> !value.equals(setting.defaultText()))
-                    .ifPresent(value -> changed.put(setting.settingName(), value));
+            String value = context.settings().text(setting);
+            // A cast that is told nothing about inference for Variant has a rule of its own, which is not the default.
+            if (!value.equals(setting.defaultText()) || setting == FormatSetting.CAST_STRING_TO_VARIANT_USE_INFERENCE) {
+                changed.put(setting.settingName(), value);
+            }
         }
-        changed.put(Casts.VARIANT_INFERENCE, context.setting(Casts.VARIANT_INFERENCE).orElse("1"));
         return Casts.context(context.serverZone(), changed);
     }
 }

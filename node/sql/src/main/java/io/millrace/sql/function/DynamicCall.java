@@ -1,5 +1,6 @@
 package io.millrace.sql.function;
 
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
@@ -64,8 +65,10 @@ final class DynamicCall implements Kernel {
         this.place = firstDynamic(arguments);
         this.answersNull = ATTEMPT.matcher(function.name()).matches();
         this.forgivesMismatch = answersNull
-                || context.setting(arguments.get(place).type() instanceof VariantType ? "variant_throw_on_type_mismatch"
-                        : "dynamic_throw_on_type_mismatch").orElse("1").equals("0");
+                || !context.settings()
+                        .get(arguments.get(place).type() instanceof VariantType
+                                ? QuerySettings.VARIANT_THROW_ON_TYPE_MISMATCH
+                                : QuerySettings.DYNAMIC_THROW_ON_TYPE_MISMATCH);
         this.type = arguments.get(place).type() instanceof VariantType variant ? variantResult(variant)
                 : dynamicResult();
     }

@@ -1,5 +1,6 @@
 package io.millrace.sql.function;
 
+import io.millrace.sql.settings.SettingValues;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Optional;
@@ -26,8 +27,7 @@ public interface FunctionContext {
     /** Seconds since the server started. */
     long uptimeSeconds();
 
-    /** The text of a setting, changed or default; empty when there is no such setting. */
-    Optional<String> setting(String name);
+    SettingValues settings();
 
     /** A macro of this server, for getMacro. */
     Optional<String> macro(String name);

@@ -7,6 +7,7 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.plan.GroupingNode;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
@@ -88,7 +89,7 @@ final class GroupingOperator implements Operator {
         int[] targets = new int[Allowance.arrayLength(groups.rowCount(), Integer.BYTES)];
         Bound having = node.having();
         if (having != null && targets.length > 0
-                && !run.context().setting("totals_mode").orElse("").equals("before_having")) {
+                && !run.context().settings().get(QuerySettings.TOTALS_MODE).equals("before_having")) {
             Column passes = new Evaluator(rowsOf(node.sets().getFirst(), groups)).evaluate(having);
             byte[] truths = LogicFunctions.truths(Columns.full(passes), having.type(), targets.length);
             Arrays.setAll(targets, group -> truths[group] == 1 ? 0 : -1);

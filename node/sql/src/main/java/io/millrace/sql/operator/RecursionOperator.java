@@ -2,6 +2,7 @@ package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.plan.RecursionNode;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
@@ -10,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs steps as their rows are asked for. It holds the rows of the current step and of the one before. */
 final class RecursionOperator implements Operator {
-    private static final String MAX_DEPTH = "max_recursive_cte_evaluation_depth";
-    private static final long DEFAULT_MAX_DEPTH = 1000;
     /** What even the smallest batch costs, for each column. */
     private static final int COLUMN_BYTES = 128;
 
@@ -51,11 +50,12 @@ final class RecursionOperator implements Operator {
     }
 
     private void openStep() {
-        long maxDepth = run.context().settingLong(MAX_DEPTH, DEFAULT_MAX_DEPTH);
+        long maxDepth = run.context().settings().get(QuerySettings.MAX_RECURSIVE_CTE_EVALUATION_DEPTH);
         if (++depth > maxDepth) {
             throw new UserException(ErrorCode.TOO_DEEP_RECURSION,
                     "Recursive query " + node.name() + " has not ended after " + maxDepth
-                            + " steps. Check its condition, or raise " + MAX_DEPTH);
+                            + " steps. Check its condition, or raise "
+                            + QuerySettings.MAX_RECURSIVE_CTE_EVALUATION_DEPTH);
         }
         RecursionNode.Step next = node.steps().apply(List.copyOf(made));
         stepBytes = madeBytes + next.heldBytes();

@@ -2,11 +2,11 @@ package io.millrace.sql.operator;
 
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.plan.GroupingNode;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import java.util.IdentityHashMap;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** One execution of a plan. Owned by the thread that runs the query. */
@@ -32,7 +32,7 @@ public final class Run {
     }
 
     /** A part of this run under settings of its own. */
-    Run withSettings(Map<String, String> settings) {
+    Run withSettings(SettingValues settings) {
         return new Run(context.withSettings(settings), this);
     }
 

@@ -1,15 +1,11 @@
 package io.millrace.sql.plan;
 
 import io.millrace.sql.expression.Layout;
+import io.millrace.sql.settings.SettingValues;
 import java.util.List;
-import java.util.Map;
 
 /** A query with a SETTINGS clause: its limits hold for what is below. */
-public record SettingsNode(PlanNode input, Map<String, String> settings) implements PlanNode {
-    public SettingsNode {
-        settings = Map.copyOf(settings);
-    }
-
+public record SettingsNode(PlanNode input, SettingValues settings) implements PlanNode {
     @Override
     public Layout layout() {
         return input.layout();

@@ -3,14 +3,14 @@ package io.millrace.sql.settings;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSetting;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** All settings by name, read once. Immutable. */
+/**
+ * All settings by name, read once: the {@link QuerySettings}, the {@link FormatSetting}s, and from {@code clickhouse.tsv} those
+ * that no code reads. Immutable.
+ */
 public final class KnownSettings {
     private static final KnownSettings INSTANCE = load();
     /** Views of format level 4 may have any text for these. They must keep working. */
@@ -26,11 +29,10 @@ public final class KnownSettings {
             "except_default_mode", "intersect_default_mode");
 
     private final Map<String, KnownSetting> byName;
-    private final Map<String, String> defaults;
 
-    private KnownSettings(Map<String, KnownSetting> byName, Map<String, String> defaults) {
+    private KnownSettings(Map<String, KnownSetting> byName) {
         this.byName = Collections.unmodifiableMap(byName);
-        this.defaults = Map.copyOf(defaults);
+
     }
 
     public static KnownSettings get() {
@@ -42,17 +44,8 @@ public final class KnownSettings {
         return byName.values();
     }
 
-    /** The default of each setting that a statement may look at, by name: of far fewer than there are. Copying it costs nothing. */
-    public Map<String, String> defaults() {
-        return defaults;
-    }
-
     public boolean isKnown(String name) {
         return byName.containsKey(name);
-    }
-
-    public String defaultText(String name) {
-        return find(name).defaultText();
     }
 
     /**
@@ -98,23 +91,57 @@ public final class KnownSettings {
         return setting;
     }
 
-    /** What {@code settings.tsv} says of a setting counts, and {@code clickhouse.tsv} has the others. */
     private static KnownSettings load() {
+        List<KnownSetting> all = new ArrayList<>(unread(lines("clickhouse.tsv")));
+        all.addAll(QuerySettings.all());
+        for (FormatSetting format : FormatSetting.values()) {
+            all.add(known(format));
+        }
+        return of(all);
+    }
+
+    static KnownSettings of(List<KnownSetting> all) {
         Map<String, KnownSetting> byName = new TreeMap<>();
-        Map<String, String> defaults = new HashMap<>();
-        for (KnownSetting setting : ClickHouseSettings.read(lines("clickhouse.tsv"), KnownSettings::type)) {
-            byName.put(setting.name(), setting);
-            if (setting.effect() == KnownSetting.Effect.HONOURED) {
-                defaults.put(setting.name(), setting.defaultText());
+        for (KnownSetting setting : all) {
+            if (byName.put(setting.name(), setting) != null) {
+                throw new IllegalStateException("setting " + setting.name()
+                        + " is declared twice; keep one of QuerySettings, FormatSetting and clickhouse.tsv");
             }
         }
-        for (String line : lines("settings.tsv")) {
+        return new KnownSettings(byName);
+    }
+
+    /**
+     * A line {@code = effect, description} holds for the lines {@code name, type, default} below it. If it has no description, each
+     * of them ends with its own. In defaults, {@code \t} and the like stand for their characters.
+     */
+    private static List<KnownSetting> unread(List<String> lines) {
+        List<KnownSetting> settings = new ArrayList<>();
+        String[] section = new String[0];
+        for (String line : lines) {
             String[] cell = line.split("\t", -1);
-            KnownSetting.Effect effect = KnownSetting.Effect.valueOf(cell[3].toUpperCase(Locale.ROOT));
-            byName.put(cell[0], new KnownSetting(cell[0], type(cell[1]), cell[2], effect, cell[4]));
-            defaults.put(cell[0], cell[2]);
+            if (line.startsWith("= ")) {
+                section = cell;
+            } else {
+                settings.add(new KnownSetting(cell[0], type(cell[1]), cell[2].translateEscapes(),
+                        KnownSetting.Effect.valueOf(section[0].substring(2).toUpperCase(Locale.ROOT)),
+                        section.length > 1 ? section[1] : cell[3]));
+            }
         }
-        return new KnownSettings(byName, defaults);
+        return settings;
+    }
+
+    private static KnownSetting known(FormatSetting format) {
+        String typeName = format.type().name();
+        SettingType type = switch (typeName) {
+            case "Bool", "UInt64", "Float", "Char", "Timezone" -> type(typeName);
+            case "UInt64Auto" -> new SettingType.Auto();
+            case "Enum" -> new SettingType.OneOf(format.type().words());
+            default -> new SettingType.Text(typeName);
+        };
+        boolean isFixed = format == FormatSetting.OUTPUT_FORMAT_VALUES_ESCAPE_QUOTE_WITH_QUOTE;
+        return new KnownSetting(format.settingName(), type, format.defaultText(),
+                isFixed ? KnownSetting.Effect.DEFAULT : KnownSetting.Effect.HONOURED, format.description());
     }
 
     private static List<String> lines(String name) {
@@ -129,13 +156,12 @@ public final class KnownSettings {
     }
 
     private static SettingType type(String text) {
-        BigInteger max = SettingType.Whole.UINT64_MAX;
         return switch (text) {
-            case "Bool" -> new SettingType.Bool();
-            case "UInt64", "Milliseconds" -> new SettingType.Whole(text, BigInteger.ZERO, max);
-            case "NonZeroUInt64" -> new SettingType.Whole(text, BigInteger.ONE, max);
-            case "Int64" ->
-                new SettingType.Whole(text, BigInteger.valueOf(Long.MIN_VALUE), BigInteger.valueOf(Long.MAX_VALUE));
+            case "Bool" -> SettingType.BOOL;
+            case "UInt64" -> SettingType.UINT64;
+            case "Milliseconds" -> SettingType.MILLISECONDS;
+            case "NonZeroUInt64" -> SettingType.NON_ZERO;
+            case "Int64" -> SettingType.INT64;
             case "Float", "Seconds" -> new SettingType.Real(text);
             case "Auto" -> new SettingType.Auto();
             case "String" -> new SettingType.Text(text);

@@ -14,6 +14,11 @@ import java.util.stream.Collectors;
 
 /** Checks a setting's text and brings it to one spelling. */
 public sealed interface SettingType {
+    SettingType BOOL = new Bool();
+    SettingType UINT64 = new Whole("UInt64", BigInteger.ZERO, Whole.UINT64_MAX);
+    SettingType NON_ZERO = new Whole("NonZeroUInt64", BigInteger.ONE, Whole.UINT64_MAX);
+    SettingType INT64 = new Whole("Int64", BigInteger.valueOf(Long.MIN_VALUE), BigInteger.valueOf(Long.MAX_VALUE));
+    SettingType MILLISECONDS = new Whole("Milliseconds", BigInteger.ZERO, Whole.UINT64_MAX);
 
     /** As {@code system.settings} prints it. */
     String text();
@@ -54,7 +59,7 @@ public sealed interface SettingType {
         private static final int MAX_DIGITS = 40;
 
         /** A checked value as a long; what a long cannot hold is a limit nobody reaches. */
-        public static long toLong(String text) {
+        static long toLong(String text) {
             return new BigInteger(text).min(BigInteger.valueOf(Long.MAX_VALUE)).longValue();
         }
 
@@ -117,7 +122,7 @@ public sealed interface SettingType {
         public String canonical(String name, String value) {
             return value.equalsIgnoreCase("auto")
                     ? "auto"
-                    : new Whole("UInt64", BigInteger.ZERO, Whole.UINT64_MAX).canonical(name, value);
+                    : UINT64.canonical(name, value);
         }
     }
 

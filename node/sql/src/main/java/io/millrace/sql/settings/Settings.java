@@ -11,8 +11,6 @@ import java.util.Map;
 
 /** Values of SETTINGS clauses and engine arguments as text. */
 public final class Settings {
-    public static final String TABLE_FILTERS = "additional_table_filters";
-
     private Settings() {}
 
     /** Name to text, in the order written; the word DEFAULT leaves a setting out. */

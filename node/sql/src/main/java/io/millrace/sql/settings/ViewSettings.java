@@ -9,7 +9,6 @@ import io.millrace.values.error.UserException;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -17,18 +16,20 @@ import java.util.Set;
  * same rows. So newer queries are stored with a mark, and a materialized view applies these settings only beside that mark.
  */
 public final class ViewSettings {
-    public static final String MARK = "apply_settings_in_views";
-    private static final Set<String> NEED_MARK = Set.of("join_use_nulls", "join_default_strictness",
-            "union_default_mode", "limit", "offset");
+    public static final String MARK = QuerySettings.APPLY_SETTINGS_IN_VIEWS.name();
+    private static final Set<String> NEED_MARK = Set.of(QuerySettings.JOIN_USE_NULLS.name(),
+            QuerySettings.JOIN_DEFAULT_STRICTNESS.name(), QuerySettings.UNION_DEFAULT_MODE.name(),
+            QuerySettings.LIMIT.name(), QuerySettings.OFFSET.name());
 
     private ViewSettings() {}
 
     /** The query as it is stored. */
     public static Query marked(Query query) {
         // Renames and format levels would miss the names inside the filters' text.
-        if (query instanceof Query.Select own && Settings.texts(own.settings()).containsKey(Settings.TABLE_FILTERS)) {
+        if (query instanceof Query.Select own
+                && Settings.texts(own.settings()).containsKey(QuerySettings.ADDITIONAL_TABLE_FILTERS.name())) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    Settings.TABLE_FILTERS + " is not supported in a view. Use WHERE");
+                    QuerySettings.ADDITIONAL_TABLE_FILTERS + " is not supported in a view. Use WHERE");
         }
         Query inner = SyntaxTrees.replaceBelow(query, Query.class, ViewSettings::marked);
         if (!(inner instanceof Query.Select select)
@@ -41,10 +42,8 @@ public final class ViewSettings {
         return select.withSettings(settings);
     }
 
-    /** Removes from a SETTINGS clause what a materialized view does not apply. */
-    public static void removeUnmarked(Map<String, String> clause) {
-        if (!"1".equals(clause.get(MARK))) {
-            clause.keySet().removeAll(NEED_MARK);
-        }
+    /** What a materialized view applies of a SETTINGS clause. */
+    public static SettingValues applied(SettingValues clause) {
+        return clause.get(QuerySettings.APPLY_SETTINGS_IN_VIEWS) ? clause : clause.without(NEED_MARK::contains);
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.sql.table;
 
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.LongColumn;
@@ -149,7 +150,7 @@ public final class BuiltInTables {
         public BlockStream scan(ScanRequest request, QueryContext context) {
             long most = Math.min(count, request.limitHint().orElse(Long.MAX_VALUE));
             context.usage().expectRows(most == Long.MAX_VALUE ? 0 : most);
-            long blockRows = Math.clamp(context.settingLong("max_block_size", BLOCK_ROWS), 1, BLOCK_ROWS);
+            long blockRows = Math.clamp(context.settings().get(QuerySettings.MAX_BLOCK_SIZE), 1, BLOCK_ROWS);
             return new BlockStream() {
                 private long done;
 

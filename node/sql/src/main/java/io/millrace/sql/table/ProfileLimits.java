@@ -1,11 +1,12 @@
 package io.millrace.sql.table;
 
-import io.millrace.sql.settings.KnownSettings;
-import java.util.HashMap;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingKey;
+import io.millrace.sql.settings.SettingValues;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
-import java.util.stream.Stream;
 
 /**
  * What a read-only user cannot loosen: the limits and the query log of its profile. A looser value is held at the profile's and not
@@ -13,45 +14,40 @@ import java.util.stream.Stream;
  */
 public final class ProfileLimits {
     /** Of a user who may write: the profile has only defaults. */
-    public static final ProfileLimits NONE = new ProfileLimits(Map.of(), false);
+    public static final ProfileLimits NONE = new ProfileLimits(SettingValues.DEFAULTS, false);
 
     /** A shorter time is rounded to none. */
     private static final double SMALLEST_LIMIT = 1e-6;
     /** Besides those of {@link SizeLimit}. They hold if the profile sets them, and 0 means no limit. */
-    private static final List<String> MAXIMA = List.of("max_execution_time", "max_memory_usage", "max_threads",
-            "max_block_size", "max_query_size", "max_recursive_cte_evaluation_depth", "limit",
-            "extract_key_value_pairs_max_pairs_per_row");
+    private static final List<SettingKey<?>> MAXIMA = List.of(QuerySettings.MAX_EXECUTION_TIME,
+            QuerySettings.MAX_MEMORY_USAGE, QuerySettings.MAX_THREADS, QuerySettings.MAX_BLOCK_SIZE,
+            QuerySettings.MAX_QUERY_SIZE, QuerySettings.MAX_RECURSIVE_CTE_EVALUATION_DEPTH, QuerySettings.LIMIT,
+            QuerySettings.EXTRACT_KEY_VALUE_PAIRS_MAX_PAIRS_PER_ROW);
     /** For each setting of the log: whether a value logs at least as much as the profile's, or else the default. */
-    private static final Map<String, BiPredicate<String, String>> LOGS_ENOUGH = Map.of(
-            "log_queries", ProfileLimits::isAtLeast,
-            "log_queries_probability", ProfileLimits::isAtLeast,
-            "log_query_settings", ProfileLimits::isAtLeast,
-            "log_profile_events", ProfileLimits::isAtLeast,
-            "log_queries_min_query_duration_ms", (value, own) -> isAtLeast(own, value),
-            "log_queries_min_type", (value, _) -> value.equalsIgnoreCase("QUERY_START"),
-            "log_queries_cut_to_length", (value, own) -> maximum(value) >= maximum(own));
+    private static final Map<SettingKey<?>, BiPredicate<String, String>> LOGS_ENOUGH = Map.of(
+            QuerySettings.LOG_QUERIES, ProfileLimits::isAtLeast,
+            QuerySettings.LOG_QUERIES_PROBABILITY, ProfileLimits::isAtLeast,
+            QuerySettings.LOG_QUERY_SETTINGS, ProfileLimits::isAtLeast,
+            QuerySettings.LOG_PROFILE_EVENTS, ProfileLimits::isAtLeast,
+            QuerySettings.LOG_QUERIES_MIN_QUERY_DURATION_MS, (value, own) -> isAtLeast(own, value),
+            QuerySettings.LOG_QUERIES_MIN_TYPE, (value, _) -> value.equalsIgnoreCase("QUERY_START"),
+            QuerySettings.LOG_QUERIES_CUT_TO_LENGTH, (value, own) -> maximum(value) >= maximum(own));
 
-    private final Map<String, String> profile;
+    private final SettingValues profile;
     private final boolean isBinding;
 
-    private ProfileLimits(Map<String, String> profile, boolean isBinding) {
-        this.profile = Map.copyOf(profile);
+    private ProfileLimits(SettingValues profile, boolean isBinding) {
+        this.profile = profile;
         this.isBinding = isBinding;
     }
 
-    /** From checked settings: those of the profile {@code default}, and those of the user's own profile. */
-    public static ProfileLimits of(Map<String, String> defaultProfile, Map<String, String> own) {
-        Map<String, String> profile = new HashMap<>(defaultProfile);
-        profile.putAll(own);
-        return Stream.of(own, defaultProfile)
-                .map(each -> each.getOrDefault("readonly", "0"))
-                .filter(readonly -> !readonly.equals("0"))
-                .findFirst()
-                .map(readonly -> {
-                    profile.put("readonly", readonly);
-                    return new ProfileLimits(profile, true);
-                })
-                .orElse(NONE);
+    /** From the profile {@code default} and the user's own profile. It is enough that one of them is read-only. */
+    public static ProfileLimits of(SettingValues defaultProfile, SettingValues own) {
+        SettingValues deciding = own.get(QuerySettings.READONLY) != 0 ? own : defaultProfile;
+        return deciding.get(QuerySettings.READONLY) == 0 ? NONE
+                : new ProfileLimits(
+                        defaultProfile.with(own).with(QuerySettings.READONLY, deciding.text(QuerySettings.READONLY)),
+                        true);
     }
 
     /** Whether the profile is read-only. */
@@ -59,64 +55,55 @@ public final class ProfileLimits {
         return isBinding;
     }
 
-    /** Replaces each of the checked settings that is looser than the profile's. */
-    public void hold(Map<String, String> settings) {
+    /** The settings, with the profile's value in place of each that is looser. */
+    public SettingValues held(SettingValues settings) {
         if (!isBinding) {
-            return;
+            return settings;
         }
-        restore("readonly", settings);
-        MAXIMA.forEach(name -> holdMaximum(name, settings));
-        if (isLimited("max_execution_time")) {
-            holdMode("timeout_overflow_mode", settings);
+        List<SettingKey<?>> looser = new ArrayList<>(List.of(QuerySettings.READONLY));
+        List<SettingKey<?>> maxima = new ArrayList<>(MAXIMA);
+        List<SettingKey<String>> modes = new ArrayList<>();
+        if (isLimited(QuerySettings.MAX_EXECUTION_TIME)) {
+            modes.add(QuerySettings.TIMEOUT_OVERFLOW_MODE);
         }
         for (SizeLimit.Kind kind : SizeLimit.Kind.values()) {
-            kind.maxima().forEach(name -> holdMaximum(name, settings));
+            maxima.addAll(kind.maxima());
             // A tighter limit may have a mode of its own. SizeLimit checks the profile's limit with the profile's mode besides.
             if (kind.maxima().stream().anyMatch(this::isLimited)
-                    && kind.maxima().stream().noneMatch(name -> isTighter(name, settings))) {
-                holdMode(kind.mode(), settings);
+                    && kind.maxima().stream().noneMatch(key -> isTighter(key, settings))) {
+                modes.add(kind.mode());
             }
         }
-        LOGS_ENOUGH.forEach((name, isEnough) -> {
-            String value = settings.get(name);
-            if (value != null && !isEnough.test(value, own(name))) {
-                restore(name, settings);
+        maxima.stream().filter(key -> isLimited(key) && !isTighter(key, settings)).forEach(looser::add);
+        modes.stream().filter(key -> !settings.get(key).equals("throw")).forEach(looser::add);
+        LOGS_ENOUGH.forEach((key, isEnough) -> {
+            if (settings.isSet(key) && !isEnough.test(settings.text(key), profile.text(key))) {
+                looser.add(key);
             }
         });
+        SettingValues held = settings;
+        for (SettingKey<?> key : looser) {
+            held = held.with(key, profile.text(key));
+        }
+        return held;
     }
 
     /** The profile's settings; none unless it is read-only. */
-    Map<String, String> settings() {
+    SettingValues settings() {
         return profile;
     }
 
-    private void holdMaximum(String name, Map<String, String> settings) {
-        if (isLimited(name) && !isTighter(name, settings)) {
-            restore(name, settings);
-        }
+    private boolean isLimited(SettingKey<?> key) {
+        return Double.isFinite(maximum(key, profile));
     }
 
-    private void holdMode(String name, Map<String, String> settings) {
-        if (!settings.getOrDefault(name, "throw").equals("throw")) {
-            restore(name, settings);
-        }
+    private boolean isTighter(SettingKey<?> key, SettingValues settings) {
+        return maximum(key, settings) < maximum(key, profile);
     }
 
-    private void restore(String name, Map<String, String> settings) {
-        settings.put(name, own(name));
-    }
-
-    private String own(String name) {
-        String value = profile.get(name);
-        return value != null ? value : KnownSettings.get().defaultText(name);
-    }
-
-    private boolean isLimited(String name) {
-        return Double.isFinite(maximum(profile.getOrDefault(name, "0")));
-    }
-
-    private boolean isTighter(String name, Map<String, String> settings) {
-        return maximum(settings.getOrDefault(name, "0")) < maximum(profile.getOrDefault(name, "0"));
+    /** A default does not count as a limit. */
+    private static double maximum(SettingKey<?> key, SettingValues settings) {
+        return settings.isSet(key) ? maximum(settings.text(key)) : Double.POSITIVE_INFINITY;
     }
 
     /** Infinite for all that means no limit: 0, a negative number, NaN and {@code auto}. */

@@ -3,14 +3,13 @@ package io.millrace.sql.table;
 import io.millrace.sql.function.FunctionContext;
 import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
-import io.millrace.sql.settings.SettingType;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.values.allowance.Allowance;
-import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -23,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 public final class QueryContext implements FunctionContext {
     private final Builder made;
     private final Instant now;
-    private final Map<String, String> settings;
+    private final SettingValues settings;
     /** The query that this one is a part of, with settings of its own; null at the top. */
     private final @Nullable QueryContext whole;
     private final LongAdder readRows = new LongAdder();
     private final LongAdder readBytes = new LongAdder();
 
-    private QueryContext(Builder made, Map<String, String> settings, @Nullable QueryContext whole, Instant now) {
+    private QueryContext(Builder made, SettingValues settings, @Nullable QueryContext whole, Instant now) {
         this.now = now;
         this.made = made;
         this.settings = settings;
@@ -37,11 +36,8 @@ public final class QueryContext implements FunctionContext {
     }
 
     /** The surroundings of a subquery with a SETTINGS clause. What it reads counts here too. */
-    public QueryContext withSettings(Map<String, String> changed) {
-        Map<String, String> merged = new HashMap<>(settings);
-        merged.putAll(changed);
-        made.profileLimits.hold(merged);
-        return new QueryContext(made, Map.copyOf(merged), this, now);
+    public QueryContext withSettings(SettingValues changed) {
+        return new QueryContext(made, made.profileLimits.held(settings.with(changed)), this, now);
     }
 
     /** The surroundings of the whole statement. */
@@ -101,7 +97,7 @@ public final class QueryContext implements FunctionContext {
 
     /** The setting {@code max_threads}, as at least 1. */
     public long maxThreads() {
-        long most = setting("max_threads").orElse("auto").equals("auto") ? 0 : settingLong("max_threads", 0);
+        long most = settings.get(QuerySettings.MAX_THREADS).orElse(0);
         return most == 0 ? Long.MAX_VALUE : most;
     }
 
@@ -155,23 +151,13 @@ public final class QueryContext implements FunctionContext {
     }
 
     @Override
-    public Optional<String> setting(String name) {
-        return Optional.ofNullable(settings.get(name));
+    public SettingValues settings() {
+        return settings;
     }
 
     @Override
     public Optional<String> macro(String name) {
         return Optional.ofNullable(made.macros.get(name));
-    }
-
-    /** A setting's value as a number, or {@code otherwise} when it is not set. */
-    public long settingLong(String name, long otherwise) {
-        String text = settings.get(name);
-        try {
-            return text == null ? otherwise : SettingType.Whole.toLong(text.trim());
-        } catch (NumberFormatException e) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "Setting " + name + " is not a number: " + text, e);
-        }
     }
 
     /** The text given for {@code {name:Type}}; empty when none was. */
@@ -226,7 +212,7 @@ public final class QueryContext implements FunctionContext {
         private long uptimeSeconds;
         private boolean isReadOnly;
         private ProfileLimits profileLimits = ProfileLimits.NONE;
-        private Map<String, String> settings = Map.of();
+        private SettingValues settings = SettingValues.DEFAULTS;
         private Map<String, String> parameters = Map.of();
         private Map<String, String> macros = Map.of();
         private Map<String, TableSource> temporaryTables = Map.of();
@@ -276,8 +262,8 @@ public final class QueryContext implements FunctionContext {
             return this;
         }
 
-        public Builder settings(Map<String, String> value) {
-            this.settings = Map.copyOf(value);
+        public Builder settings(SettingValues value) {
+            this.settings = value;
             return this;
         }
 

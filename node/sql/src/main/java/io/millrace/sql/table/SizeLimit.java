@@ -1,11 +1,12 @@
 package io.millrace.sql.table;
 
-import io.millrace.sql.settings.SettingType;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingKey;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -19,49 +20,60 @@ import org.jspecify.annotations.Nullable;
 public record SizeLimit(Kind kind, long maxRows, long maxBytes, Overflow overflow, @Nullable SizeLimit ofProfile) {
 
     /** What is limited. */
+    @SuppressWarnings("ImmutableEnumChecker") // keys are immutable
     public enum Kind {
         /** Rows that scans give. */
-        READ("rows_to_read", "bytes_to_read", "read", "rows or bytes to read", ErrorCode.TOO_MANY_ROWS,
+        READ(QuerySettings.MAX_ROWS_TO_READ, QuerySettings.MAX_BYTES_TO_READ, QuerySettings.READ_OVERFLOW_MODE,
+                "rows or bytes to read", ErrorCode.TOO_MANY_ROWS,
                 ErrorCode.TOO_MANY_BYTES),
         /** Rows that are answered. */
-        RESULT("result_rows", "result_bytes", "result", "result", ErrorCode.TOO_MANY_ROWS_OR_BYTES),
+        RESULT(QuerySettings.MAX_RESULT_ROWS, QuerySettings.MAX_RESULT_BYTES, QuerySettings.RESULT_OVERFLOW_MODE,
+                "result", ErrorCode.TOO_MANY_ROWS_OR_BYTES),
         /** Rows that ORDER BY keeps. */
-        SORT("rows_to_sort", "bytes_to_sort", "sort", "result", ErrorCode.TOO_MANY_ROWS_OR_BYTES),
+        SORT(QuerySettings.MAX_ROWS_TO_SORT, QuerySettings.MAX_BYTES_TO_SORT, QuerySettings.SORT_OVERFLOW_MODE,
+                "result", ErrorCode.TOO_MANY_ROWS_OR_BYTES),
         /** Groups. */
-        GROUP_BY("rows_to_group_by", "", "group_by", "rows to GROUP BY", ErrorCode.TOO_MANY_ROWS),
+        GROUP_BY(QuerySettings.MAX_ROWS_TO_GROUP_BY, null, QuerySettings.GROUP_BY_OVERFLOW_MODE,
+                "rows to GROUP BY", ErrorCode.TOO_MANY_ROWS),
         /** Different rows. */
-        DISTINCT("rows_in_distinct", "bytes_in_distinct", "distinct", "DISTINCT", ErrorCode.SET_SIZE_LIMIT_EXCEEDED),
+        DISTINCT(QuerySettings.MAX_ROWS_IN_DISTINCT, QuerySettings.MAX_BYTES_IN_DISTINCT,
+                QuerySettings.DISTINCT_OVERFLOW_MODE,
+                "DISTINCT", ErrorCode.SET_SIZE_LIMIT_EXCEEDED),
         /** Rows of a subquery behind IN. */
-        SET("rows_in_set", "bytes_in_set", "set", "IN-set", ErrorCode.SET_SIZE_LIMIT_EXCEEDED),
+        SET(QuerySettings.MAX_ROWS_IN_SET, QuerySettings.MAX_BYTES_IN_SET, QuerySettings.SET_OVERFLOW_MODE,
+                "IN-set", ErrorCode.SET_SIZE_LIMIT_EXCEEDED),
         /** Rows of the side that a join keeps. */
-        JOIN("rows_in_join", "bytes_in_join", "join", "JOIN", ErrorCode.SET_SIZE_LIMIT_EXCEEDED);
+        JOIN(QuerySettings.MAX_ROWS_IN_JOIN, QuerySettings.MAX_BYTES_IN_JOIN, QuerySettings.JOIN_OVERFLOW_MODE,
+                "JOIN", ErrorCode.SET_SIZE_LIMIT_EXCEEDED);
 
-        private final String rows;
-        private final String bytes;
-        private final String mode;
+        private final SettingKey<Long> rows;
+        private final @Nullable SettingKey<Long> bytes;
+        private final SettingKey<String> mode;
         private final String shown;
         private final ErrorCode ofRows;
         private final ErrorCode ofBytes;
 
-        Kind(String rows, String bytes, String mode, String shown, ErrorCode code) {
+        Kind(SettingKey<Long> rows, @Nullable SettingKey<Long> bytes, SettingKey<String> mode, String shown,
+                ErrorCode code) {
             this(rows, bytes, mode, shown, code, code);
         }
 
-        Kind(String rows, String bytes, String mode, String shown, ErrorCode ofRows, ErrorCode ofBytes) {
-            this.rows = "max_" + rows;
-            this.bytes = "max_" + bytes;
-            this.mode = mode + "_overflow_mode";
+        Kind(SettingKey<Long> rows, @Nullable SettingKey<Long> bytes, SettingKey<String> mode, String shown,
+                ErrorCode ofRows, ErrorCode ofBytes) {
+            this.rows = rows;
+            this.bytes = bytes;
+            this.mode = mode;
             this.shown = shown;
             this.ofRows = ofRows;
             this.ofBytes = ofBytes;
         }
 
-        /** The names of the settings for rows and for bytes. */
-        List<String> maxima() {
-            return List.of(rows, bytes);
+        /** The settings for rows and for bytes. */
+        List<SettingKey<Long>> maxima() {
+            return bytes == null ? List.of(rows) : List.of(rows, bytes);
         }
 
-        String mode() {
+        SettingKey<String> mode() {
             return mode;
         }
     }
@@ -79,25 +91,19 @@ public record SizeLimit(Kind kind, long maxRows, long maxBytes, Overflow overflo
     /** Whether a setting is about one of these limits. */
     public static boolean isSetting(String name) {
         return Stream.of(Kind.values())
-                .anyMatch(k -> name.equals(k.rows) || name.equals(k.bytes) || name.equals(k.mode));
+                .flatMap(kind -> Stream.concat(kind.maxima().stream(), Stream.of(kind.mode)))
+                .anyMatch(key -> key.name().equals(name));
     }
 
     /** As the settings of a query have it. */
     public static SizeLimit of(Kind kind, QueryContext context) {
-        return new SizeLimit(kind, context.settingLong(kind.rows, 0), context.settingLong(kind.bytes, 0),
-                overflow(context.setting(kind.mode).orElse("throw")), ofProfile(kind, context.profileLimits()));
+        ProfileLimits limits = context.profileLimits();
+        return of(kind, context.settings(), limits.isBinding() ? of(kind, limits.settings(), null) : null);
     }
 
-    private static @Nullable SizeLimit ofProfile(Kind kind, ProfileLimits limits) {
-        Map<String, String> profile = limits.settings();
-        return !limits.isBinding() ? null
-                : new SizeLimit(kind, SettingType.Whole.toLong(profile.getOrDefault(kind.rows, "0")),
-                        SettingType.Whole.toLong(profile.getOrDefault(kind.bytes, "0")),
-                        overflow(profile.getOrDefault(kind.mode, "throw")), null);
-    }
-
-    private static Overflow overflow(String mode) {
-        return Overflow.valueOf(mode.toUpperCase(Locale.ROOT));
+    private static SizeLimit of(Kind kind, SettingValues settings, @Nullable SizeLimit ofProfile) {
+        return new SizeLimit(kind, settings.get(kind.rows), kind.bytes == null ? 0 : settings.get(kind.bytes),
+                Overflow.valueOf(settings.get(kind.mode).toUpperCase(Locale.ROOT)), ofProfile);
     }
 
     /** As {@link #allows}, for what scans have read. A subquery with SETTINGS counts for itself, but the profile limits the sum. */

@@ -7,9 +7,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
-import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
+import java.lang.reflect.Field;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,21 +28,33 @@ final class KnownSettingsTest {
             assertThat(setting.type().text()).as(setting.name()).isNotEmpty();
         });
         assertThat(settings.all()).extracting(KnownSetting::name).isSorted().doesNotHaveDuplicates();
-        assertThat(settings.all()).filteredOn(setting -> setting.effect() == KnownSetting.Effect.HONOURED)
-                .allSatisfy(setting -> assertThat(settings.defaults()).containsEntry(setting.name(),
-                        setting.defaultText()));
-        assertThat(settings.defaults()).allSatisfy((name, text) -> assertThat(settings.defaultText(name))
-                .isEqualTo(text));
     }
 
-    /** What one line of ClickHouse's settings promises, the formats keep. */
+    /** Otherwise {@link KnownSettings#get} would fail, and every test here with it. */
     @Test
-    void settingsOfFormatsAreHonoured() {
-        assertThat(FormatSetting.values()).allSatisfy(format -> {
-            String name = format.settingName();
-            assertThat(settings.isKnown(name)).as(name).isTrue();
-            assertThat(settings.defaultText(name)).as(name).isEqualTo(format.defaultText());
-        });
+    void noSettingStandsInTwoPlaces() {
+        KnownSetting declared = settings.find("max_threads");
+        KnownSetting listed = new KnownSetting("max_threads", SettingType.UINT64, "0", KnownSetting.Effect.HINT,
+                "Unread.");
+        assertThatThrownBy(() -> KnownSettings.of(List.of(declared, listed)))
+                .hasMessageStartingWith("setting max_threads is declared twice");
+    }
+
+    @Test
+    void whatIsHonouredIsDeclaredInJava() {
+        assertThat(settings.all())
+                .filteredOn(setting -> setting.effect() == KnownSetting.Effect.HONOURED
+                        && !FormatSettings.isKnown(setting.name()))
+                .isSubsetOf(QuerySettings.all());
+    }
+
+    @Test
+    void constantsAreNamedAsTheirSettings() throws IllegalAccessException {
+        assertThat(QuerySettings.class.getFields()).hasSameSizeAs(QuerySettings.all());
+        for (Field constant : QuerySettings.class.getFields()) {
+            assertThat(((SettingKey<?>) constant.get(null)).name().toUpperCase(Locale.ROOT))
+                    .isEqualTo(constant.getName());
+        }
     }
 
     /** What scripts, drivers and tools of ClickHouse set, and what no answer depends on. */
@@ -108,7 +121,7 @@ final class KnownSettingsTest {
                 .hasMessage("Unknown setting 'max_blok_size': Maybe you meant ['max_block_size','max_query_size']");
         assertThatThrownBy(() -> settings.check("completely_different_thing", "1"))
                 .hasMessage("Unknown setting 'completely_different_thing'");
-        assertThatThrownBy(() -> settings.defaultText("nope")).isInstanceOf(UserException.class);
+        assertThatThrownBy(() -> settings.find("nope")).isInstanceOf(UserException.class);
         assertThat(settings.isKnown("nope")).isFalse();
         assertThat(settings.isKnown("max_threads")).isTrue();
     }

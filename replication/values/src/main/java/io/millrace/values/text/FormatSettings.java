@@ -84,7 +84,7 @@ public final class FormatSettings {
             EnumMap<FormatSetting, Double> numbers) {
         switch (setting.kind()) {
             case BOOL -> numbers.put(setting, bool(setting, value));
-            case UINT64, FLOAT -> {
+            case NUMBER -> {
                 try {
                     numbers.put(setting, Double.parseDouble(value));
                 } catch (NumberFormatException e) {

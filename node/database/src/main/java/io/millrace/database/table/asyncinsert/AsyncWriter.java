@@ -6,11 +6,12 @@ import io.millrace.database.activity.AsyncInsertLog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.session.ClientLink;
-import io.millrace.database.session.EffectiveSettings;
 import io.millrace.database.table.insert.InsertWriter;
 import io.millrace.database.table.insert.SmallInsert;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.formats.input.OmittedMask;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class AsyncWriter implements InsertWriter {
     private final AsyncInserts queues;
     private final TableEntry table;
-    private final EffectiveSettings settings;
+    private final SettingValues settings;
     private final BatchLimits limits;
     private final long epoch;
     private final TableWriter writer;
@@ -35,30 +36,30 @@ public final class AsyncWriter implements InsertWriter {
     private @Nullable SmallInsert held;
 
     /** @param planner makes the writer of a normal INSERT */
-    public AsyncWriter(AsyncInserts queues, TableEntry table, EffectiveSettings settings, TableWriter.Options options,
+    public AsyncWriter(AsyncInserts queues, TableEntry table, SettingValues settings, TableWriter.Options options,
             Function<TableWriter.Options, TableWriter> planner) {
         this.queues = queues;
         this.table = table;
         this.settings = settings;
         this.limits = BatchLimits.of(settings);
         this.epoch = queues.epoch();
+        boolean hasOwnRule = settings.isSet(QuerySettings.ASYNC_INSERT_DEDUPLICATE)
+                && settings.get(QuerySettings.DEDUPLICATE_INSERT).equals("backward_compatible_choice");
         this.writer = planner.apply(options.withDeduplication(
-                settings.text("async_insert_deduplicate")
-                        .filter(_ -> settings.text("deduplicate_insert")
-                                .orElse("")
-                                .equals("backward_compatible_choice"))
-                        .map("1"::equals)
-                        .orElse(options.deduplicate()),
+                hasOwnRule ? settings.get(QuerySettings.ASYNC_INSERT_DEDUPLICATE) : options.deduplicate(),
                 options.token()));
     }
 
     /** Whether the statement asks for it, or else the table. An insert with a quorum is never gathered. */
-    public static boolean isWanted(TableEntry table, EffectiveSettings settings, TableWriter.Options options) {
-        String value = settings.text("async_insert")
-                .orElseGet(() -> table.kind().has(TableKind.Feature.PARTS)
-                        ? Settings.texts(table.storage().settings()).getOrDefault("async_insert", "0")
-                        : "0");
-        return (value.equals("1") || value.equalsIgnoreCase("true")) && !options.limits().quorum().isOn();
+    public static boolean isWanted(TableEntry table, SettingValues settings, TableWriter.Options options) {
+        if (options.limits().quorum().isOn()) {
+            return false;
+        }
+        if (settings.isSet(QuerySettings.ASYNC_INSERT) || !table.kind().has(TableKind.Feature.PARTS)) {
+            return settings.get(QuerySettings.ASYNC_INSERT);
+        }
+        String value = Settings.texts(table.storage().settings()).getOrDefault("async_insert", "0");
+        return value.equals("1") || value.equalsIgnoreCase("true");
     }
 
     @Override
@@ -98,7 +99,8 @@ public final class AsyncWriter implements InsertWriter {
         AsyncInsertLog.Sent sent = new AsyncInsertLog.Sent(context.queryId(), context.currentUser(),
                 "INSERT INTO " + SqlText.name(table.name()) + " FORMAT " + format, table.name(), format, writtenRows(),
                 writtenBytes());
-        Optional<QueuedInsert> queued = queues.offer(key, epoch, held, sent, settings.isOn("wait_for_async_insert"));
+        Optional<QueuedInsert> queued = queues.offer(key, epoch, held, sent,
+                settings.get(QuerySettings.WAIT_FOR_ASYNC_INSERT));
         if (queued.isEmpty()) {
             stopGathering();
         } else if (queued.get().isAwaited) {
@@ -119,8 +121,8 @@ public final class AsyncWriter implements InsertWriter {
     }
 
     /** How long a statement waits for a flush. */
-    public static Duration timeout(EffectiveSettings settings) {
-        int ms = (int) (settings.number("wait_for_async_insert_timeout") * 1000);
+    public static Duration timeout(SettingValues settings) {
+        long ms = Math.min(settings.get(QuerySettings.WAIT_FOR_ASYNC_INSERT_TIMEOUT).toMillis(), Integer.MAX_VALUE);
         return Duration.ofMillis(ms > 0 ? ms : Integer.MAX_VALUE);
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.database.table.asyncinsert;
 
-import io.millrace.database.session.EffectiveSettings;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 
 /**
  * When a batch is flushed. Without the adaptive timeout, both timeouts are equal.
@@ -10,20 +11,18 @@ import io.millrace.database.session.EffectiveSettings;
 record BatchLimits(long maxBytes, long maxInserts, long minTimeoutMs, long maxTimeoutMs, double increaseRate,
         double decreaseRate,
         boolean endsEarly) {
-    private static final String MIN_TIMEOUT = "async_insert_busy_timeout_min_ms";
-    private static final String MAX_TIMEOUT = "async_insert_busy_timeout_max_ms";
-
-    static BatchLimits of(EffectiveSettings settings) {
-        // A cast from double stops at the largest value, which is right for a limit.
-        int maxMs = (int) settings
-                .number(settings.text(MAX_TIMEOUT).isPresent() ? MAX_TIMEOUT : "async_insert_busy_timeout_ms");
-        boolean isAdaptive = settings.isOn("async_insert_use_adaptive_busy_timeout");
-        return new BatchLimits((long) settings.number("async_insert_max_data_size"),
-                (long) settings.number("async_insert_max_query_number"),
-                isAdaptive ? Math.min(maxMs, (int) settings.number(MIN_TIMEOUT)) : maxMs, maxMs,
-                Math.max(0, settings.number("async_insert_busy_timeout_increase_rate")),
-                Math.max(0, settings.number("async_insert_busy_timeout_decrease_rate")),
-                isAdaptive && settings.text(MIN_TIMEOUT).isEmpty());
+    static BatchLimits of(SettingValues settings) {
+        long maxMs = settings.get(settings.isSet(QuerySettings.ASYNC_INSERT_BUSY_TIMEOUT_MAX_MS)
+                ? QuerySettings.ASYNC_INSERT_BUSY_TIMEOUT_MAX_MS
+                : QuerySettings.ASYNC_INSERT_BUSY_TIMEOUT_MS).toMillis();
+        long minMs = settings.get(QuerySettings.ASYNC_INSERT_BUSY_TIMEOUT_MIN_MS).toMillis();
+        boolean isAdaptive = settings.get(QuerySettings.ASYNC_INSERT_USE_ADAPTIVE_BUSY_TIMEOUT);
+        return new BatchLimits(settings.get(QuerySettings.ASYNC_INSERT_MAX_DATA_SIZE),
+                settings.get(QuerySettings.ASYNC_INSERT_MAX_QUERY_NUMBER), isAdaptive ? Math.min(maxMs, minMs) : maxMs,
+                maxMs,
+                Math.max(0, settings.get(QuerySettings.ASYNC_INSERT_BUSY_TIMEOUT_INCREASE_RATE)),
+                Math.max(0, settings.get(QuerySettings.ASYNC_INSERT_BUSY_TIMEOUT_DECREASE_RATE)),
+                isAdaptive && !settings.isSet(QuerySettings.ASYNC_INSERT_BUSY_TIMEOUT_MIN_MS));
     }
 
     /** The timeout grows while waiting brings more inserts, and shrinks while it does not. */

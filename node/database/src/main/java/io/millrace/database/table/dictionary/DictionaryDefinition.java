@@ -6,7 +6,7 @@ import io.millrace.database.table.definition.SmallRows;
 import io.millrace.formats.input.InputFormats;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.parser.SqlParser;
-import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DictionaryClauses;
@@ -176,10 +176,8 @@ public final class DictionaryDefinition {
     }
 
     /** For reading the source. */
-    Map<String, String> settings() {
-        Map<String, String> settings = Settings.texts(clauses.settings());
-        settings.replaceAll(KnownSettings.get()::check);
-        return settings;
+    SettingValues settings() {
+        return SettingValues.of(Settings.texts(clauses.settings()));
     }
 
     String filePath() {

@@ -7,7 +7,6 @@ import io.millrace.sql.table.KeyedRows;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
@@ -63,13 +62,7 @@ final class DictionaryFile {
     }
 
     KeyedRows read(FormatSettings defaults, QueryContext context) {
-        FormatSettings settings = defaults;
-        for (FormatSetting setting : FormatSetting.values()) {
-            String value = context.setting(setting.settingName()).orElse(setting.defaultText());
-            if (!value.equals(settings.text(setting))) {
-                settings = settings.with(setting, value);
-            }
-        }
+        FormatSettings settings = context.settings().formats(defaults);
         Schema schema = meaning.schema();
         StreamDecoder decoder = new StreamDecoder(meaning.fileFormat(), schema, settings, LIMITS,
                 () -> new BlockBuilder(schema, 1024, null), null);

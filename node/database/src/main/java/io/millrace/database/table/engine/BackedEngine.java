@@ -9,6 +9,7 @@ import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.keyvalue.BackedSource;
 import io.millrace.database.table.keyvalue.RowEdit;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
@@ -95,7 +96,7 @@ final class BackedEngine implements SmallEngine {
             throw unsupported(isDelete ? "DELETE" : "UPDATE");
         }
         mergeAll(edits.stream().map(MergeRule.class::cast).reduce(MergeRule.KEEP_ALL, MergeRule::andThen), context);
-        if (context.settingLong("mutations_sync", 0) >= 2) {
+        if (context.settings().get(QuerySettings.MUTATIONS_SYNC) >= 2) {
             merges().drops().awaitReplicas(true, PATIENCE);
         }
     }

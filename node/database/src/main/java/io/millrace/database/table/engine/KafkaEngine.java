@@ -19,6 +19,7 @@ import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.consume.Tuning;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.QueryContext;
@@ -196,7 +197,7 @@ public final class KafkaEngine implements TableEngine {
 
             @Override
             public BlockStream scan(ScanRequest request, QueryContext context) {
-                if (!context.setting("stream_like_engine_allow_direct_select").orElse("0").equals("1")) {
+                if (!context.settings().get(QuerySettings.STREAM_LIKE_ENGINE_ALLOW_DIRECT_SELECT)) {
                     throw new UserException(ErrorCode.QUERY_NOT_ALLOWED,
                             "Direct select is not allowed. To enable use setting"
                                     + " `stream_like_engine_allow_direct_select`. Or create a materialized view that reads from "

@@ -1,6 +1,8 @@
 package io.millrace.database.table.index;
 
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanFilter;
 import io.millrace.sql.table.ScanRequest;
@@ -42,7 +44,7 @@ public final class IndexPruner implements GranulePruner {
         List<IndexCursor<?>> cursors = new ArrayList<>();
         ScanFilter filter = request.filter().orElse(null);
         if (filter != null && isEnabled(request, context)) {
-            List<String> ignored = names("ignore_data_skipping_indices", context);
+            List<String> ignored = names(QuerySettings.IGNORE_DATA_SKIPPING_INDICES, context);
             for (IndexRecipe recipe : layout.indexes()) {
                 if (recipe instanceof SkipIndex index && !ignored.contains(index.name()) && index.isValidIn(context)
                         && index.columns().stream().allMatch(isUsable)) {
@@ -55,12 +57,12 @@ public final class IndexPruner implements GranulePruner {
     }
 
     private static boolean isEnabled(ScanRequest request, QueryContext context) {
-        return context.settingLong("use_skip_indexes", 1) != 0
-                && (!request.isFinal() || context.settingLong("use_skip_indexes_if_final", 1) != 0);
+        return context.settings().get(QuerySettings.USE_SKIP_INDEXES)
+                && (!request.isFinal() || context.settings().get(QuerySettings.USE_SKIP_INDEXES_IF_FINAL));
     }
 
-    private static List<String> names(String setting, QueryContext context) {
-        String text = context.setting(setting).orElse("");
+    private static List<String> names(SettingKey<String> setting, QueryContext context) {
+        String text = context.settings().get(setting);
         List<String> names = NAME.matcher(text)
                 .results()
                 .flatMap(match -> IntStream.rangeClosed(1, match.groupCount()).mapToObj(match::group))
@@ -80,7 +82,7 @@ public final class IndexPruner implements GranulePruner {
 
     /** @throws UserException INDEX_NOT_USED for an index in {@code force_data_skipping_indices} that the filter has no use for */
     public void requireForced(ScanRequest request, QueryContext context) {
-        for (String name : names("force_data_skipping_indices", context)) {
+        for (String name : names(QuerySettings.FORCE_DATA_SKIPPING_INDICES, context)) {
             if (isEnabled(request, context) && !usedNames.contains(name)) {
                 throw new UserException(ErrorCode.INDEX_NOT_USED,
                         "The query does not use index " + name + ", which force_data_skipping_indices requires");

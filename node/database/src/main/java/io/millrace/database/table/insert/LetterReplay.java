@@ -221,7 +221,7 @@ public final class LetterReplay {
         String token = services.ledgers().newToken();
         LedgerState next = held.value().advanced(token, 0, -1, Counters.ZERO);
         try (PreparedWrites writes = PreparedWrites.prepare(token, routed, List.of(), (_, _) -> Optional.empty(),
-                new PreparedWrites.Rules(services.maxPartitions(), optimize, () -> InsertLimits.of(context::setting),
+                new PreparedWrites.Rules(services.maxPartitions(), optimize, () -> InsertLimits.of(context.settings()),
                         Stream::empty),
                 services.inserter())) {
             CommitOutcome outcome = Retry.every(PAUSE)

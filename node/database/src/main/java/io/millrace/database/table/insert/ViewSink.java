@@ -12,6 +12,7 @@ import io.millrace.ingest.block.PoisonSearch;
 import io.millrace.ingest.block.PreparedInsert;
 import io.millrace.ingest.block.Rejection;
 import io.millrace.ingest.block.SourceBlock;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.replica.BlockInserter;
 import io.millrace.values.error.UserException;
@@ -105,8 +106,8 @@ public final class ViewSink implements BlockSink {
         // No block hash: the ledger's version lets each range in once, and a range read again after a seek is wanted again.
         return PreparedWrites.prepare(source.token(), routed, source.ranges(),
                 (viewPath, write) -> Optional.empty(),
-                new PreparedWrites.Rules(maxPartitions, profile.get().settingLong("optimize_on_insert", 1) != 0,
-                        () -> InsertLimits.of(profile.get()::setting), plan::quorums),
+                new PreparedWrites.Rules(maxPartitions, profile.get().settings().get(QuerySettings.OPTIMIZE_ON_INSERT),
+                        () -> InsertLimits.of(profile.get().settings()), plan::quorums),
                 inserter).without(rejections);
     }
 

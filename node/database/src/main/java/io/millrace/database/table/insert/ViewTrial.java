@@ -1,13 +1,13 @@
 package io.millrace.database.table.insert;
 
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.deadletter.ViewErrorMode;
 import io.millrace.ingest.block.BlockTrace;
 import io.millrace.ingest.block.ErrorPolicy;
 import io.millrace.ingest.block.KeptMessage;
 import io.millrace.ingest.block.LetterRows;
 import io.millrace.ingest.block.PoisonSearch;
 import io.millrace.ingest.block.Rejection;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
@@ -36,9 +36,11 @@ final class ViewTrial implements PoisonSearch.Trial {
     record Rules(boolean optimize, Function<ViewFailure, ErrorPolicy> policy, boolean isReplay) {
         /** For a consumer. */
         static Rules of(QueryContext profile) {
-            ErrorPolicy otherwise = profile.settingLong(ViewErrorMode.IGNORE_ERRORS, 0) != 0 ? ErrorPolicy.SKIP
+            ErrorPolicy otherwise = profile.settings().get(QuerySettings.MATERIALIZED_VIEWS_IGNORE_ERRORS)
+                    ? ErrorPolicy.SKIP
                     : ErrorPolicy.STOP;
-            return new Rules(profile.settingLong("optimize_on_insert", 1) != 0, failure -> failure.policy(otherwise),
+            return new Rules(profile.settings().get(QuerySettings.OPTIMIZE_ON_INSERT),
+                    failure -> failure.policy(otherwise),
                     false);
         }
     }

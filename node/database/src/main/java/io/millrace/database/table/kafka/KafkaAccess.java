@@ -20,6 +20,7 @@ import io.millrace.ingest.settings.TopicPattern;
 import io.millrace.ingest.settings.ViewDelivery;
 import io.millrace.ingest.source.KafkaConnection;
 import io.millrace.ingest.source.LogProbe;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
@@ -236,7 +237,7 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
     }
 
     private void requireMayCommit(QueryContext context) {
-        if (context.isReadOnly() || !context.setting("readonly").orElse("0").equals("0")) {
+        if (context.isReadOnly() || context.settings().get(QuerySettings.READONLY) != 0) {
             throw new UserException(ErrorCode.READONLY,
                     "Cannot read " + table + " in readonly mode: it has kafka_commit_on_select = 1");
         }

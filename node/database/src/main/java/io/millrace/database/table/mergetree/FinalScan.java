@@ -3,6 +3,7 @@ package io.millrace.database.table.mergetree;
 import io.millrace.database.table.mergetree.FinalPlan.Group;
 import io.millrace.database.table.mergetree.FinalPlan.Selection;
 import io.millrace.database.table.mergetree.variant.KeyRule;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
@@ -88,8 +89,8 @@ final class FinalScan implements BlockStream {
             QueryContext context) {
         MergeTreeRows keys = table.keys().get();
         boolean isByPartition = keys.isPartitionGivenByKey()
-                || context.settingLong("do_not_merge_across_partitions_select_final", 0) != 0;
-        if (!isByPartition && context.settingLong("defer_partition_pruning_after_final", 1) == 0) {
+                || context.settings().get(QuerySettings.DO_NOT_MERGE_ACROSS_PARTITIONS_SELECT_FINAL);
+        if (!isByPartition && !context.settings().get(QuerySettings.DEFER_PARTITION_PRUNING_AFTER_FINAL)) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
                     "FINAL with defer_partition_pruning_after_final = 0 is not supported for table "
                             + table.definition().fullName() + ". Use do_not_merge_across_partitions_select_final = 1");
@@ -148,7 +149,7 @@ final class FinalScan implements BlockStream {
                     .sum();
             bytes += mergeBytes(partBytes, part.rowCount()) / part.rowCount() * part.granuleRows(0);
         }
-        long limit = context.settingLong("max_memory_usage", 0);
+        long limit = context.settings().get(QuerySettings.MAX_MEMORY_USAGE);
         long target = Math.clamp(Math.min(limit > 0 ? limit : Long.MAX_VALUE, context.allowance().budgetBytes()) / 4, 1,
                 MAX_TARGET_BYTES);
         return Math.clamp(Math.ceilDiv(bytes, target), 1, Math.min(MAX_PIECES, group.parts().size()));

@@ -1,13 +1,14 @@
 package io.millrace.database.table.mergetree;
 
+import io.millrace.sql.settings.KnownSetting;
 import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.storage.merge.MergeSettings;
 import io.millrace.storage.quorum.Quorum;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
-import java.util.function.UnaryOperator;
 
 /**
  * What the settings of a statement, or the default profile for Kafka, demand of an insert. A limit of 0 is none.
@@ -21,20 +22,29 @@ public record InsertLimits(Quorum quorum, Duration quorumTimeout, int partsToDel
         double minFreeRatio) {
     public static final InsertLimits NONE = new InsertLimits(Quorum.OFF, Duration.ZERO, 0, 0, 0, 0);
 
-    /** @param settings checked values by name */
+    public static InsertLimits of(SettingValues settings) {
+        int size = toInt(settings.get(QuerySettings.INSERT_QUORUM).orElse(Quorum.MAJORITY));
+        return new InsertLimits(new Quorum(size, settings.get(QuerySettings.INSERT_QUORUM_PARALLEL)),
+                settings.get(QuerySettings.INSERT_QUORUM_TIMEOUT),
+                toInt(settings.get(QuerySettings.PARTS_TO_DELAY_INSERT)),
+                toInt(settings.get(QuerySettings.PARTS_TO_THROW_INSERT)),
+                settings.get(QuerySettings.MIN_FREE_DISK_BYTES_TO_PERFORM_INSERT),
+                settings.get(QuerySettings.MIN_FREE_DISK_RATIO_TO_PERFORM_INSERT));
+    }
+
+    /** From the texts that {@code settings} has for the names of settings. */
     public static InsertLimits of(Function<String, Optional<String>> settings) {
-        UnaryOperator<String> text = name -> settings.apply(name)
-                .orElseGet(() -> KnownSettings.get().defaultText(name));
-        // A cast from double stops at the largest value, which is right for a limit.
-        ToDoubleFunction<String> number = name -> Double.parseDouble(text.apply(name));
-        int size = text.apply("insert_quorum").equals("auto") ? Quorum.MAJORITY
-                : (int) number.applyAsDouble("insert_quorum");
-        return new InsertLimits(new Quorum(size, text.apply("insert_quorum_parallel").equals("1")),
-                Duration.ofMillis((int) number.applyAsDouble("insert_quorum_timeout")),
-                (int) number.applyAsDouble("parts_to_delay_insert"),
-                (int) number.applyAsDouble("parts_to_throw_insert"),
-                (long) number.applyAsDouble("min_free_disk_bytes_to_perform_insert"),
-                number.applyAsDouble("min_free_disk_ratio_to_perform_insert"));
+        SettingValues values = SettingValues.DEFAULTS;
+        for (KnownSetting known : KnownSettings.get().all()) {
+            Optional<String> text = settings.apply(known.name());
+            values = text.isEmpty() ? values : values.with(known.name(), text.get());
+        }
+        return of(values);
+    }
+
+    /** Stops at the largest value, which is right for a limit. */
+    private static int toInt(long limit) {
+        return (int) Math.min(limit, Integer.MAX_VALUE);
     }
 
     MergeSettings over(MergeSettings table) {

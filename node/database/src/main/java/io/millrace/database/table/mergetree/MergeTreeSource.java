@@ -1,6 +1,7 @@
 package io.millrace.database.table.mergetree;
 
 import io.millrace.database.table.index.IndexPruner;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.Granules;
@@ -121,7 +122,7 @@ public record MergeTreeSource(MergeTreeDefinition meaning, TableDefinition defin
     }
 
     private PartSnapshot snapshot(QueryContext context) {
-        return context.settingLong("select_sequential_consistency", 0) == 0 ? replica.storage().snapshot()
+        return context.settings().get(QuerySettings.SELECT_SEQUENTIAL_CONSISTENCY) == 0 ? replica.storage().snapshot()
                 : SequentialRead.snapshot(definition.fullName(), replica);
     }
 

@@ -4,6 +4,7 @@ import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.MutationList;
 import io.millrace.coordination.log.PartId;
 import io.millrace.database.table.mutation.CompiledMutation;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.storage.replica.TableReplica;
@@ -27,7 +28,7 @@ final class PendingDeletes {
     PendingDeletes(MergeTreeSource table, PartSnapshot snapshot, QueryContext context) {
         this.mutator = table.mutator();
         MutationList mutations = table.replica().storage().index().mutations();
-        boolean appliesAll = context.settingLong("apply_mutations_on_fly", 0) != 0;
+        boolean appliesAll = context.settings().get(QuerySettings.APPLY_MUTATIONS_ON_FLY);
         for (VisiblePart part : snapshot.parts()) {
             List<Mutation> pending = mutations.pendingFor(part.fact());
             int end = pending.size();

@@ -3,7 +3,6 @@ package io.millrace.database.table.mutation;
 import io.millrace.coordination.log.MutationCommand;
 import io.millrace.database.table.definition.NestedArrays;
 import io.millrace.sql.execution.CompiledExpressions;
-import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.table.ColumnDefinition;
@@ -13,7 +12,6 @@ import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.number.NumberType;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,9 +40,7 @@ public final class CompiledMutation {
     CompiledMutation(MutationProgram program, int schemaVersion) {
         this.program = program;
         this.schemaVersion = schemaVersion;
-        Map<String, String> settings = new HashMap<>(KnownSettings.get().defaults());
-        settings.putAll(program.settings());
-        QueryContext context = QueryContext.builder().serverZone(program.zone()).settings(settings).build();
+        QueryContext context = QueryContext.builder().serverZone(program.zone()).settings(program.settings()).build();
         this.steps = program.steps().stream().map(step -> compile(step, context)).toList();
     }
 

@@ -9,7 +9,8 @@ import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.parser.SqlParser;
-import io.millrace.sql.settings.Settings;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
@@ -26,7 +27,6 @@ import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -35,6 +35,14 @@ import java.util.stream.Stream;
 
 /** Rewrites the expressions of one mutation so that they need only stored columns and fixed tables. Owned by the statement's thread. */
 final class ExpressionFixer {
+    private static final SettingValues WHOLE_RESULT = SettingValues.DEFAULTS.with(QuerySettings.LIMIT, "0")
+            .with(QuerySettings.OFFSET, "0")
+            .with(QuerySettings.MAX_RESULT_ROWS, "0")
+            .with(QuerySettings.MAX_RESULT_BYTES, "0")
+            .with(QuerySettings.MAX_ROWS_IN_DISTINCT, "0")
+            .with(QuerySettings.MAX_BYTES_IN_DISTINCT, "0")
+            .with(QuerySettings.ADDITIONAL_TABLE_FILTERS, "");
+
     private static final Set<String> MEMBERSHIPS = Set.of("in", "notIn", "globalIn", "globalNotIn");
     /** In memory. The log entry has a lower limit, on packed values. */
     private static final long MAX_SET_BYTES = 8 << 20;
@@ -143,9 +151,7 @@ final class ExpressionFixer {
                 .query();
         // A set that was cut short would make NOT IN delete too much.
         try (SelectResult result = SelectExecutor.execute(query,
-                context.withSettings(Map.of("limit", "0", "offset", "0", "max_result_rows", "0",
-                        "max_result_bytes", "0", "max_rows_in_distinct", "0", "max_bytes_in_distinct", "0",
-                        Settings.TABLE_FILTERS, "")),
+                context.withSettings(WHOLE_RESULT),
                 tables)) {
             List<Field> fields = IntStream.range(0, result.schema().size())
                     .mapToObj(i -> new Field("c" + i, result.schema().field(i).type()))

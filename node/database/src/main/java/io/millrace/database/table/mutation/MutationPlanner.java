@@ -153,15 +153,17 @@ public final class MutationPlanner {
     }
 
     /** The program of the commands so far. */
-    public String program(Map<String, String> settings, ReplicaCheck replicas) {
+    public String program(ReplicaCheck replicas) {
         List<MutationProgram.UsedColumn> stored = table.columns()
                 .stream()
                 .filter(this::isStored)
                 .map(each -> new MutationProgram.UsedColumn(each.id(), new Field(each.name(), each.declaredType())))
                 .toList();
         CompiledMutation checked = new CompiledMutation(
-                new MutationProgram(stored, steps, constants, context.serverZone(), settings), table.schemaVersion());
-        String text = new MutationProgram(checked.usedColumns(), steps, constants, context.serverZone(), settings)
+                new MutationProgram(stored, steps, constants, context.serverZone(), context.settings()),
+                table.schemaVersion());
+        String text = new MutationProgram(checked.usedColumns(), steps, constants, context.serverZone(),
+                context.settings())
                 .encode();
         Set<CompositeSyntax> syntax = CompositeSyntax.usedDuring(() -> {
             var _ = new CompiledMutation(MutationProgram.decode(text), table.schemaVersion()); // as every replica will

@@ -3,6 +3,7 @@ package io.millrace.database.table.mutation;
 import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.ValueFormat;
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.values.type.Field;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  * @param settings  those of the statement
  */
 record MutationProgram(List<UsedColumn> columns, List<Step> steps, FixedTables constants, ZoneId zone,
-        Map<String, String> settings) {
+        SettingValues settings) {
     private static final ValueFormat FORMAT = new ValueFormat("mutation-program", 1);
 
     record UsedColumn(int id, Field field) {}
@@ -50,7 +51,7 @@ record MutationProgram(List<UsedColumn> columns, List<Step> steps, FixedTables c
                 .withObjects("steps", steps.stream().map(MutationProgram::fields).toList())
                 .withObjects("constants", constants.encode())
                 .with("zone", zone.getId())
-                .withMap("settings", new TreeMap<>(settings)));
+                .withMap("settings", new TreeMap<>(settings.texts())));
     }
 
     private static Fields fields(Step step) {
@@ -75,7 +76,8 @@ record MutationProgram(List<UsedColumn> columns, List<Step> steps, FixedTables c
                         .map(each -> new UsedColumn(each.intValue("id"), FixedTables.field(each)))
                         .toList(),
                 f.objects("steps").stream().map(MutationProgram::step).toList(),
-                FixedTables.decode(f.objects("constants")), ZoneId.of(f.string("zone")), f.map("settings"));
+                FixedTables.decode(f.objects("constants")), ZoneId.of(f.string("zone")),
+                SettingValues.ofChecked(f.map("settings")));
     }
 
     private static Step step(Fields f) {

@@ -2,7 +2,7 @@ package io.millrace.database.table.asyncinsert;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.database.session.EffectiveSettings;
+import io.millrace.sql.settings.SettingValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** When batches are flushed. The time stays 0. */
 final class BatchQueueTest {
     private static BatchQueue<String> queue(Map<String, String> settings) {
-        return new BatchQueue<>(BatchLimits.of(new EffectiveSettings(settings)));
+        return new BatchQueue<>(BatchLimits.of(SettingValues.of(settings)));
     }
 
     /** Adds inserts of 10 bytes. @return milliseconds until the next flush */

@@ -3,6 +3,8 @@ package io.millrace.database.table.mutation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.type.Field;
@@ -25,7 +27,7 @@ final class MutationProgramTest {
                 List.of(new MutationProgram.UsedColumn(4, new Field("x", NumberType.UINT64))),
                 List.of(new MutationProgram.Step(Optional.of("p"), SqlParser.parseExpression("x > 1"), false,
                         List.of(Map.of("x", seven)))),
-                constants, ZoneId.of("UTC"), Map.of("mutations_sync", "1"));
+                constants, ZoneId.of("UTC"), SettingValues.DEFAULTS.with(QuerySettings.MUTATIONS_SYNC, "1"));
         try (InputStream in = MutationProgramTest.class.getResourceAsStream("mutation-program-1.txt")) {
             String golden = new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
             assertThat(program.encode()).isEqualTo(golden);

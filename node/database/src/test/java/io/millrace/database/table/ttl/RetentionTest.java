@@ -229,7 +229,7 @@ final class RetentionTest {
         atStep.put(MutationFailpoints.AFTER_SEARCH, () -> roundAt(2 * DAY));
         TableMutations mutations = tableMerges().mutations();
         mutations.await(mutations.submit(new MutationCommand(List.of("UPDATE"), List.of(), table().schemaVersion(),
-                false, planner.program(Map.of(), (_, _, _) -> {})), TIMEOUT), 1);
+                false, planner.program((_, _, _) -> {})), TIMEOUT), 1);
         assertThat(roundAt(2 * DAY)).isEqualTo(1);
         assertThat(roundAt(11 * DAY)).isZero();
     }

@@ -9,6 +9,7 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Literals;
 import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.plan.LimitNode;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SqlText;
@@ -130,7 +131,7 @@ public final class ExpressionBinder {
     /** With the setting, the elements are named after their aliases and columns, if that gives each a simple name of its own. */
     public Bound tuple(List<Expression> elements) {
         Bound tuple = calls.call("tuple", bindAll(elements));
-        if (!analyzer.context().setting("enable_named_columns_in_function_tuple").orElse("0").equals("1")) {
+        if (!analyzer.context().settings().get(QuerySettings.ENABLE_NAMED_COLUMNS_IN_FUNCTION_TUPLE)) {
             return tuple;
         }
         List<String> names = elements.stream()

@@ -13,6 +13,7 @@ import io.millrace.sql.expression.Layout;
 import io.millrace.sql.expression.Parts;
 import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
@@ -111,7 +112,7 @@ public final class FromAnalyzer {
         if (stored.samplingKey().isEmpty()) {
             refuseSample(t);
         }
-        if (stored.supportsFinal() && (t.isFinal() || analyzer.isOn("final"))) {
+        if (stored.supportsFinal() && (t.isFinal() || analyzer.setting(QuerySettings.FINAL))) {
             return scan(stored, "table", t.alias(), qualifiers, true, t.sample());
         }
         // Other engines ignore FINAL, because stored views may have it. After a plain view it does not reach the view's tables.
@@ -156,7 +157,7 @@ public final class FromAnalyzer {
 
     /** ClickHouse applies PREWHERE before FINAL. Here it runs afterwards, which is the same only for columns of the sorting key. */
     public void checkPrewhere(Bound prewhere) {
-        if (analyzer.isOn("apply_prewhere_after_final")) {
+        if (analyzer.setting(QuerySettings.APPLY_PREWHERE_AFTER_FINAL)) {
             return;
         }
         Parts.each(prewhere, part -> {

@@ -14,6 +14,7 @@ import io.millrace.sql.expression.Layout;
 import io.millrace.sql.plan.JoinNode;
 import io.millrace.sql.plan.PasteNode;
 import io.millrace.sql.plan.PlanNode;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.values.error.ErrorCode;
@@ -61,7 +62,7 @@ final class JoinAnalyzer {
         boolean isInner = kind == JoinNode.Kind.INNER || kind == JoinNode.Kind.INNER_ANY || kind == JoinNode.Kind.CROSS
                 || (isAsof(join) && join.kind() == FromItem.JoinKind.INNER);
         boolean mayLack = !isInner && (kind == JoinNode.Kind.FULL || kind.isSwapped() == isLeft);
-        return mayLack && analyzer.isOn("join_use_nulls") ? NullableSide.of(analyzer, side) : side;
+        return mayLack && analyzer.setting(QuerySettings.JOIN_USE_NULLS) ? NullableSide.of(analyzer, side) : side;
     }
 
     private static boolean isAsof(FromItem.Join join) {
@@ -157,7 +158,7 @@ final class JoinAnalyzer {
 
     private JoinNode.Kind kind(FromItem.Join join) {
         FromItem.JoinStrictness strictness = Objects.requireNonNullElse(join.strictness(),
-                analyzer.setting("join_default_strictness").equals("ANY") ? FromItem.JoinStrictness.ANY
+                analyzer.setting(QuerySettings.JOIN_DEFAULT_STRICTNESS).equals("ANY") ? FromItem.JoinStrictness.ANY
                         : FromItem.JoinStrictness.ALL);
         return switch (join.kind()) {
             case INNER -> switch (strictness) {

@@ -8,7 +8,8 @@ import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Evaluator;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.plan.FilterNode;
-import io.millrace.sql.settings.Settings;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.ByteText;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.values.column.ArrayColumn;
@@ -23,7 +24,6 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.ValueText;
 import java.util.List;
-import java.util.Map;
 
 /** The setting {@code additional_table_filters}: a condition for each table, wherever a query reads it. */
 final class TableFilters {
@@ -37,7 +37,7 @@ final class TableFilters {
 
     /** Materialized views ignore the setting: their rows must not depend on the session that inserts. */
     FromClause apply(FromClause table, String database, FromItem.Table written) {
-        String setting = analyzer.setting(Settings.TABLE_FILTERS);
+        String setting = analyzer.setting(QuerySettings.ADDITIONAL_TABLE_FILTERS);
         if (setting.isEmpty() || setting.equals("{}") || analyzer.isMaterializedView()) {
             return table;
         }
@@ -63,7 +63,8 @@ final class TableFilters {
         if (!new ValueText(TYPE, FormatSettings.defaults(analyzer.context().serverZone())).tryParse(text, 0,
                 text.length, map)) {
             throw new UserException(ErrorCode.CANNOT_PARSE_INPUT_ASSERTION_FAILED,
-                    "Setting " + Settings.TABLE_FILTERS + " must look like {'table': 'condition'}, but is " + setting);
+                    "Setting " + QuerySettings.ADDITIONAL_TABLE_FILTERS
+                            + " must look like {'table': 'condition'}, but is " + setting);
         }
         return (TupleColumn) ((ArrayColumn) map.build()).elements();
     }
@@ -75,7 +76,7 @@ final class TableFilters {
         Bound condition;
         try {
             // A subquery in the condition may read the same table, so it is not filtered.
-            condition = analyzer.withSettings(Map.of(Settings.TABLE_FILTERS, ""),
+            condition = analyzer.withSettings(SettingValues.DEFAULTS.with(QuerySettings.ADDITIONAL_TABLE_FILTERS, ""),
                     () -> scope.withoutAggregates("in a table filter",
                             () -> binder.bind(SqlParser.parseExpression(text))));
             if (!Evaluator.isCondition(condition.type())) {
@@ -84,7 +85,9 @@ final class TableFilters {
             }
         } catch (UserException e) {
             throw new UserException(e.code(),
-                    "In " + Settings.TABLE_FILTERS + " for " + key + " (" + text + "): " + e.getMessage(), e);
+                    "In " + QuerySettings.ADDITIONAL_TABLE_FILTERS + " for " + key + " (" + text + "): "
+                            + e.getMessage(),
+                    e);
         }
         FromClause rows = table.unfolded(scope.unfoldings());
         return rows.builtBy((filter, _) -> {

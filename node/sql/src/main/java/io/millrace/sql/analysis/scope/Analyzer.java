@@ -7,8 +7,8 @@ import io.millrace.sql.function.FunctionDefinition;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.operator.Operator;
 import io.millrace.sql.operator.Run;
-import io.millrace.sql.settings.KnownSetting;
-import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.SettingKey;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.KeyedRows;
 import io.millrace.sql.table.LookupTable;
@@ -22,15 +22,9 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,8 +45,8 @@ public final class Analyzer {
     private long heldBytes;
     private boolean perQuery;
     private boolean isMaterializedView;
-    /** The SETTINGS clauses around what is being planned, the innermost first. */
-    private final Deque<Map<String, String>> clauses = new ArrayDeque<>();
+    /** The SETTINGS clauses around what is being planned, as one. */
+    private SettingValues clauses = SettingValues.DEFAULTS;
 
     /** Plans the clauses of a query. Expressions and FROM reach it only through the analyzer, for their subqueries. */
     public interface Planner {
@@ -80,26 +74,14 @@ public final class Analyzer {
         return isMaterializedView;
     }
 
-    /** Whether a setting is on for the SELECT that is being planned. */
-    public boolean isOn(String setting) {
-        return Set.of("1", "true").contains(setting(setting));
-    }
-
     /** The value of a setting for the SELECT that is being planned. */
-    public String setting(String name) {
-        return clauses.stream()
-                .map(clause -> clause.get(name))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .or(() -> context.setting(name))
-                .orElseGet(() -> KnownSettings.get().defaultText(name));
+    public <T> T setting(SettingKey<T> key) {
+        return (clauses.isSet(key) ? clauses : context.settings()).get(key);
     }
 
     /** All SETTINGS clauses around what is being planned, as one. */
-    public Map<String, String> clauseSettings() {
-        Map<String, String> all = new HashMap<>();
-        clauses.reversed().forEach(all::putAll);
-        return all;
+    public SettingValues clauseSettings() {
+        return clauses;
     }
 
     public boolean isInSubquery() {
@@ -147,13 +129,7 @@ public final class Analyzer {
     }
 
     public FormatSettings formatSettings() {
-        FormatSettings settings = FormatSettings.defaults(context().serverZone());
-        for (KnownSetting known : KnownSettings.get().all()) {
-            if (FormatSettings.isKnown(known.name()) && !setting(known.name()).equals(known.defaultText())) {
-                settings = settings.with(known.name(), setting(known.name()));
-            }
-        }
-        return settings;
+        return context.settings().with(clauses).formats(FormatSettings.defaults(context.serverZone()));
     }
 
     public Bound.Slot newSlot(DataType type, String name) {
@@ -213,12 +189,13 @@ public final class Analyzer {
     }
 
     /** Plans what a SETTINGS clause applies to. */
-    public <T> T withSettings(Map<String, String> settings, Supplier<T> planning) {
-        clauses.push(settings);
+    public <T> T withSettings(SettingValues settings, Supplier<T> planning) {
+        SettingValues outer = clauses;
+        clauses = outer.with(settings);
         try {
             return planning.get();
         } finally {
-            clauses.pop();
+            clauses = outer;
         }
     }
 

@@ -14,6 +14,7 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.ScalarFunction;
 import io.millrace.sql.function.Takes;
 import io.millrace.sql.function.Trait;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.cast.Supertype;
 import io.millrace.values.column.Column;
@@ -34,8 +35,6 @@ import java.util.List;
 
 /** Functions that look at other rows of the same block. Their results depend on where blocks end, so a setting must allow them. */
 final class NeighborFunctions implements FunctionFamily {
-    private static final String SETTING = "allow_deprecated_error_prone_window_functions";
-
     @Override
     public void register(FunctionRegistry.Registration r) {
         Takes number = takes(type -> NumberRules.isNumber(TypeTraits.plain(type))
@@ -47,9 +46,10 @@ final class NeighborFunctions implements FunctionFamily {
 
     private static void add(FunctionRegistry.Registration r, String name, Takes takes, ScalarFunction function) {
         r.add(name, takes, (a, c) -> {
-            if (!c.setting(SETTING).orElse("0").equals("1")) {
+            if (!c.settings().get(QuerySettings.ALLOW_DEPRECATED_ERROR_PRONE_WINDOW_FUNCTIONS)) {
                 throw new UserException(ErrorCode.DEPRECATED_FUNCTION, "Function " + name
-                        + " sees only one block at a time. Use a window function, or set " + SETTING + " = 1");
+                        + " sees only one block at a time. Use a window function, or set "
+                        + QuerySettings.ALLOW_DEPRECATED_ERROR_PRONE_WINDOW_FUNCTIONS + " = 1");
             }
             return function.resolve(a, c);
         }, Trait.VOLATILE, Trait.HANDLES_NULLS);

@@ -10,6 +10,7 @@ import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.sql.settings.KnownSettings;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.ServerVersion;
 import io.millrace.sql.syntax.SecretText;
 import io.millrace.values.allowance.Allowance;
@@ -74,7 +75,7 @@ final class ServerFunctions implements FunctionFamily {
         r.add("toTypeName", (a, c) -> {
             Signatures.count("toTypeName", a, 1);
             DataType type = a.getFirst().type();
-            boolean isPretty = c.setting("print_pretty_type_names").orElse("1").equals("1");
+            boolean isPretty = c.settings().get(QuerySettings.PRINT_PRETTY_TYPE_NAMES);
             return Kernels.constantString(isPretty ? type.prettyText(0) : type.text());
         }, Trait.SEES_DECLARED_TYPES, Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY);
         r.add("isConstant", (a, c) -> {
@@ -159,7 +160,7 @@ final class ServerFunctions implements FunctionFamily {
 
     private static Resolved setting(List<Argument> a, FunctionContext c) {
         String name = Signatures.constantString("getSetting", a, 0);
-        String value = c.setting(name).orElseGet(() -> KnownSettings.get().defaultText(name));
+        String value = c.settings().text(KnownSettings.get().find(name));
         try {
             long whole = Long.parseLong(value);
             return Kernels.constantLong(NumberType.UINT64, whole);

@@ -7,6 +7,7 @@ import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
@@ -19,7 +20,6 @@ import java.util.List;
 
 /** extractKeyValuePairs: a map from a text such as a log line. */
 public final class KeyValueFunctions implements FunctionFamily {
-    private static final String MAX_PAIRS_SETTING = "extract_key_value_pairs_max_pairs_per_row";
     private static final int MAX_PAIR_DELIMITERS = 8;
 
     @Override
@@ -34,7 +34,7 @@ public final class KeyValueFunctions implements FunctionFamily {
         Signatures.count(name, a, 1, 5);
         Signatures.string(name, a, 0);
         KeyValueScanner.Syntax syntax = syntax(name, a, hasEscapes);
-        long maxPairs = c.setting(MAX_PAIRS_SETTING).map(Long::parseUnsignedLong).orElse(1000L);
+        long maxPairs = c.settings().get(QuerySettings.EXTRACT_KEY_VALUE_PAIRS_MAX_PAIRS_PER_ROW);
         return new Resolved(new MapType(StringType.STRING, StringType.STRING), (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             StringColumnBuilder keys = new StringColumnBuilder(n);
@@ -47,7 +47,8 @@ public final class KeyValueFunctions implements FunctionFamily {
                 int count = offsets[row + 1] - offsets[row];
                 if (maxPairs > 0 && count > maxPairs) {
                     throw new UserException(ErrorCode.LIMIT_EXCEEDED, "Function " + name + " found " + count
-                            + " pairs in a row, and " + MAX_PAIRS_SETTING + " is " + maxPairs);
+                            + " pairs in a row, and " + QuerySettings.EXTRACT_KEY_VALUE_PAIRS_MAX_PAIRS_PER_ROW + " is "
+                            + maxPairs);
                 }
             }
             return MapFunctions.column(offsets, keys.build(), values.build());

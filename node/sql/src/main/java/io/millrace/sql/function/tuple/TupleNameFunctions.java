@@ -8,6 +8,7 @@ import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayColumnBuilder;
 import io.millrace.values.column.Column;
@@ -64,7 +65,7 @@ public final class TupleNameFunctions implements FunctionFamily {
 
     private static Resolved typeName(DataType type, FunctionContext c) {
         return Kernels.constantString(
-                c.setting("print_pretty_type_names").orElse("1").equals("1") ? type.prettyText(0) : type.text());
+                c.settings().get(QuerySettings.PRINT_PRETTY_TYPE_NAMES) ? type.prettyText(0) : type.text());
     }
 
     private static Column nameColumn(TupleType tuple) {

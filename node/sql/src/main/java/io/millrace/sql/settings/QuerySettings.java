@@ -1,0 +1,442 @@
+package io.millrace.sql.settings;
+
+import io.millrace.sql.settings.KnownSetting.Effect;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Function;
+
+/**
+ * The settings of a query that the code reads, each with its name, type, default and description. To add one, declare it here and
+ * read it with {@link SettingValues#get}; if {@code clickhouse.tsv} lists it, remove it there. The settings of formats are in
+ * {@link io.millrace.values.text.FormatSetting}.
+ */
+public final class QuerySettings {
+    /** Filled while the constants below are made, so it stands first. */
+    private static final List<KnownSetting> DECLARED = new ArrayList<>();
+
+    // Limits of a statement
+
+    public static final SettingKey<String> DISTINCT_OVERFLOW_MODE = oneOf("distinct_overflow_mode",
+            "throw", List.of("throw", "break"),
+            "When exceeding max_rows_in_distinct and max_bytes_in_distinct: fail, or return a partial"
+                    + " result.");
+    public static final SettingKey<String> GROUP_BY_OVERFLOW_MODE = oneOf("group_by_overflow_mode",
+            "throw", List.of("throw", "break", "any"),
+            "When exceeding max_rows_to_group_by: fail, return a partial result, or continue without new"
+                    + " groups.");
+    public static final SettingKey<String> JOIN_OVERFLOW_MODE = oneOf("join_overflow_mode",
+            "throw", List.of("throw", "break"),
+            "When exceeding max_rows_in_join and max_bytes_in_join: fail, or return a partial result.");
+    public static final SettingKey<Long> LIMIT = unsigned("limit", 0,
+            "Rows that a query returns, in addition to its own LIMIT; 0 is no limit.");
+    public static final SettingKey<Long> MAX_BLOCK_SIZE = positive("max_block_size", 65_409,
+            "Rows of a block while reading.");
+    public static final SettingKey<Long> MAX_BYTES_IN_DISTINCT = unsigned("max_bytes_in_distinct", 0,
+            "Bytes a query may hold for DISTINCT; 0 is no limit.");
+    public static final SettingKey<Long> MAX_BYTES_IN_JOIN = unsigned("max_bytes_in_join", 0,
+            "Bytes a query may keep of the right side of a JOIN; 0 is no limit.");
+    public static final SettingKey<Long> MAX_BYTES_IN_SET = unsigned("max_bytes_in_set", 0,
+            "Bytes a query may take from an IN subquery; 0 is no limit.");
+    public static final SettingKey<Long> MAX_BYTES_TO_READ = unsigned("max_bytes_to_read", 0,
+            "Bytes a query may read; 0 is no limit.");
+    public static final SettingKey<Long> MAX_BYTES_TO_SORT = unsigned("max_bytes_to_sort", 0,
+            "Bytes a query may keep for ORDER BY; 0 is no limit.");
+    public static final SettingKey<Duration> MAX_EXECUTION_TIME = seconds("max_execution_time", 0,
+            "Seconds a query may run; 0 is no limit.");
+    public static final SettingKey<Long> MAX_MEMORY_USAGE = unsigned("max_memory_usage", 0,
+            "Bytes of memory a query may use; 0 is as much as the node has for all queries.");
+    public static final SettingKey<Long> MAX_QUERY_SIZE = unsigned("max_query_size", 262_144,
+            "Bytes of a statement that are parsed.");
+    public static final SettingKey<Long> MAX_RECURSIVE_CTE_EVALUATION_DEPTH = unsigned(
+            "max_recursive_cte_evaluation_depth", 1000, "Steps that a recursive WITH may take.");
+    public static final SettingKey<Long> MAX_RESULT_BYTES = unsigned("max_result_bytes", 0,
+            "Bytes a query may return; 0 is no limit.");
+    public static final SettingKey<Long> MAX_RESULT_ROWS = unsigned("max_result_rows", 0,
+            "Rows a query may return; 0 is no limit.");
+    public static final SettingKey<Long> MAX_ROWS_IN_DISTINCT = unsigned("max_rows_in_distinct", 0,
+            "Rows a query may hold for DISTINCT; 0 is no limit.");
+    public static final SettingKey<Long> MAX_ROWS_IN_JOIN = unsigned("max_rows_in_join", 0,
+            "Rows a query may keep of the right side of a JOIN; 0 is no limit.");
+    public static final SettingKey<Long> MAX_ROWS_IN_SET = unsigned("max_rows_in_set", 0,
+            "Rows a query may take from an IN subquery; 0 is no limit.");
+    public static final SettingKey<Long> MAX_ROWS_TO_GROUP_BY = unsigned("max_rows_to_group_by", 0,
+            "Groups a query may create; 0 is no limit.");
+    public static final SettingKey<Long> MAX_ROWS_TO_READ = unsigned("max_rows_to_read", 0,
+            "Rows a query may read; 0 is no limit.");
+    public static final SettingKey<Long> MAX_ROWS_TO_SORT = unsigned("max_rows_to_sort", 0,
+            "Rows a query may keep for ORDER BY; 0 is no limit.");
+    public static final SettingKey<OptionalLong> MAX_THREADS = auto("max_threads", "auto",
+            "The most threads that read and filter parts for a query. Results are the same with any number.");
+    public static final SettingKey<Long> OFFSET = unsigned("offset", 0,
+            "Rows that a query leaves out at the beginning of its answer.");
+    public static final SettingKey<String> READ_OVERFLOW_MODE = oneOf("read_overflow_mode",
+            "throw", List.of("throw", "break"),
+            "When exceeding max_rows_to_read and max_bytes_to_read: fail, or return a partial result.");
+    public static final SettingKey<Long> READONLY = unsigned("readonly", 0, "1 or 2: reject all writes.");
+    public static final SettingKey<String> RESULT_OVERFLOW_MODE = oneOf("result_overflow_mode",
+            "throw", List.of("throw", "break"),
+            "When exceeding max_result_rows and max_result_bytes: fail, or return a partial result.");
+    public static final SettingKey<String> SET_OVERFLOW_MODE = oneOf("set_overflow_mode",
+            "throw", List.of("throw", "break"),
+            "When exceeding max_rows_in_set and max_bytes_in_set: fail, or return a partial result.");
+    public static final SettingKey<String> SORT_OVERFLOW_MODE = oneOf("sort_overflow_mode",
+            "throw", List.of("throw", "break"),
+            "When exceeding max_rows_to_sort and max_bytes_to_sort: fail, or return a partial result.");
+    public static final SettingKey<String> TIMEOUT_OVERFLOW_MODE = oneOf("timeout_overflow_mode",
+            "throw", List.of("throw", "break"),
+            "When exceeding max_execution_time: fail, or return a partial result.");
+
+    // SELECT, DESCRIBE and CHECK
+
+    public static final SettingKey<String> ADDITIONAL_TABLE_FILTERS = word("additional_table_filters", "{}", "Map",
+            "A condition for each table that a query reads: {'table': 'condition'}.");
+    public static final SettingKey<Boolean> APPLY_MUTATIONS_ON_FLY = bool("apply_mutations_on_fly", false,
+            "Queries apply all unfinished mutations while they read.");
+    public static final SettingKey<Boolean> APPLY_PREWHERE_AFTER_FINAL = bool("apply_prewhere_after_final", false,
+            "PREWHERE filters after FINAL. With 0, it may use only columns of the sorting key.");
+    public static final SettingKey<Boolean> CHECK_QUERY_SINGLE_VALUE_RESULT = bool("check_query_single_value_result",
+            false, "CHECK TABLE gives one row for the whole table.");
+    public static final SettingKey<Boolean> DEFER_PARTITION_PRUNING_AFTER_FINAL = bool(
+            "defer_partition_pruning_after_final", true, "FINAL rejects 0 where it could change the result.");
+    public static final SettingKey<Boolean> DESCRIBE_INCLUDE_SUBCOLUMNS = bool("describe_include_subcolumns", false,
+            "Add is_subcolumn to DESCRIBE.");
+    public static final SettingKey<Boolean> DO_NOT_MERGE_ACROSS_PARTITIONS_SELECT_FINAL = bool(
+            "do_not_merge_across_partitions_select_final", false,
+            "FINAL combines rows only within each table partition.");
+    public static final SettingKey<Boolean> ENABLE_POSITIONAL_ARGUMENTS = fixed("enable_positional_arguments", true,
+            "A bare number in GROUP BY or ORDER BY is the place of a column in the SELECT list.");
+    public static final SettingKey<String> EXCEPT_DEFAULT_MODE = oneOf("except_default_mode",
+            "ALL", List.of("", "ALL", "DISTINCT"), "What a bare EXCEPT means.");
+    public static final SettingKey<Boolean> EXTREMES = bool("extremes", false,
+            "Also return minima and maxima of the result.");
+    public static final SettingKey<Boolean> FINAL = bool("final", false,
+            "Reads every table that supports FINAL with FINAL.");
+    public static final SettingKey<String> FORCE_DATA_SKIPPING_INDICES = text("force_data_skipping_indices", "",
+            "A query fails unless it uses each of these skip indexes.");
+    public static final SettingKey<Boolean> GROUP_BY_USE_NULLS = bool("group_by_use_nulls", false,
+            "ROLLUP, CUBE and GROUPING SETS give NULL for the keys that they leave out.");
+    public static final SettingKey<String> IGNORE_DATA_SKIPPING_INDICES = text("ignore_data_skipping_indices", "",
+            "Skip indexes that a query does not use.");
+    public static final SettingKey<String> INTERSECT_DEFAULT_MODE = oneOf("intersect_default_mode",
+            "ALL", List.of("", "ALL", "DISTINCT"), "What a bare INTERSECT means.");
+    public static final SettingKey<String> JOIN_DEFAULT_STRICTNESS = oneOf("join_default_strictness",
+            "ALL", List.of("ALL", "ANY"), "What a JOIN without ALL or ANY means.");
+    public static final SettingKey<Boolean> JOIN_USE_NULLS = bool("join_use_nulls", false,
+            "Fill absent sides of outer joins with NULL.");
+    public static final SettingKey<Long> SELECT_SEQUENTIAL_CONSISTENCY = unsigned("select_sequential_consistency", 0,
+            "Read only if this replica has all acknowledged quorum inserts.");
+    public static final SettingKey<String> TOTALS_MODE = oneOf("totals_mode",
+            "after_having_exclusive", List.of("after_having_exclusive", "before_having"),
+            "With before_having, WITH TOTALS also counts the groups that HAVING drops.");
+    public static final SettingKey<String> UNION_DEFAULT_MODE = oneOf("union_default_mode",
+            "", List.of("", "ALL", "DISTINCT"), "What a bare UNION means.");
+    public static final SettingKey<Boolean> USE_SKIP_INDEXES = bool("use_skip_indexes", true,
+            "Scans use skip indexes.");
+    public static final SettingKey<Boolean> USE_SKIP_INDEXES_IF_FINAL = bool("use_skip_indexes_if_final", true,
+            "Scans with FINAL use skip indexes, where that cannot change the result.");
+    public static final SettingKey<Boolean> USE_WITH_FILL_BY_SORTING_PREFIX = bool("use_with_fill_by_sorting_prefix",
+            true, "WITH FILL fills each value of the ORDER BY keys before it separately.");
+
+    // Functions and types
+
+    public static final SettingKey<Boolean> ALLOW_DEPRECATED_ERROR_PRONE_WINDOW_FUNCTIONS = bool(
+            "allow_deprecated_error_prone_window_functions", false,
+            "Allows runningDifference and neighbor, which see one block at a time.");
+    public static final SettingKey<Boolean> CAST_IPV4_IPV6_DEFAULT_ON_CONVERSION_ERROR = bool(
+            "cast_ipv4_ipv6_default_on_conversion_error", false,
+            "A cast turns a text that is not an IP address into the zero address.");
+    public static final SettingKey<Boolean> DYNAMIC_THROW_ON_TYPE_MISMATCH = bool("dynamic_throw_on_type_mismatch",
+            true, "With 0, a function gives NULL for a Dynamic value of a type that it does not take.");
+    public static final SettingKey<Boolean> ENABLE_NAMED_COLUMNS_IN_FUNCTION_TUPLE = bool(
+            "enable_named_columns_in_function_tuple", false,
+            "Name the elements of tuple() after their aliases and columns.");
+    public static final SettingKey<Long> EXTRACT_KEY_VALUE_PAIRS_MAX_PAIRS_PER_ROW = unsigned(
+            "extract_key_value_pairs_max_pairs_per_row", 1000,
+            "The most pairs that extractKeyValuePairs may find in a row; 0 is no limit.");
+    public static final SettingKey<Boolean> PRINT_PRETTY_TYPE_NAMES = bool("print_pretty_type_names", true,
+            "Show each element of a named tuple type on its own line.");
+    public static final SettingKey<Boolean> USE_VARIANT_AS_COMMON_TYPE = bool("use_variant_as_common_type", true,
+            "Values without a common type make a Variant in if, multiIf, coalesce, array and map.");
+    public static final SettingKey<Boolean> VARIANT_THROW_ON_TYPE_MISMATCH = bool("variant_throw_on_type_mismatch",
+            true, "With 0, a function gives NULL for a Variant value of a type that it does not take.");
+
+    // INSERT
+
+    public static final SettingKey<Boolean> DEDUPLICATE_BLOCKS_IN_DEPENDENT_MATERIALIZED_VIEWS = bool(
+            "deduplicate_blocks_in_dependent_materialized_views", true,
+            "Deduplicate in targets of views by the source block.");
+    public static final SettingKey<String> DEDUPLICATE_INSERT = oneOf("deduplicate_insert",
+            "enable", List.of("backward_compatible_choice", "enable", "disable"),
+            "With disable, INSERT blocks are not deduplicated.");
+    public static final SettingKey<Boolean> INSERT_DEDUPLICATE = bool("insert_deduplicate", true,
+            "Deduplicate INSERT blocks into Replicated tables by their content.");
+    public static final SettingKey<String> INSERT_DEDUPLICATION_TOKEN = text("insert_deduplication_token", "",
+            "Deduplicate INSERT blocks by this name instead of their content.");
+    public static final SettingKey<Boolean> INSERT_NULL_AS_DEFAULT = bool("insert_null_as_default", true,
+            "NULL of an INSERT SELECT for a column that is not Nullable becomes its default.");
+    public static final SettingKey<OptionalLong> INSERT_QUORUM = auto("insert_quorum", "0",
+            "Replicas that must hold the rows before INSERT returns.");
+    public static final SettingKey<Boolean> INSERT_QUORUM_PARALLEL = bool("insert_quorum_parallel", true,
+            "With 0, a table takes one quorum INSERT at a time.");
+    public static final SettingKey<Duration> INSERT_QUORUM_TIMEOUT = millis("insert_quorum_timeout", 600_000,
+            "How long INSERT waits for its quorum.");
+    public static final SettingKey<Boolean> KEEPER_MAP_STRICT_MODE = bool("keeper_map_strict_mode", false,
+            "An INSERT into a KeeperMap table fails if a key exists.");
+    public static final SettingKey<Long> MAX_INSERT_BLOCK_SIZE = positive("max_insert_block_size", 1_048_449,
+            "Rows of a block while inserting.");
+    public static final SettingKey<Long> MAX_PARTITIONS_PER_INSERT_BLOCK = unsigned("max_partitions_per_insert_block",
+            100, "Table partitions that one inserted block may touch; 0 is no limit.");
+    public static final SettingKey<Long> MIN_FREE_DISK_BYTES_TO_PERFORM_INSERT = unsigned(
+            "min_free_disk_bytes_to_perform_insert", 0, "Refuse inserts when fewer bytes are free.");
+    public static final SettingKey<Double> MIN_FREE_DISK_RATIO_TO_PERFORM_INSERT = real(
+            "min_free_disk_ratio_to_perform_insert", "0", "Refuse inserts when a smaller share of the disk is free.");
+    public static final SettingKey<Long> MIN_INSERT_BLOCK_SIZE_BYTES = unsigned("min_insert_block_size_bytes",
+            268_402_944, "INSERT gathers rows until a block has this many bytes.");
+    public static final SettingKey<Long> MIN_INSERT_BLOCK_SIZE_ROWS = unsigned("min_insert_block_size_rows", 1_048_449,
+            "INSERT gathers rows until a block has this many rows.");
+    public static final SettingKey<Boolean> OPTIMIZE_ON_INSERT = bool("optimize_on_insert", true,
+            "Applies the rule of ReplacingMergeTree and similar engines to each inserted block.");
+    public static final SettingKey<Long> PARTS_TO_DELAY_INSERT = unsigned("parts_to_delay_insert", 0,
+            "Replaces the table's setting of this name, unless it is 0.");
+    public static final SettingKey<Long> PARTS_TO_THROW_INSERT = unsigned("parts_to_throw_insert", 0,
+            "Replaces the table's setting of this name, unless it is 0.");
+
+    // Asynchronous inserts
+
+    public static final SettingKey<Boolean> ASYNC_INSERT = bool("async_insert", false,
+            "Gathers small inserts into shared parts.");
+    public static final SettingKey<Double> ASYNC_INSERT_BUSY_TIMEOUT_DECREASE_RATE = real(
+            "async_insert_busy_timeout_decrease_rate", "0.2", "How fast the adaptive timeout shrinks.");
+    public static final SettingKey<Double> ASYNC_INSERT_BUSY_TIMEOUT_INCREASE_RATE = real(
+            "async_insert_busy_timeout_increase_rate", "0.2", "How fast the adaptive timeout grows.");
+    public static final SettingKey<Duration> ASYNC_INSERT_BUSY_TIMEOUT_MAX_MS = millis(
+            "async_insert_busy_timeout_max_ms", 200, "The longest time that a batch gathers inserts.");
+    public static final SettingKey<Duration> ASYNC_INSERT_BUSY_TIMEOUT_MIN_MS = millis(
+            "async_insert_busy_timeout_min_ms", 50,
+            "The shortest adaptive timeout. Unless it is set, a batch ends sooner when all its clients"
+                    + " wait.");
+    public static final SettingKey<Duration> ASYNC_INSERT_BUSY_TIMEOUT_MS = millis("async_insert_busy_timeout_ms", 200,
+            "Another name of async_insert_busy_timeout_max_ms.");
+    public static final SettingKey<Boolean> ASYNC_INSERT_DEDUPLICATE = bool("async_insert_deduplicate", false,
+            "If set, replaces insert_deduplicate for asynchronous inserts under deduplicate_insert ="
+                    + " 'backward_compatible_choice'.");
+    public static final SettingKey<Long> ASYNC_INSERT_MAX_DATA_SIZE = unsigned("async_insert_max_data_size", 10_485_760,
+            "A batch is flushed when its parsed rows have this many bytes.");
+    public static final SettingKey<Long> ASYNC_INSERT_MAX_QUERY_NUMBER = unsigned("async_insert_max_query_number", 450,
+            "A batch is flushed when it has this many inserts.");
+    public static final SettingKey<Boolean> ASYNC_INSERT_USE_ADAPTIVE_BUSY_TIMEOUT = bool(
+            "async_insert_use_adaptive_busy_timeout", true, "Adapts the timeout of batches to the load.");
+    public static final SettingKey<Boolean> WAIT_FOR_ASYNC_INSERT = bool("wait_for_async_insert", true,
+            "With 0, an asynchronous insert is answered before it is stored.");
+    public static final SettingKey<Duration> WAIT_FOR_ASYNC_INSERT_TIMEOUT = seconds("wait_for_async_insert_timeout",
+            120, "How long a statement waits for the flush of a batch; 0 is no limit.");
+
+    // Kafka tables and materialized views
+
+    public static final SettingKey<Boolean> APPLY_SETTINGS_IN_VIEWS = bool("apply_settings_in_views", false,
+            "Added to stored queries: materialized views apply the join and limit settings beside it.");
+    public static final SettingKey<Boolean> KAFKA_DISABLE_NUM_CONSUMERS_LIMIT = bool(
+            "kafka_disable_num_consumers_limit", false, "Allow more consumers than processor cores.");
+    public static final SettingKey<Boolean> MATERIALIZED_VIEWS_IGNORE_ERRORS = bool("materialized_views_ignore_errors",
+            false,
+            "A view that fails on a value goes without that block of an INSERT. In the default profile, it"
+                    + " also makes views skip such Kafka messages.");
+    public static final SettingKey<Boolean> STOP_REFRESHABLE_MATERIALIZED_VIEWS_ON_STARTUP = bool(
+            "stop_refreshable_materialized_views_on_startup", false,
+            "In the default profile: refreshable views are stopped when the node starts.");
+    public static final SettingKey<Duration> STREAM_FLUSH_INTERVAL_MS = millis("stream_flush_interval_ms", 7500,
+            "Time limit of a Kafka block; a Kafka table reads it from the default profile.");
+    public static final SettingKey<Boolean> STREAM_LIKE_ENGINE_ALLOW_DIRECT_SELECT = bool(
+            "stream_like_engine_allow_direct_select", false, "Allow SELECT straight from a Kafka table.");
+    public static final SettingKey<Duration> STREAM_POLL_TIMEOUT_MS = millis("stream_poll_timeout_ms", 500,
+            "Timeout of one poll; a Kafka table reads it from the default profile.");
+
+    // Changing tables
+
+    public static final SettingKey<Boolean> ALLOW_DROP_DETACHED = bool("allow_drop_detached", false,
+            "Allows ALTER TABLE … DROP DETACHED.");
+    public static final SettingKey<Boolean> ALLOW_EXPERIMENTAL_LIGHTWEIGHT_DELETE = bool(
+            "allow_experimental_lightweight_delete", true, "The old name of enable_lightweight_delete.");
+    public static final SettingKey<Boolean> ALLOW_NAMED_COLLECTION_OVERRIDE_BY_DEFAULT = bool(
+            "allow_named_collection_override_by_default", true,
+            "With 0, the arguments of a new table may set only the keys that its collection marks"
+                    + " OVERRIDABLE.");
+    public static final SettingKey<Boolean> ALLOW_REPLACE_PARTITION_FROM_EMPTY_SOURCE = bool(
+            "allow_replace_partition_from_empty_source", false, "Allows REPLACE PARTITION to empty a partition.");
+    public static final SettingKey<Boolean> ALTER_PARTITION_VERBOSE_RESULT = bool("alter_partition_verbose_result",
+            false,
+            "With 1, statements on partitions are refused, because they cannot list the parts that they"
+                    + " change.");
+    public static final SettingKey<Long> ALTER_SYNC = unsigned("alter_sync", 1,
+            "With 2, drops and TRUNCATE wait for all live replicas. With 0, MODIFY TTL does not wait for"
+                    + " rows to go. New definitions always wait for every live node.");
+    public static final SettingKey<Boolean> DATABASE_ATOMIC_WAIT_FOR_DROP_AND_DETACH_SYNCHRONOUSLY = bool(
+            "database_atomic_wait_for_drop_and_detach_synchronously", false,
+            "Every DROP deletes the data at once, as with SYNC.");
+    public static final SettingKey<Long> DISTRIBUTED_DDL_TASK_TIMEOUT = signed("distributed_ddl_task_timeout", 180,
+            "Seconds that DDL waits for the other nodes.");
+    public static final SettingKey<Boolean> ENABLE_LIGHTWEIGHT_DELETE = bool("enable_lightweight_delete", true,
+            "With 0, DELETE FROM is refused.");
+    public static final SettingKey<Boolean> FLATTEN_NESTED = bool("flatten_nested", true,
+            "Create an array for each column of a Nested.");
+    public static final SettingKey<Long> LIGHTWEIGHT_DELETES_SYNC = unsigned("lightweight_deletes_sync", 2,
+            "As mutations_sync, for DELETE FROM.");
+    public static final SettingKey<Boolean> MATERIALIZE_TTL_AFTER_MODIFY = bool("materialize_ttl_after_modify", true,
+            "MODIFY TTL applies the new rules before it answers; with 0 that is left to the background.");
+    public static final SettingKey<Long> MAX_PARTITION_SIZE_TO_DROP = unsigned("max_partition_size_to_drop", 0,
+            "A partition of more bytes cannot be dropped, detached or replaced. 0 is no limit.");
+    public static final SettingKey<Long> MAX_TABLE_SIZE_TO_DROP = unsigned("max_table_size_to_drop", 0,
+            "A table of more bytes cannot be dropped or truncated. 0 is no limit.");
+    public static final SettingKey<Long> MUTATIONS_SYNC = unsigned("mutations_sync", 0,
+            "Which replicas a mutation waits for: 0 none, 1 this one, 2 all, 3 the live ones. MATERIALIZE"
+                    + " TTL always waits for this one.");
+    public static final SettingKey<Boolean> OPTIMIZE_SKIP_MERGED_PARTITIONS = bool("optimize_skip_merged_partitions",
+            false, "OPTIMIZE FINAL skips a partition that is one merged part already.");
+    public static final SettingKey<Boolean> OPTIMIZE_THROW_IF_NOOP = bool("optimize_throw_if_noop", false,
+            "OPTIMIZE fails when there is nothing to do.");
+    public static final SettingKey<Long> REPLICATION_ALTER_PARTITIONS_SYNC = unsigned(
+            "replication_alter_partitions_sync", 1, "Another name for alter_sync.");
+
+    // The query log, and running statements
+
+    public static final SettingKey<String> LOG_COMMENT = text("log_comment", "",
+            "A text that system.query_log keeps with the statement.");
+    public static final SettingKey<Boolean> LOG_PROFILE_EVENTS = bool("log_profile_events", true,
+            "Keeps the counters of the statement in system.query_log.");
+    public static final SettingKey<Boolean> LOG_QUERIES = bool("log_queries", true,
+            "Adds the statement to system.query_log.");
+    public static final SettingKey<Long> LOG_QUERIES_CUT_TO_LENGTH = unsigned("log_queries_cut_to_length", 100_000,
+            "Characters of the statement that system.query_log keeps.");
+    public static final SettingKey<Duration> LOG_QUERIES_MIN_QUERY_DURATION_MS = millis(
+            "log_queries_min_query_duration_ms", 0, "A statement that ends sooner is left out of system.query_log.");
+    public static final SettingKey<String> LOG_QUERIES_MIN_TYPE = word("log_queries_min_type",
+            "QUERY_START", "LogQueriesType",
+            "The earliest kind of event that system.query_log keeps, such as QUERY_FINISH.");
+    public static final SettingKey<Double> LOG_QUERIES_PROBABILITY = real("log_queries_probability", "1",
+            "The share of statements that system.query_log keeps.");
+    public static final SettingKey<Boolean> LOG_QUERY_SETTINGS = bool("log_query_settings", true,
+            "Keeps the settings of the statement in system.query_log.");
+    public static final SettingKey<Boolean> REPLACE_RUNNING_QUERY = bool("replace_running_query", false,
+            "Lets a statement cancel the same user's running statement with its query_id.");
+    public static final SettingKey<Duration> REPLACE_RUNNING_QUERY_MAX_WAIT_MS = millis(
+            "replace_running_query_max_wait_ms", 5000,
+            "How long a statement waits for the end of the one that it replaces.");
+
+    // HTTP and the native protocol
+
+    public static final SettingKey<Boolean> ENABLE_HTTP_COMPRESSION = bool("enable_http_compression", true,
+            "Compress HTTP answers when the client's Accept-Encoding asks for it.");
+    public static final SettingKey<Long> HTTP_HEADERS_PROGRESS_INTERVAL_MS = unsigned(
+            "http_headers_progress_interval_ms", 100, "Milliseconds between two progress headers.");
+    public static final SettingKey<Duration> HTTP_HEADERS_READ_TIMEOUT = seconds("http_headers_read_timeout", 30,
+            "Seconds for the headers of an HTTP request; read from profiles.default at startup.");
+    public static final SettingKey<Long> HTTP_MAX_REQUEST_HEADER_SIZE = unsigned("http_max_request_header_size",
+            131_072, "Bytes of an HTTP request's header fields; read from profiles.default at startup.");
+    public static final SettingKey<Long> HTTP_MAX_URI_SIZE = unsigned("http_max_uri_size", 1_048_576,
+            "Bytes of an HTTP request's first line; read from profiles.default at startup.");
+    public static final SettingKey<Duration> HTTP_RECEIVE_TIMEOUT = seconds("http_receive_timeout", 30,
+            "Seconds between two bytes of an HTTP request's body; read from profiles.default at startup.");
+    public static final SettingKey<Long> HTTP_RESPONSE_BUFFER_SIZE = unsigned("http_response_buffer_size", 0,
+            "Bytes of a response to buffer, so that an error can still replace it.");
+    public static final SettingKey<Duration> HTTP_SEND_TIMEOUT = seconds("http_send_timeout", 300,
+            "Seconds that an HTTP client may stop reading the response; read from profiles.default at"
+                    + " startup.");
+    public static final SettingKey<Long> HTTP_ZLIB_COMPRESSION_LEVEL = signed("http_zlib_compression_level", 3,
+            "Level of gzip in HTTP answers.");
+    public static final SettingKey<Long> IDLE_CONNECTION_TIMEOUT = unsigned("idle_connection_timeout", 3600,
+            "Seconds after which an unused native connection is closed. Read from the profile or the"
+                    + " session.");
+    public static final SettingKey<String> NETWORK_COMPRESSION_METHOD = text("network_compression_method", "LZ4",
+            "How the native protocol compresses results: LZ4, ZSTD or NONE.");
+    public static final SettingKey<Long> NETWORK_ZSTD_COMPRESSION_LEVEL = signed("network_zstd_compression_level", 1,
+            "The level of ZSTD in the native protocol.");
+    public static final SettingKey<Duration> RECEIVE_TIMEOUT = seconds("receive_timeout", 300,
+            "How long the native protocol waits for more of a request.");
+    public static final SettingKey<Boolean> SEND_PROGRESS_IN_HTTP_HEADERS = bool("send_progress_in_http_headers", false,
+            "Sends X-ClickHouse-Progress headers until the answer begins.");
+    public static final SettingKey<Duration> SEND_TIMEOUT = seconds("send_timeout", 300,
+            "How long the native protocol waits for a client to read.");
+    public static final SettingKey<Boolean> WAIT_END_OF_QUERY = bool("wait_end_of_query", false,
+            "Send an HTTP answer only when the query is done.");
+
+    private QuerySettings() {}
+
+    static List<KnownSetting> all() {
+        return List.copyOf(DECLARED);
+    }
+
+    private static SettingKey<Boolean> bool(String name, boolean usual, String description) {
+        return declare(name, SettingType.BOOL, usual ? "1" : "0", description, "1"::equals);
+    }
+
+    /** A statement may set only the default. Stored queries are not checked, and may have the other value. */
+    private static SettingKey<Boolean> fixed(String name, boolean usual, String description) {
+        return declare(new KnownSetting(name, SettingType.BOOL, usual ? "1" : "0", Effect.DEFAULT, description),
+                "1"::equals);
+    }
+
+    /** From 0. What a long cannot hold is read as the largest long. */
+    private static SettingKey<Long> unsigned(String name, long usual, String description) {
+        return whole(name, SettingType.UINT64, usual, description);
+    }
+
+    /** From 1. */
+    private static SettingKey<Long> positive(String name, long usual, String description) {
+        return whole(name, SettingType.NON_ZERO, usual, description);
+    }
+
+    private static SettingKey<Long> signed(String name, long usual, String description) {
+        return whole(name, SettingType.INT64, usual, description);
+    }
+
+    private static SettingKey<Long> whole(String name, SettingType type, long usual, String description) {
+        return declare(name, type, Long.toString(usual), description, SettingType.Whole::toLong);
+    }
+
+    /** Whole milliseconds. More than an int holds, which is 24 days, is read as that much. */
+    private static SettingKey<Duration> millis(String name, long usualMs, String description) {
+        return declare(name, SettingType.MILLISECONDS, Long.toString(usualMs), description,
+                text -> Duration.ofMillis(Math.min(SettingType.Whole.toLong(text), Integer.MAX_VALUE)));
+    }
+
+    /** Seconds, which may have a fraction or be negative. */
+    private static SettingKey<Duration> seconds(String name, long usualSeconds, String description) {
+        return declare(name, new SettingType.Real("Seconds"), Long.toString(usualSeconds), description,
+                text -> Duration.ofNanos(Math.round(Double.parseDouble(text) * 1e9)));
+    }
+
+    private static SettingKey<Double> real(String name, String usual, String description) {
+        return declare(name, new SettingType.Real("Float"), usual, description, Double::valueOf);
+    }
+
+    /** A number from 0, or the word auto, which is read as empty. */
+    private static SettingKey<OptionalLong> auto(String name, String usual, String description) {
+        return declare(name, new SettingType.Auto(), usual, description,
+                text -> text.equals("auto") ? OptionalLong.empty() : OptionalLong.of(SettingType.Whole.toLong(text)));
+    }
+
+    private static SettingKey<String> text(String name, String usual, String description) {
+        return word(name, usual, "String", description);
+    }
+
+    /** Any text is taken; {@code typeName} is only what ClickHouse calls the type. */
+    private static SettingKey<String> word(String name, String usual, String typeName, String description) {
+        return declare(name, new SettingType.Text(typeName), usual, description, Function.identity());
+    }
+
+    private static SettingKey<String> oneOf(String name, String usual, List<String> words, String description) {
+        return declare(name, new SettingType.OneOf(words), usual, description, Function.identity());
+    }
+
+    private static <T> SettingKey<T> declare(String name, SettingType type, String usual, String description,
+            Function<String, T> reader) {
+        return declare(new KnownSetting(name, type, usual, Effect.HONOURED, description), reader);
+    }
+
+    private static <T> SettingKey<T> declare(KnownSetting setting, Function<String, T> reader) {
+        DECLARED.add(setting);
+        return new SettingKey<>(setting, reader);
+    }
+}
