@@ -1,221 +1,132 @@
 package io.millrace.coordination.codec;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import io.millrace.coordination.failure.CorruptionException;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** JSON limited to what values need: no null, no fractions. Objects are maps, arrays lists, numbers longs. */
+/**
+ * JSON limited to what values need: no null, no fractions. Objects are maps, arrays lists, numbers longs. It uses Jackson's streams only,
+ * because an ObjectMapper would slow down the start of a node.
+ */
 final class PlainJson {
-    private static final int MAX_DEPTH = 16;
+    private static final JsonFactory JSON = new JsonFactoryBuilder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .maxNameLength(Integer.MAX_VALUE)
+                    .build())
+            .build();
+    /**
+     * The stored text has backspace, form feed and DEL as numbers, unlike Jackson's. So it has a lone surrogate, which would not survive
+     * UTF-8. An escaped backslash is matched so that a letter after it is not taken for an escape.
+     */
+    private static final Pattern RESPELLED = Pattern.compile("\\\\[\\\\bf]|[\\x7f\\p{Cs}]");
 
-    private final String text;
-    private int at;
-
-    private PlainJson(String text) {
-        this.text = text;
-    }
+    private PlainJson() {}
 
     static String write(Map<String, Object> object) {
-        StringBuilder out = new StringBuilder(256);
-        writeValue(out, object);
-        return out.toString();
+        StringWriter text = new StringWriter(256);
+        try (JsonGenerator out = JSON.createGenerator(text)) {
+            write(out, object);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return RESPELLED.matcher(text.toString()).replaceAll(found -> switch (found.group()) {
+            case "\\\\" -> "$0";
+            case "\\b" -> "\\\\u0008";
+            case "\\f" -> "\\\\u000c";
+            default -> "\\\\u" + HexFormat.of().toHexDigits(found.group().charAt(0));
+        });
     }
 
-    private static void writeValue(StringBuilder out, @Nullable Object value) {
+    private static void write(JsonGenerator out, @Nullable Object value) throws IOException {
         switch (value) {
-            case String s -> writeString(out, s);
-            case Long n -> out.append(n.longValue());
-            case Boolean b -> out.append(b.booleanValue());
+            case String s -> out.writeString(s);
+            case Long n -> out.writeNumber(n);
+            case Boolean b -> out.writeBoolean(b);
             case List<?> list -> {
-                char separator = '[';
+                out.writeStartArray();
                 for (Object each : list) {
-                    out.append(separator);
-                    writeValue(out, each);
-                    separator = ',';
+                    write(out, each);
                 }
-                out.append(list.isEmpty() ? "[]" : "]");
+                out.writeEndArray();
             }
             case Map<?, ?> map -> {
-                char separator = '{';
+                out.writeStartObject();
                 for (Map.Entry<?, ?> each : map.entrySet()) {
-                    out.append(separator);
-                    writeString(out, (String) each.getKey());
-                    out.append(':');
-                    writeValue(out, each.getValue());
-                    separator = ',';
+                    out.writeFieldName((String) each.getKey());
+                    write(out, each.getValue());
                 }
-                out.append(map.isEmpty() ? "{}" : "}");
+                out.writeEndObject();
             }
             case null, default -> throw new IllegalArgumentException("no JSON form for " + value);
         }
     }
 
-    private static void writeString(StringBuilder out, String s) {
-        out.append('"');
-        for (int i = 0; i < s.length(); i++) {
-            char c = s.charAt(i);
-            switch (c) {
-                case '"' -> out.append("\\\"");
-                case '\\' -> out.append("\\\\");
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                default -> {
-                    // A lone surrogate would not survive UTF-8; escaped, it does.
-                    if (c < 0x20 || c == 0x7f || (Character.isSurrogate(c) && !isPaired(s, i))) {
-                        out.append(String.format("\\u%04x", (int) c));
-                    } else {
-                        out.append(c);
-                    }
-                }
-            }
-        }
-        out.append('"');
-    }
-
-    private static boolean isPaired(String s, int i) {
-        return Character.isHighSurrogate(s.charAt(i))
-                ? i + 1 < s.length() && Character.isLowSurrogate(s.charAt(i + 1))
-                : i > 0 && Character.isHighSurrogate(s.charAt(i - 1));
-    }
-
     static Map<String, Object> readObject(String text) {
-        PlainJson reader = new PlainJson(text);
-        Map<String, Object> object = reader.object(0);
-        if (reader.at != text.length()) {
-            throw reader.bad("nothing more");
+        try (JsonParser in = JSON.createParser(text)) {
+            if (in.nextToken() != JsonToken.START_OBJECT) {
+                throw bad(in, "an object");
+            }
+            Map<String, Object> object = object(in);
+            if (in.nextToken() != null) {
+                throw bad(in, "nothing more");
+            }
+            return object;
+        } catch (JsonProcessingException e) {
+            throw new CorruptionException("expected JSON: " + e.getOriginalMessage(), e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Map<String, Object> object(JsonParser in) throws IOException {
+        Map<String, Object> object = new LinkedHashMap<>();
+        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+            in.nextToken();
+            if (object.put(name, value(in)) != null) {
+                throw bad(in, "each name once, not '" + name + "' again");
+            }
         }
         return object;
     }
 
-    private Object value(int depth) {
-        if (depth > MAX_DEPTH) {
-            throw bad("less nesting");
-        }
-        char c = peek();
-        return switch (c) {
-            case '"' -> string();
-            case '{' -> object(depth);
-            case '[' -> array(depth);
-            case 't' -> word("true", true);
-            case 'f' -> word("false", false);
-            default -> number();
+    private static Object value(JsonParser in) throws IOException {
+        return switch (in.currentToken()) {
+            case VALUE_STRING -> in.getText();
+            case VALUE_NUMBER_INT -> in.getLongValue();
+            case VALUE_TRUE, VALUE_FALSE -> in.getBooleanValue();
+            case START_OBJECT -> object(in);
+            case START_ARRAY -> {
+                List<Object> list = new ArrayList<>();
+                while (in.nextToken() != JsonToken.END_ARRAY) {
+                    list.add(value(in));
+                }
+                yield list;
+            }
+            default -> throw bad(in, "no null and no fraction");
         };
     }
 
-    private Map<String, Object> object(int depth) {
-        expect('{');
-        Map<String, Object> out = new LinkedHashMap<>();
-        if (peek() == '}') {
-            at++;
-            return out;
-        }
-        do {
-            String name = string();
-            expect(':');
-            if (out.put(name, value(depth + 1)) != null) {
-                throw bad("each name once, not '" + name + "' again");
-            }
-        } while (more('}'));
-        return out;
-    }
-
-    private List<Object> array(int depth) {
-        expect('[');
-        List<Object> out = new ArrayList<>();
-        if (peek() == ']') {
-            at++;
-            return out;
-        }
-        do {
-            out.add(value(depth + 1));
-        } while (more(']'));
-        return out;
-    }
-
-    private boolean more(char end) {
-        char c = peek();
-        at++;
-        if (c != ',' && c != end) {
-            throw bad("',' or '" + end + "'");
-        }
-        return c == ',';
-    }
-
-    private String string() {
-        expect('"');
-        StringBuilder out = new StringBuilder();
-        while (peek() != '"') {
-            char c = text.charAt(at++);
-            if (c != '\\') {
-                out.append(c);
-                continue;
-            }
-            char escaped = peek();
-            at++;
-            switch (escaped) {
-                case '"', '\\', '/' -> out.append(escaped);
-                case 'n' -> out.append('\n');
-                case 'r' -> out.append('\r');
-                case 't' -> out.append('\t');
-                case 'b' -> out.append('\b');
-                case 'f' -> out.append('\f');
-                case 'u' -> {
-                    if (at + 4 > text.length() || !text.substring(at, at + 4).chars().allMatch(HexFormat::isHexDigit)) {
-                        throw bad("four hexadecimal digits");
-                    }
-                    out.append((char) HexFormat.fromHexDigits(text, at, at + 4));
-                    at += 4;
-                }
-                default -> throw bad("a known escape");
-            }
-        }
-        at++;
-        return out.toString();
-    }
-
-    private Object word(String word, boolean value) {
-        if (!text.startsWith(word, at)) {
-            throw bad(word);
-        }
-        at += word.length();
-        return value;
-    }
-
-    private Object number() {
-        int start = at;
-        if (peek() == '-') {
-            at++;
-        }
-        while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
-            at++;
-        }
-        try {
-            return Long.parseLong(text, start, at, 10);
-        } catch (NumberFormatException e) {
-            throw bad("a whole number of 64 bits");
-        }
-    }
-
-    private char peek() {
-        if (at >= text.length()) {
-            throw bad("more text");
-        }
-        return text.charAt(at);
-    }
-
-    private void expect(char c) {
-        if (peek() != c) {
-            throw bad("'" + c + "'");
-        }
-        at++;
-    }
-
-    private CorruptionException bad(String expected) {
-        return new CorruptionException("expected " + expected + " at character " + at);
+    private static CorruptionException bad(JsonParser in, String expected) {
+        return new CorruptionException(
+                "expected " + expected + " at character " + in.currentLocation().getCharOffset());
     }
 }

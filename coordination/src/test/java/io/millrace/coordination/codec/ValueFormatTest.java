@@ -26,6 +26,12 @@ class ValueFormatTest {
     }
 
     @Test
+    void escapesAsTheFirstReleaseDid() {
+        assertThat(PlainJson.write(Map.of("s", "\b\f\\b\\\f\n\u001f\u007f/\uD83D\uDE00\uDE00\uD83D")))
+                .isEqualTo("{\"s\":\"\\u0008\\u000c\\\\b\\\\\\u000c\\n\\u001f\\u007f/\uD83D\uDE00\\ude00\\ud83d\"}");
+    }
+
+    @Test
     void readsBackEveryKindOfValue() {
         String odd = "quote \" slash \\ \n\r\t \u0001 \u007f ä € \uD83D\uDE00 lone \uD800 end";
         String text = FORMAT.encode(new Fields().with("s", odd)
