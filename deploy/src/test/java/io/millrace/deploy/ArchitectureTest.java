@@ -61,7 +61,7 @@ final class ArchitectureTest {
                     "cast registry", "input"),
             new MavenModule("replication/storage", "coordination values", "part", "medium", "rocks", "store", "table",
                     "detached merge transfer", "replica", "quorum", "background", "partition recovery"),
-            new MavenModule("kafka-ingest/formats", "values", "columnar layout avro tagged",
+            new MavenModule("kafka-ingest/formats", "values", "compression", "columnar layout avro tagged",
                     "arrow capnproto orc parquet protobuf",
                     "input output"),
             new MavenModule("kafka-ingest/ingest", "coordination values storage formats", "connection budget",

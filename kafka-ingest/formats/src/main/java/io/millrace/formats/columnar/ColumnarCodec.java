@@ -2,6 +2,7 @@ package io.millrace.formats.columnar;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
+import io.millrace.formats.compression.Lz4Frames;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.ByteArrayInputStream;
@@ -18,6 +19,7 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.Inflater;
 import java.util.zip.InflaterInputStream;
+import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4FrameOutputStream;
 import org.xerial.snappy.Snappy;
@@ -47,7 +49,7 @@ public enum ColumnarCodec {
                         .damaged(this + " data decompresses to more than the stated " + out.length + " bytes");
             }
             return (int) sizeBytes;
-        } catch (IOException | ZstdException e) {
+        } catch (IOException | ZstdException | LZ4Exception e) {
             throw new UserException(ErrorCode.INCORRECT_DATA,
                     "Cannot decompress " + this + " data: " + Objects.toString(e.getMessage(), "it ends early"), e);
         }
@@ -75,8 +77,9 @@ public enum ColumnarCodec {
                 }
             }
             case ZSTD -> Zstd.decompressByteArray(out, 0, out.length, b, from, length);
-            case LZ4_BLOCK -> LinkedLz4.block(in, out, 0);
-            case LZ4_FRAME -> LinkedLz4.frame(in, out);
+            case LZ4_BLOCK ->
+                LZ4Factory.safeInstance().safeDecompressor().decompress(b, from, length, out, 0, out.length);
+            case LZ4_FRAME -> Lz4Frames.readOne(new ByteArrayInputStream(b, from, length), out);
         };
     }
 

@@ -2,7 +2,7 @@ package io.millrace.server.http;
 
 import com.github.luben.zstd.ZstdInputStream;
 import io.millrace.api.http.BrotliStreams;
-import io.millrace.api.http.Lz4Frames;
+import io.millrace.formats.compression.Lz4Frames;
 import io.millrace.server.wire.NativeFrames;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -2,7 +2,7 @@ package io.millrace.server.wire;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
-import io.millrace.api.http.UnpackedBlocks;
+import io.millrace.formats.compression.UnpackedBlocks;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

@@ -1,4 +1,4 @@
-package io.millrace.api.http;
+package io.millrace.formats.compression;
 
 import java.io.EOFException;
 import java.io.IOException;
@@ -14,8 +14,8 @@ import net.jpountz.xxhash.XXHash32;
 import net.jpountz.xxhash.XXHashFactory;
 
 /**
- * The content of LZ4 frames, one after the other. Their blocks may refer to the blocks before them, as those of Python's lz4 do, which
- * clickhouse-connect uses unless told otherwise; the library's own stream refuses such frames.
+ * The content of LZ4 frames, one after the other. Their blocks may refer to the blocks before them, as those of Arrow's C++ library
+ * and of Python's lz4 do, which clickhouse-connect uses; the library's own stream refuses such frames.
  *
  * <p>The library's decompressor knows no earlier blocks. So a block that may refer to them gets the last 64 KiB in front, in the form of
  * a compressed block: literals, and then a repetition of their first four bytes, as literals alone could only end a block.
@@ -28,7 +28,7 @@ public final class Lz4Frames extends UnpackedBlocks {
     private static final int REPEATED = 4;
     /** How far back a block may refer. */
     private static final int WINDOW = 0xFFFF;
-    /** Where the content of a block begins in {@link #plain}; before it is the window. */
+    /** Where the content of a block that refers back begins in {@link #plain}; before it is the window. */
     private static final int START = REPEATED + WINDOW;
     /** A token for 15 literals and more, and for 4 repeated bytes; how many more literals; they; how far back the repetition is. */
     private static final int MORE_LITERALS = WINDOW - 15;
@@ -36,21 +36,42 @@ public final class Lz4Frames extends UnpackedBlocks {
     private static final int PREFIX = LITERALS + WINDOW + 2;
 
     private final LZ4SafeDecompressor decompressor = LZ4Factory.fastestInstance().safeDecompressor();
-    private final XXHash32 hash = XXHashFactory.fastestInstance().hash32();
-    private final StreamingXXHash32 contentHash = XXHashFactory.fastestInstance().newStreamingHash32(0);
+    private final XXHash32 hash = XXHashFactory.safeInstance().hash32();
+    private final StreamingXXHash32 contentHash = XXHashFactory.safeInstance().newStreamingHash32(0);
     private final ByteBuffer number = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+    /** No block gets more room than this, whatever its frame allows. */
+    private final int maxContentBytes;
 
     private boolean isInFrame;
     private boolean isLinked;
     private boolean hasBlockHash;
     private boolean hasContentHash;
-    /** A block as it came, after room for the window. */
+    private int blockBytes;
+    /** A block as it came, after room for the window if it refers back. */
     private byte[] packed = {};
 
     public Lz4Frames(InputStream in) {
+        this(in, Integer.MAX_VALUE);
+    }
+
+    private Lz4Frames(InputStream in, int maxContentBytes) {
         super(in);
-        position = START;
-        end = START;
+        this.maxContentBytes = maxContentBytes;
+    }
+
+    /** Unpacks the first frame, whatever follows it. Returns the size of its content, or -1 if that does not fit. */
+    public static int readOne(InputStream in, byte[] out) throws IOException {
+        Lz4Frames frame = new Lz4Frames(in, out.length);
+        int at = 0;
+        while (frame.next() && frame.isInFrame) {
+            int count = frame.end - frame.position;
+            if (count > out.length - at) {
+                return -1;
+            }
+            System.arraycopy(frame.plain, frame.position, out, at, count);
+            at += count;
+        }
+        return at;
     }
 
     /** A block, or the head of a frame; false at the end of the last frame. */
@@ -90,15 +111,9 @@ public final class Lz4Frames extends UnpackedBlocks {
         hasBlockHash = (flags & 0x10) != 0;
         hasContentHash = (flags & 4) != 0;
         contentHash.reset();
-        int blockBytes = 1 << 8 + 2 * size;
-        if (plain.length == START + blockBytes) {
-            Arrays.fill(plain, 0, START, (byte) 0);
-        } else {
-            plain = new byte[START + blockBytes];
-            packed = new byte[PREFIX + blockBytes];
-        }
-        position = START;
-        end = START;
+        blockBytes = 1 << 8 + 2 * size;
+        position = 0;
+        end = 0;
         isInFrame = true;
         return true;
     }
@@ -113,29 +128,44 @@ public final class Lz4Frames extends UnpackedBlocks {
             return;
         }
         int size = head & Integer.MAX_VALUE;
-        if (size > packed.length - PREFIX) {
+        int room = Math.min(blockBytes, maxContentBytes);
+        if (size > (head < 0 ? room : blockBytes)) {
             throw new IOException("a block is larger than its frame allows");
         }
-        readFully(packed, PREFIX, size);
+        // A first block needs no window, so that a small frame costs little.
+        boolean refersBack = isLinked && end > 0;
+        int from = refersBack ? PREFIX : 0;
+        int start = refersBack ? START : 0;
+        if (packed.length < from + size) {
+            packed = new byte[from + size];
+        }
+        readFully(packed, from, size);
         if (hasBlockHash) {
-            check(hash.hash(packed, PREFIX, size, 0), number());
+            check(hash.hash(packed, from, size, 0), number());
         }
-        System.arraycopy(plain, end - WINDOW, plain, REPEATED, WINDOW);
-        position = START;
+        byte[] before = plain;
+        if (plain.length != start + room) {
+            plain = new byte[start + room];
+        }
+        int kept = refersBack ? Math.min(end, WINDOW) : 0;
+        System.arraycopy(before, end - kept, plain, start - kept, kept);
+        position = start;
         if (head < 0) {
-            System.arraycopy(packed, PREFIX, plain, START, size);
-            end = START + size;
+            System.arraycopy(packed, from, plain, start, size);
+            end = start + size;
         } else {
-            end = decompress(size);
+            end = decompress(size, refersBack);
         }
-        contentHash.update(plain, START, end - START);
+        if (hasContentHash) {
+            contentHash.update(plain, start, end - start);
+        }
     }
 
     /** Returns the end of the content in {@link #plain}. */
-    private int decompress(int size) throws IOException {
+    private int decompress(int size, boolean refersBack) throws IOException {
         try {
-            if (!isLinked) {
-                return START + decompressor.decompress(packed, PREFIX, size, plain, START, plain.length - START);
+            if (!refersBack) {
+                return decompressor.decompress(packed, 0, size, plain, 0, plain.length);
             }
             packed[0] = (byte) 0xF0;
             Arrays.fill(packed, 1, LITERALS - 1, (byte) 255);

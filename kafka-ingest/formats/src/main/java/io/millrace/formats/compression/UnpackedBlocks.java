@@ -1,4 +1,4 @@
-package io.millrace.api.http;
+package io.millrace.formats.compression;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,0 +1,5 @@
+/** Decompression that the columnar formats and the bodies of requests share. */
+@NullMarked
+package io.millrace.formats.compression;
+
+import org.jspecify.annotations.NullMarked;
