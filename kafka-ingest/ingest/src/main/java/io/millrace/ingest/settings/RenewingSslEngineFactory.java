@@ -1,18 +1,24 @@
 package io.millrace.ingest.settings;
 
+import io.millrace.coordination.tls.BelieveAll;
 import io.millrace.values.error.UserException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.config.types.Password;
@@ -24,7 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * TLS that reads its files again for each connection, and starts to use them when they have changed. Kafka's own factory reads them
- * once. Files that cannot be used, as in the middle of a renewal, leave the previous ones in use. Any thread.
+ * once. Files that cannot be used, as in the middle of a renewal, leave the previous ones in use.
+ * It also serves {@code enable_ssl_certificate_verification = false}, librdkafka's switch for test setups. Any thread.
  */
 public final class RenewingSslEngineFactory implements SslEngineFactory {
     /** The property that has the {@link Sources}. */
@@ -38,8 +45,11 @@ public final class RenewingSslEngineFactory implements SslEngineFactory {
         }
     }
 
-    /** @param contents of all files; never shown */
-    private record Loaded(Map<String, String> contents, SslEngineFactory engines) {}
+    /**
+     * @param contents of all files; never shown
+     * @param unverified believes any broker, and still shows the client's own certificate; null if brokers are verified
+     */
+    private record Loaded(Map<String, String> contents, SslEngineFactory engines, @Nullable SSLContext unverified) {}
 
     private volatile Map<String, ?> configs = Map.of();
     private volatile Sources sources = new Sources(Map.of(), true);
@@ -68,13 +78,36 @@ public final class RenewingSslEngineFactory implements SslEngineFactory {
         }
         Map<String, Object> now = new HashMap<>(configs);
         texts.forEach((name, text) -> now.put(name, new Password(text)));
-        SslEngineFactory engines = sources.verifies() ? new DefaultSslEngineFactory()
-                : new UnverifiedSslEngineFactory();
+        DefaultSslEngineFactory engines = new DefaultSslEngineFactory();
         engines.configure(now);
         if (last != null) {
             LOG.info("New connections to Kafka use the renewed files {}", sources.files().values());
         }
-        return new Loaded(contents, engines);
+        return new Loaded(contents, engines, sources.verifies() ? null : unverified(engines.keystore(), now));
+    }
+
+    private static SSLContext unverified(@Nullable KeyStore own, Map<String, ?> configs) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys(own, configs), new TrustManager[] {new BelieveAll()}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new KafkaException("TLS without verification cannot be set up", e);
+        }
+    }
+
+    private static KeyManager @Nullable [] keys(@Nullable KeyStore own, Map<String, ?> configs)
+            throws GeneralSecurityException {
+        if (own == null) {
+            return null;
+        }
+        Object password = configs.get(SslConfigs.SSL_KEY_PASSWORD_CONFIG);
+        if (password == null && !"PEM".equals(configs.get(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG))) {
+            password = configs.get(SslConfigs.SSL_KEYSTORE_PASSWORD_CONFIG);
+        }
+        KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        keys.init(own, password instanceof Password given ? given.value().toCharArray() : null);
+        return keys.getKeyManagers();
     }
 
     private static String bytesOf(String file) {
@@ -102,7 +135,13 @@ public final class RenewingSslEngineFactory implements SslEngineFactory {
                         sources.files().values(), why);
             }
         }
-        return engines().createClientSslEngine(peerHost, peerPort, endpointIdentification);
+        SSLContext unverified = Objects.requireNonNull(loaded, "not configured").unverified();
+        if (unverified == null) {
+            return engines().createClientSslEngine(peerHost, peerPort, endpointIdentification);
+        }
+        SSLEngine engine = unverified.createSSLEngine(peerHost, peerPort);
+        engine.setUseClientMode(true);
+        return engine;
     }
 
     @Override

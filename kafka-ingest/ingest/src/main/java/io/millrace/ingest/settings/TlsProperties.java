@@ -37,24 +37,23 @@ final class TlsProperties {
                     names.equalsIgnoreCase("none") ? "" : names.toLowerCase(Locale.ROOT));
         }
         String verification = "enable.ssl.certificate.verification";
-        if (!ValueTranslation.bool(verification, values.getOrDefault(verification, "true"))) {
-            out.put(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, UnverifiedSslEngineFactory.class);
+        boolean verifies = ValueTranslation.bool(verification, values.getOrDefault(verification, "true"));
+        if (!verifies) {
             out.put(SslConfigs.SSL_ENDPOINT_IDENTIFICATION_ALGORITHM_CONFIG, "");
         }
-        addRenewal(values, out);
+        addEngines(values, verifies, out);
     }
 
     /** Files are read again for later connections, whichever client makes them. */
-    private static void addRenewal(Map<String, String> values, Map<String, Object> out) {
+    private static void addEngines(Map<String, String> values, boolean verifies, Map<String, Object> out) {
         Map<String, String> files = new TreeMap<>();
         for (String kind : List.of("ssl.ca", "ssl.certificate", "ssl.key", "ssl.keystore", "ssl.truststore")) {
             if (values.containsKey(kind + ".location") && !values.containsKey(kind + ".pem")) {
                 files.put(kind + ".location", values.get(kind + ".location"));
             }
         }
-        if (!files.isEmpty()) {
-            boolean verifies = out.put(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG,
-                    RenewingSslEngineFactory.class) == null;
+        if (!files.isEmpty() || !verifies) {
+            out.put(SslConfigs.SSL_ENGINE_FACTORY_CLASS_CONFIG, RenewingSslEngineFactory.class);
             out.put(RenewingSslEngineFactory.SOURCES, new RenewingSslEngineFactory.Sources(files, verifies));
         }
     }

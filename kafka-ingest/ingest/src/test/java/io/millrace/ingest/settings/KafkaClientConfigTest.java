@@ -90,7 +90,8 @@ final class KafkaClientConfigTest {
     @Test
     void aBrokersCertificateNeedNotBeBelieved() {
         assertThat(config(Map.of("enable_ssl_certificate_verification", "false")).consumer())
-                .containsEntry("ssl.engine.factory.class", UnverifiedSslEngineFactory.class)
+                .containsEntry("ssl.engine.factory.class", RenewingSslEngineFactory.class)
+                .containsEntry(RenewingSslEngineFactory.SOURCES, new RenewingSslEngineFactory.Sources(Map.of(), false))
                 .containsEntry("ssl.endpoint.identification.algorithm", "");
     }
 
