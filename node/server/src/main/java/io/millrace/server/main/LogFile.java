@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * A log in a file that begins anew when it is full or old: {@code n.log} becomes {@code n.log.0}, that one {@code n.log.1}, as
  * ClickHouse's do. When the disk is full the node goes on; the lines that were lost are counted in the first that is written
  * again. Any thread.
+ *
+ * <p>Logback's rolling appender cannot do this. Its numbered files are at least 1 and at most 21, whatever {@code logger.count} says, it
+ * does not rotate them by age, and on a full disk it drops lines without a word.
  */
 final class LogFile extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final long RETRY_MS = 1000;
