@@ -19,6 +19,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class TutorialIT {
     private static final int EVENTS = 200_000;
@@ -192,6 +194,13 @@ class TutorialIT {
         assertThat(sql.run(
                 "SELECT sum(consumed), sum(inserted), sum(gap) FROM system.kafka_ledger WHERE table = 'kafka_user_events'"))
                 .isEqualTo("40000\t39900\t100\n");
+    }
+
+    @ParameterizedTest
+    @MethodSource("io.millrace.clustertests.tutorial.StartPage#names")
+    @Timeout(900)
+    void startPageOfTheManualGivesTheResultsThatItShows(String page) throws Exception {
+        new StartPage(cluster, page).follow();
     }
 
     private void produceGithub(int from, int count) throws IOException, InterruptedException {
