@@ -77,7 +77,7 @@ final class ArchitectureTest {
             new MavenModule("node/api", "coordination values", "configfile http rpc terminal"),
             new MavenModule("node/client", "coordination values sql api", "login", "admin sql"),
             new MavenModule("node/server", "coordination values storage formats ingest sql database api", "config",
-                    "login formatschema", "initial failpoint", "wire", "http tcp rpc", "main"),
+                    "login formatschema", "initial failpoint", "wire", "http tcp rpc", "logging", "main"),
             new MavenModule("deploy", "coordination values storage formats ingest sql database api client server",
                     "cli events",
                     "broker zookeeper",

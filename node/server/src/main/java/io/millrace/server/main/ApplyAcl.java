@@ -5,6 +5,7 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.ZooKeeperSection;
+import io.millrace.server.logging.Logging;
 import java.io.PrintStream;
 import java.time.Duration;
 

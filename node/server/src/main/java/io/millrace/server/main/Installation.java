@@ -1,6 +1,7 @@
 package io.millrace.server.main;
 
 import io.millrace.api.configfile.ConfigException;
+import io.millrace.server.config.PathProblem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

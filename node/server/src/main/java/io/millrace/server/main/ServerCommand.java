@@ -12,6 +12,7 @@ import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.SecurePorts;
 import io.millrace.server.initial.InitialFiles;
 import io.millrace.server.initial.InitialStatement;
+import io.millrace.server.logging.Logging;
 import io.millrace.storage.rocks.DiskException;
 import java.nio.file.Path;
 import java.time.Duration;

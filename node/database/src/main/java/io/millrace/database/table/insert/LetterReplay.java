@@ -59,13 +59,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * SYSTEM REPLAY DEAD LETTERS for one Kafka table and this shard. Used once, by the statement's thread.
  *
- * <pre>
- * 1 fence    take a ledger that belongs to no topic; no earlier replay can commit after this
- * 2 read     wait for all parts of both system tables, then select the letters that are not listed as replayed
- * 3 commit   each batch as a block: its rows, the ids of its letters, and the ledger, in one transaction
- * </pre>
- *
- * A crash leaves whole batches, so the statement can always be sent again. Step 3 has the failpoints of an insert.
+ * <p>It takes ownership of a ledger that belongs to no topic, so that no earlier replay can commit after this. It waits for all parts of
+ * both system tables, and selects the letters that are not listed as replayed. Each batch of them is committed like a consumer's block,
+ * with the same steps and failpoints: its rows, the ids of its letters and the ledger are one transaction. A crash leaves whole batches,
+ * so the statement can always be sent again.
  */
 public final class LetterReplay {
     private static final String GROUP = ".dead-letters";
@@ -103,10 +100,10 @@ public final class LetterReplay {
 
     public Report run() {
         try {
-            ledger = services.ledgers().takeOwnership(key, services.node() + "/" + services.processId(), "", 0); // step 1
+            ledger = services.ledgers().takeOwnership(key, services.node() + "/" + services.processId(), "", 0); // step 0
             Stream.of(DeadLetterTables.LETTERS, DeadLetterTables.REPLAYS)
                     .forEach(name -> ReplicaCatchUp.await(plans.apply(name).table().rows(), services));
-            readLetters(); // step 2
+            readLetters();
         } catch (RetriableException | UnknownOutcomeException | DecoderUnavailableException e) {
             throw new UserException(ErrorCode.UNFINISHED, "The replay stopped after " + replayed
                     + " letters. It is safe to send it again. Cause: " + e.getMessage(), e);
@@ -212,7 +209,7 @@ public final class LetterReplay {
         }
     }
 
-    /** Step 3. */
+    /** Steps 1 to 4. */
     private void commit(List<InsertPlan.Routed> routed, boolean optimize) {
         if (context.allowance().isTimeUp()) { // timeout_overflow_mode = 'break' cuts scans short
             throw new RetriableException("max_execution_time has passed");

@@ -1,4 +1,4 @@
-package io.millrace.server.main;
+package io.millrace.server.logging;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
@@ -10,6 +10,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.PathProblem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,18 +21,18 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /** Sets up Logback from the node's configuration. At the start, and at each reload. */
-final class Logging {
+public final class Logging {
     private static final String PATTERN = "%d{yyyy.MM.dd HH:mm:ss.SSS} [%thread] <%level> %logger{20}: %msg%n%ex{12}";
 
     private Logging() {}
 
     /** For commands that talk to people: what goes wrong, on standard error. */
-    static void warningsOnly() {
+    public static void warningsOnly() {
         configure(new NodeConfig.Logger("warn", null));
     }
 
     /** @throws ConfigException when the log's file cannot be written */
-    static void configure(NodeConfig.Logger config) {
+    public static void configure(NodeConfig.Logger config) {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         List<Appender<ILoggingEvent>> next = appenders(config, context);
         ch.qos.logback.classic.Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
@@ -103,7 +104,7 @@ final class Logging {
     }
 
     /** The step of a reload. Files that were moved away are opened again. */
-    static Runnable followed(NodeConfig.Logger config) {
+    public static Runnable followed(NodeConfig.Logger config) {
         if (config.file() != null) {
             makeWritable(config.file());
         }

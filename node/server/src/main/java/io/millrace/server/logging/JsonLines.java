@@ -1,4 +1,4 @@
-package io.millrace.server.main;
+package io.millrace.server.logging;
 
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;

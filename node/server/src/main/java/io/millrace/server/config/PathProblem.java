@@ -1,4 +1,4 @@
-package io.millrace.server.main;
+package io.millrace.server.config;
 
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -8,11 +8,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
 /** Why a file or directory of the configuration cannot be used, as people say it. */
-final class PathProblem {
+public final class PathProblem {
     private PathProblem() {}
 
     /** Part of a sentence. */
-    static String of(IOException failure) {
+    public static String of(IOException failure) {
         return switch (failure) {
             case AccessDeniedException e -> "user " + System.getProperty("user.name") + " has no permission to access "
                     + e.getFile();

@@ -1,4 +1,4 @@
-package io.millrace.server.main;
+package io.millrace.server.logging;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;

@@ -1,4 +1,4 @@
-package io.millrace.server.main;
+package io.millrace.server.logging;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -6,6 +6,7 @@ import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import ch.qos.logback.core.encoder.Encoder;
 import io.millrace.server.config.NodeConfig;
+import io.millrace.server.config.PathProblem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -1,0 +1,5 @@
+/** The node's log: its levels, formats and files. */
+@NullMarked
+package io.millrace.server.logging;
+
+import org.jspecify.annotations.NullMarked;
