@@ -122,6 +122,15 @@ final class NativeProtocolIT {
     }
 
     @Test
+    void aQueryWithAWrongSettingIsLogged() throws IOException {
+        client.send(WireClient.queryPacket("SELECT 1", false, Map.of("extremes", "maybe"), Map.of()));
+        client.sendEndMark();
+        assertThat(client.rest()).containsExactly("error 467");
+        assertThat(client.run("SELECT type, client_name FROM system.query_log WHERE exception_code = 467"))
+                .contains("('ExceptionBeforeStart','wire report')");
+    }
+
+    @Test
     void theClientNameOfAQueryReplacesThatOfItsConnection() throws IOException {
         assertThat(client.run("SELECT client_name FROM system.processes WHERE query LIKE '%client_name%'"))
                 .contains("('wire report')");
