@@ -20,8 +20,9 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The settings that a MergeTree table may have: all of ClickHouse's, read once from {@code merge_tree_settings.tsv}. Most of them
- * tune; these are kept and change nothing. Where another value than the default could change an answer, it is refused.
+ * The settings that a MergeTree table may have: all of ClickHouse's. Those that take effect are the {@link TableSetting}s, and the
+ * others are read once from {@code merge_tree_settings.tsv}. Most of these tune; they are kept and change nothing. Where another value
+ * than the default could change an answer, it is refused.
  */
 public final class MergeTreeSettings {
     private static final Map<String, Known> ALL = load();
@@ -104,6 +105,11 @@ public final class MergeTreeSettings {
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+        for (TableSetting setting : TableSetting.values()) {
+            if (all.put(setting.settingName(), setting.known()) != null) {
+                throw new IllegalStateException(setting + " is declared twice; remove it from merge_tree_settings.tsv");
+            }
         }
         return Collections.unmodifiableMap(all);
     }

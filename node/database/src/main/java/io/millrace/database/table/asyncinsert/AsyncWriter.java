@@ -5,6 +5,7 @@ import io.millrace.coordination.time.Ticker;
 import io.millrace.database.activity.AsyncInsertLog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
+import io.millrace.database.catalog.TableSetting;
 import io.millrace.database.session.ClientLink;
 import io.millrace.database.table.insert.InsertWriter;
 import io.millrace.database.table.insert.SmallInsert;
@@ -12,7 +13,6 @@ import io.millrace.database.table.insert.TableWriter;
 import io.millrace.formats.input.OmittedMask;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
-import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
@@ -58,7 +58,7 @@ public final class AsyncWriter implements InsertWriter {
         if (settings.isSet(QuerySettings.ASYNC_INSERT) || !table.kind().has(TableKind.Feature.PARTS)) {
             return settings.get(QuerySettings.ASYNC_INSERT);
         }
-        String value = Settings.texts(table.storage().settings()).getOrDefault("async_insert", "0");
+        String value = TableSetting.ASYNC_INSERT.textIn(table);
         return value.equals("1") || value.equalsIgnoreCase("true");
     }
 

@@ -4,7 +4,7 @@ import io.millrace.coordination.commit.BlockWindow;
 import io.millrace.coordination.commit.WindowLimits;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.sql.settings.Settings;
+import io.millrace.database.catalog.TableSetting;
 import io.millrace.storage.quorum.TableQuorum;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.storage.replica.TableReplica;
@@ -44,8 +44,8 @@ public final class InsertGate {
         this.pressure = pressure;
         this.room = context.store().room();
         this.quorum = new TableQuorum(table, replica, isReplicated(entry));
-        this.minFreeBytes = number(entry, "min_free_disk_bytes_to_perform_insert");
-        this.minFreeRatio = number(entry, "min_free_disk_ratio_to_perform_insert");
+        this.minFreeBytes = number(entry, TableSetting.MIN_FREE_DISK_BYTES_TO_PERFORM_INSERT);
+        this.minFreeRatio = number(entry, TableSetting.MIN_FREE_DISK_RATIO_TO_PERFORM_INSERT);
         int maxHashes = windowOf(entry).maxHashes().orElse(LARGEST_WINDOW);
         if (!isReplicated(entry) && maxHashes <= LARGEST_EXACT_WINDOW) {
             exactWindow.set(new BlockWindow(context.znodes(), replica.path(), maxHashes));
@@ -56,8 +56,10 @@ public final class InsertGate {
     public static WindowLimits windowOf(TableEntry entry) {
         boolean isReplicated = isReplicated(entry);
         int count = (int) number(entry,
-                isReplicated ? "replicated_deduplication_window" : "non_replicated_deduplication_window").orElse(0);
-        OptionalDouble seconds = number(entry, "replicated_deduplication_window_seconds");
+                isReplicated ? TableSetting.REPLICATED_DEDUPLICATION_WINDOW
+                        : TableSetting.NON_REPLICATED_DEDUPLICATION_WINDOW)
+                .orElse(0);
+        OptionalDouble seconds = number(entry, TableSetting.REPLICATED_DEDUPLICATION_WINDOW_SECONDS);
         return new WindowLimits(count == 0 ? OptionalInt.empty() : OptionalInt.of(Math.min(count, LARGEST_WINDOW)),
                 isReplicated && seconds.isPresent() ? Optional.of(Duration.ofSeconds((int) seconds.getAsDouble()))
                         : Optional.empty());
@@ -68,8 +70,8 @@ public final class InsertGate {
     }
 
     /** A table that was stored without a check of its settings must still open. */
-    private static OptionalDouble number(TableEntry entry, String name) {
-        String text = Settings.texts(entry.storage().settings()).getOrDefault(name, "");
+    private static OptionalDouble number(TableEntry entry, TableSetting setting) {
+        String text = setting.writtenIn(entry).orElse("");
         return text.matches("\\d+(\\.\\d*)?([eE][-+]?\\d+)?") ? OptionalDouble.of(Double.parseDouble(text))
                 : OptionalDouble.empty();
     }

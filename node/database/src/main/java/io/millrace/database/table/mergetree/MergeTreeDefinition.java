@@ -5,6 +5,7 @@ import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.EngineArguments;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
+import io.millrace.database.catalog.TableSetting;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.mergetree.variant.VariantDefinition;
 import io.millrace.sql.settings.Settings;
@@ -16,9 +17,7 @@ import io.millrace.storage.part.TableLayout;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -65,8 +64,7 @@ public record MergeTreeDefinition(TablePath path, String replica, List<Expressio
         requireColumns(table, keys);
         return new MergeTreeDefinition(pathOf(table, macros), replica, sorting, keys.primary(), keys.partition(),
                 layout, isDeduplicating(table, isReplicated),
-                Set.of("1", "true")
-                        .contains(Settings.texts(table.storage().settings()).getOrDefault("allow_nullable_key", "0")),
+                TableSetting.ALLOW_NULLABLE_KEY.isOnIn(table),
                 descending(table, sorting.size()), variant, Optional.ofNullable(table.storage().sampleBy()));
     }
 
@@ -125,11 +123,9 @@ public record MergeTreeDefinition(TablePath path, String replica, List<Expressio
     }
 
     private static boolean isDeduplicating(TableEntry table, boolean isReplicated) {
-        Map<String, String> settings = Settings.texts(table.storage().settings());
-        String window = isReplicated
-                ? settings.getOrDefault("replicated_deduplication_window", "10000")
-                : settings.getOrDefault("non_replicated_deduplication_window", "0");
-        return !window.equals("0");
+        TableSetting window = isReplicated ? TableSetting.REPLICATED_DEDUPLICATION_WINDOW
+                : TableSetting.NON_REPLICATED_DEDUPLICATION_WINDOW;
+        return !window.textIn(table).equals("0");
     }
 
     private static void requireColumns(TableEntry table, Keys keys) {

@@ -1,6 +1,7 @@
 package io.millrace.database.table.mergetree;
 
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableSetting;
 import io.millrace.sql.settings.Settings;
 import io.millrace.storage.merge.KeyedBlock;
 import io.millrace.storage.merge.MergeRecipe;
@@ -56,23 +57,22 @@ public record MergeTreeRecipe(TableLayout layout, AddedColumns added, Supplier<M
     public static MergeSettings settingsOf(TableEntry table, Map<String, String> configured) {
         Map<String, String> texts = new HashMap<>(configured);
         texts.putAll(Settings.texts(table.storage().settings()));
-        MergeSettings defaults = MergeSettings.DEFAULT;
-        int sourceCount = count(texts, "max_parts_to_merge_at_once", defaults.maxSourceCount());
+        int sourceCount = count(texts, TableSetting.MAX_PARTS_TO_MERGE_AT_ONCE);
         return new MergeSettings(sourceCount == 0 ? Integer.MAX_VALUE : sourceCount,
-                number(texts, "max_bytes_to_merge_at_max_space_in_pool", defaults.maxResultBytes()),
-                count(texts, "min_age_to_force_merge_seconds", 0) * 1000L,
-                count(texts, "parts_to_delay_insert", defaults.partsToDelayInsert()),
-                count(texts, "parts_to_throw_insert", defaults.partsToThrowInsert()));
+                number(texts, TableSetting.MAX_BYTES_TO_MERGE_AT_MAX_SPACE_IN_POOL),
+                count(texts, TableSetting.MIN_AGE_TO_FORCE_MERGE_SECONDS) * 1000L,
+                count(texts, TableSetting.PARTS_TO_DELAY_INSERT),
+                count(texts, TableSetting.PARTS_TO_THROW_INSERT));
     }
 
-    private static int count(Map<String, String> texts, String name, int otherwise) {
-        return Math.clamp(number(texts, name, otherwise), 0, Integer.MAX_VALUE);
+    private static int count(Map<String, String> texts, TableSetting setting) {
+        return Math.clamp(number(texts, setting), 0, Integer.MAX_VALUE);
     }
 
     /** CREATE refuses what is no number, but a table that was stored without that check must still open. */
-    private static long number(Map<String, String> texts, String name, long otherwise) {
-        String text = texts.getOrDefault(name, "");
+    private static long number(Map<String, String> texts, TableSetting setting) {
+        String text = texts.getOrDefault(setting.settingName(), "");
         return text.matches("\\d+") ? new BigInteger(text).min(BigInteger.valueOf(Long.MAX_VALUE)).longValue()
-                : otherwise;
+                : Long.parseLong(setting.defaultText());
     }
 }

@@ -8,9 +8,9 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.catalog.BackingTable;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableSetting;
 import io.millrace.database.catalog.TtlClauses;
 import io.millrace.database.table.mergetree.AddedColumns;
-import io.millrace.sql.settings.Settings;
 import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
@@ -61,17 +61,15 @@ final class ExpiringTable {
 
     ExpiringTable(Retention node, TableEntry entry, TableTtl ttl, MergeRecipe plain, AddedColumns added,
             PartIndex index) {
-        Map<String, String> settings = Settings.texts(entry.storage().settings());
         this.node = node;
         this.entry = entry;
         this.ttl = ttl;
         this.plain = plain;
         this.index = index;
         this.bounds = new PartBounds(ttl, plain.layout(), added, index);
-        this.recompression = new Recompression(ttl, plain, added, index, settings);
-        this.onlyDropsParts = Set.of("1", "true").contains(settings.getOrDefault("ttl_only_drop_parts", "0"));
-        this.rewriteEverySeconds = Math.max(0,
-                (int) Double.parseDouble(settings.getOrDefault("merge_with_ttl_timeout", "14400")));
+        this.recompression = new Recompression(ttl, plain, added, index, entry);
+        this.onlyDropsParts = TableSetting.TTL_ONLY_DROP_PARTS.isOnIn(entry);
+        this.rewriteEverySeconds = Math.max(0, (int) TableSetting.MERGE_WITH_TTL_TIMEOUT.numberIn(entry));
         this.openedSeconds = node.nowSeconds();
     }
 

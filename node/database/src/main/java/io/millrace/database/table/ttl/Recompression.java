@@ -1,6 +1,8 @@
 package io.millrace.database.table.ttl;
 
 import io.millrace.coordination.log.PartId;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableSetting;
 import io.millrace.database.table.mergetree.AddedColumns;
 import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.merge.MergeRecipe;
@@ -72,7 +74,7 @@ final class Recompression {
     /** By table partition. */
     private final Map<String, Long> rewrittenSeconds = new HashMap<>();
 
-    Recompression(TableTtl ttl, MergeRecipe plain, AddedColumns added, PartIndex index, Map<String, String> settings) {
+    Recompression(TableTtl ttl, MergeRecipe plain, AddedColumns added, PartIndex index, TableEntry entry) {
         this.stages = ttl.recompressions()
                 .stream()
                 .map(rule -> new Stage(new PartBounds(rule.expiry(), plain.layout(), added, index),
@@ -80,8 +82,7 @@ final class Recompression {
                 .toList();
         this.plain = plain;
         this.index = index;
-        this.everySeconds = (long) Double
-                .parseDouble(settings.getOrDefault("merge_with_recompression_ttl_timeout", "14400"));
+        this.everySeconds = (long) TableSetting.MERGE_WITH_RECOMPRESSION_TTL_TIMEOUT.numberIn(entry);
     }
 
     void startRound(long nowSeconds) {

@@ -4,7 +4,7 @@ import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.EngineArguments;
 import io.millrace.database.catalog.MergeVariant;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.sql.settings.Settings;
+import io.millrace.database.catalog.TableSetting;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
@@ -87,17 +87,18 @@ public final class VariantDefinition {
 
     /** Refuses settings that would change the rule and, in a new table, columns whose values merges would lose. */
     public void check(Set<String> inKeys, boolean isNew) {
-        List<String> unsupported = switch (variant) {
+        List<TableSetting> unsupported = switch (variant) {
             case PLAIN, FIRST_ROW -> List.of();
             case REPLACING ->
-                List.of("clean_deleted_rows", "enable_replacing_merge_with_cleanup_for_min_age_to_force_merge");
-            case SUMMING, AGGREGATING -> List.of("allow_tuple_element_aggregation");
+                List.of(TableSetting.CLEAN_DELETED_ROWS,
+                        TableSetting.ENABLE_REPLACING_MERGE_WITH_CLEANUP_FOR_MIN_AGE_TO_FORCE_MERGE);
+            case SUMMING, AGGREGATING -> List.of(TableSetting.ALLOW_TUPLE_ELEMENT_AGGREGATION);
             case COLLAPSING, VERSIONED_COLLAPSING ->
-                List.of("add_implicit_sign_column_constraint_for_collapsing_engine");
+                List.of(TableSetting.ADD_IMPLICIT_SIGN_COLUMN_CONSTRAINT_FOR_COLLAPSING_ENGINE);
         };
-        for (String setting : unsupported) {
+        for (TableSetting setting : unsupported) {
             if (isOn(setting)) {
-                throw error(ErrorCode.NOT_IMPLEMENTED, "Setting " + setting + " is not supported");
+                throw error(ErrorCode.NOT_IMPLEMENTED, "Setting " + setting.settingName() + " is not supported");
             }
         }
         if (isNew && !isPlain()) {
@@ -122,7 +123,7 @@ public final class VariantDefinition {
             }
         }
         if (variant == MergeVariant.AGGREGATING && hasStates && !loose.isEmpty()
-                && !isOn("allow_dimensions_outside_sorting_key")) {
+                && !isOn(TableSetting.ALLOW_DIMENSIONS_OUTSIDE_SORTING_KEY)) {
             throw error(ErrorCode.BAD_ARGUMENTS, "Columns " + loose
                     + " are not in a key and are not aggregate states, so merges would keep"
                     + " only one of their values. Add them to ORDER BY, or set allow_dimensions_outside_sorting_key = 1");
@@ -145,7 +146,7 @@ public final class VariantDefinition {
             if (Collections.frequency(names, name) > 1) {
                 throw error(ErrorCode.BAD_ARGUMENTS, "Column " + name + " is listed twice in the columns to sum");
             }
-            if (inKeys.contains(name) && !isOn("allow_summing_columns_in_partition_or_order_key")) {
+            if (inKeys.contains(name) && !isOn(TableSetting.ALLOW_SUMMING_COLUMNS_IN_PARTITION_OR_ORDER_KEY)) {
                 throw error(ErrorCode.BAD_ARGUMENTS,
                         "Column " + name + " cannot be summed, because it is in the sorting or partition key");
             }
@@ -198,9 +199,9 @@ public final class VariantDefinition {
         }
     }
 
-    private boolean isOn(String setting) {
+    private boolean isOn(TableSetting setting) {
         return !Set.of("0", "false", "Never")
-                .contains(Settings.texts(table.storage().settings()).getOrDefault(setting, "0"));
+                .contains(setting.textIn(table));
     }
 
     private UserException error(ErrorCode code, String message) {
