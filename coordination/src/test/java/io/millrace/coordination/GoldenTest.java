@@ -27,7 +27,6 @@ import io.millrace.coordination.log.LogEntryCodec;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.ManualTicker;
@@ -54,6 +53,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -100,11 +100,6 @@ class GoldenTest {
                 of("log-head", new LogHead("5f2c", 1, false), LogHead::encode, LogHead::decode),
                 of("truncation", new TruncationMark(99), TruncationMark::encode, TruncationMark::decode),
                 of("schema", new TableSchema(3, "a UInt8"), TableSchema::encode, TableSchema::decode),
-                of("node",
-                        NodeInfo.of("n1", "inst", "run", "0.1.0", 1000,
-                                Map.of("http", "h:8123", "transfer", "h:9009", "rpc", "h:9100"),
-                                Map.of("shard", "01", "replica", "n1")).withFormatLevel(1),
-                        NodeInfo::encode, NodeInfo::decode),
                 of("node-leveled",
                         NodeInfo.of("n1", "inst", "run", "0.1.0", 1000, Map.of("http", "h:8123"), Map.of())
                                 .withFormatLevel(2),
@@ -116,10 +111,6 @@ class GoldenTest {
                                 .withTurn(Optional.of(new QuorumMark.Turn("tok-1", 2, 260))),
                         QuorumMark::encode, QuorumMark::decode),
                 of("alive", new ReplicaOwner("n1", "inst", "run"), ReplicaOwner::encode, ReplicaOwner::decode),
-                of("ddl",
-                        LoggedStatement.of("tok-8", "n1", "CREATE TABLE t (a UInt8)\nENGINE = MergeTree ORDER BY a",
-                                Map.of("database", "default")),
-                        LoggedStatement::encode, LoggedStatement::decode),
                 of("ddl-leveled", LoggedStatement.of("tok-8", "n1", "TRUNCATE TABLE t", Map.of()).withFormatLevel(2),
                         LoggedStatement::encode, LoggedStatement::decode),
                 of("ddl-result", new DdlResult(57, "Table default.t already exists"), DdlResult::encode,
@@ -145,14 +136,14 @@ class GoldenTest {
         assertThat(lease.state()).isEqualTo(HoldState.HELD);
         Members members = new Members(znodes, ephemerals);
         members.clusterId("c0ffee");
-        truncateDdl(znodes, fence, members);
+        truncateDdl(znodes, fence);
         TablePath table = new TablePath("/tables/t/01");
         new Tables(znodes).create(table, "5f2c", new TableSchema(0, ""));
         LogEntry.PartsAdded entry = new LogEntry.PartsAdded("tok-9", "r1", "", 0, Optional.of(new BlockHash(1, 2)),
                 List.of());
         new Committer(znodes, fence, Duration.ofSeconds(1), Failpoints.NONE)
                 .commit(new BlockCommit("tok-9", List.of(), List.of(new TargetCommit(table, entry))));
-        return List.of(Arguments.of("writer-level-6", service.dump().get("/writers/n1")),
+        return List.of(Arguments.of("writer-level-7", service.dump().get("/writers/n1")),
                 Arguments.of("ddl-applied", service.dump().get("/ddl/applied/n1")),
                 Arguments.of("ddl-snapshot", service.dump().get("/ddl/snapshot")),
                 Arguments.of("ddl-piece", service.dump().get("/ddl/pieces/piece-0000000000")),
@@ -162,34 +153,45 @@ class GoldenTest {
                 Arguments.of("block", service.dump().get(table.blocks() + "/" + new BlockHash(1, 2))));
     }
 
-    private static void truncateDdl(Znodes znodes, WriterFence fence, Members members) {
+    private static void truncateDdl(Znodes znodes, WriterFence fence) {
         DdlLog log = new DdlLog(znodes, fence);
         for (int i = 0; i < 3; i++) {
             log.append(LoggedStatement.of("tok-" + i, "n1", "SELECT " + i, Map.of()),
                     Deadline.after(new ManualTicker(), Duration.ofSeconds(1)));
         }
         new DdlProgress(znodes, fence).publish(2);
-        assertThat(new DdlTruncation(znodes, fence, new ClusterLevel(znodes, members), 1)
+        assertThat(new DdlTruncation(znodes, fence, 1)
                 .run(() -> new DdlSnapshot(2, "{\"format\":1}"))).isEqualTo(1);
+    }
+
+    @Test
+    void valuesOfTheFirstLevelAreRead() throws IOException {
+        assertThat(NodeInfo.decode(file("node"), "node")).isEqualTo(NodeInfo.of("n1", "inst", "run", "0.1.0", 1000,
+                Map.of("http", "h:8123", "transfer", "h:9009", "rpc", "h:9100"), Map.of("shard", "01", "replica", "n1"))
+                .withFormatLevel(1));
+        assertThat(LoggedStatement.decode(file("ddl"), "ddl")).isEqualTo(LoggedStatement
+                .of("tok-8", "n1", "CREATE TABLE t (a UInt8)\nENGINE = MergeTree ORDER BY a",
+                        Map.of("database", "default"))
+                .withFormatLevel(1));
+    }
+
+    private static String file(String name) throws IOException {
+        try (InputStream in = GoldenTest.class.getResourceAsStream("/golden/" + name + "-v1.txt")) {
+            return new String(Objects.requireNonNull(in, name).readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 
     @ParameterizedTest
     @MethodSource("znodes")
     void znodeIsThatOfTheGoldenFile(String name, String text) throws IOException {
-        try (InputStream in = GoldenTest.class.getResourceAsStream("/golden/" + name + "-v1.txt")) {
-            assertThat(text).isEqualTo(
-                    new String(Objects.requireNonNull(in, name).readAllBytes(), StandardCharsets.UTF_8));
-        }
+        assertThat(text).isEqualTo(file(name));
     }
 
     @ParameterizedTest
     @MethodSource("values")
     void textIsThatOfTheGoldenFile(Golden golden) throws IOException {
-        String resource = "/golden/" + golden.name() + "-v1.txt";
-        try (InputStream in = GoldenTest.class.getResourceAsStream(resource)) {
-            String file = new String(Objects.requireNonNull(in, resource).readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(golden.text()).isEqualTo(file);
-            assertThat(golden.decode().apply(file, resource)).isEqualTo(golden.value());
-        }
+        String file = file(golden.name());
+        assertThat(golden.text()).isEqualTo(file);
+        assertThat(golden.decode().apply(file, golden.name())).isEqualTo(golden.value());
     }
 }

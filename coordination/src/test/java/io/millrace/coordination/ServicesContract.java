@@ -27,7 +27,6 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.log.TableGoneException;
-import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.MultiFault;
@@ -241,8 +240,7 @@ public abstract class ServicesContract extends ServicesFixture {
         for (int i = 0; i < 7; i++) {
             ddl.publishResult(ddl.append(statement(), deadline()), "n1", DdlResult.OK);
         }
-        DdlTruncation truncation = new DdlTruncation(client, fence,
-                new ClusterLevel(client, new Members(client, ephemerals(client))), 2);
+        DdlTruncation truncation = new DdlTruncation(client, fence, 2);
         DdlSnapshot snapshot = new DdlSnapshot(6, "\"\uD83D\uDE00\n".repeat(100_000));
         assertThat(truncation.run(() -> snapshot)).isZero();
         new DdlProgress(client, fence).publish(6);

@@ -19,8 +19,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -30,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Runs by {@code cluster-tests/upgrade}, which builds the older release: {@code millrace.distribution} is that one, with which the cluster
- * begins, {@code upgrade.to} this one.
+ * begins, {@code upgrade.to} this one. With {@code upgrade.retired} the older one is below format level 6.
  */
 @EnabledIfSystemProperty(named = "upgrade.to", matches = ".+")
 class UpgradeIT {
@@ -39,29 +37,10 @@ class UpgradeIT {
     private static final int PARTITIONS = 4;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration DRAIN_TIMEOUT = Duration.ofMinutes(5);
-    private static final int LEVEL_WITH_CODECS = 2;
-    private static final int LEVEL_WITH_MERGES = 3;
-    private static final int LEVEL_WITH_MUTATIONS = 4;
-    private static final int LEVEL_WITH_JSON = 5;
-    private static final Pattern LEVEL = Pattern.compile("format level (\\d+)\\)");
-    private static final List<String> THIRD_LEVEL = List.of(
-            "CREATE TABLE addresses (ip IPv4) ENGINE = MergeTree ORDER BY ip",
-            "CREATE TABLE inferred ENGINE = Memory AS SELECT toIPv4('10.0.0.1') AS ip",
-            "CREATE VIEW computed AS SELECT toString(toIPv4('10.0.0.1')) AS ip",
-            "OPTIMIZE TABLE stored FINAL");
-    private static final List<String> FOURTH_LEVEL = List.of(
-            "CREATE TABLE journal (a UInt8) ENGINE = Log",
-            "ALTER TABLE changed UPDATE b = b + 1 WHERE a = 1 SETTINGS mutations_sync = 2",
-            "DELETE FROM changed WHERE a = 2",
-            "ALTER TABLE changed DETACH PARTITION 3",
-            "ALTER TABLE changed MODIFY COLUMN b UInt64",
-            "INSERT INTO changed SETTINGS insert_quorum = 2 VALUES (4, 40)");
-    private static final List<String> FIFTH_LEVEL = List.of(
-            "CREATE TABLE documents (id UInt8, body JSON) ENGINE = MergeTree ORDER BY id",
-            "CREATE VIEW running AS SELECT a, sum(b) OVER (ORDER BY a) AS total FROM changed");
-    /** A computed name may be that of any type, so it always needs the newest level. */
-    private static final List<String> NEWEST_LEVEL = List
-            .of("CREATE VIEW any_type AS SELECT CAST(1, concat('UInt', '16')) AS a");
+    private static final boolean IS_RETIRED = Boolean.getBoolean("upgrade.retired");
+    /** What the previous release lacks. The table has no view, so it connects to nothing. */
+    private static final String NEW_FEATURE = "CREATE TABLE msk (a UInt8) ENGINE = Kafka('127.0.0.1:1', 't', 'g', 'CSV')"
+            + " SETTINGS kafka_sasl_mechanism = 'AWS_MSK_IAM'";
     /** So many that the upgraded node is the executor of some. */
     private static final int OLD_PARTITIONS = 12;
     /** Enough for a merge to be due at once. */
@@ -78,16 +57,32 @@ class UpgradeIT {
         node.sql().run(statement);
     }
 
-    private Node restart(int number, Distribution with, String what) throws Exception {
-        Node before = cluster.nodes().get(number);
-        if (before.process().isAlive()) {
-            before.process().stop(STOP_TIMEOUT);
+    private Node start(int number, Distribution with) throws Exception {
+        stop(number);
+        Node node = cluster.with(with, cluster.nodes().get(number));
+        node.process().start();
+        return node;
+    }
+
+    private void stop(int number) throws Exception {
+        Node node = cluster.nodes().get(number);
+        if (node.process().isAlive()) {
+            node.process().stop(STOP_TIMEOUT);
         }
-        Node after = cluster.with(with, before);
-        after.process().start();
+    }
+
+    private void demandRefusedStart(int number, Distribution with, String... words) throws Exception {
+        Node node = start(number, with);
+        assertThat(node.process().awaitExit(Cluster.START_TIMEOUT)).as(node.explain(20)).isOne();
+        String output = node.process().tail(5);
+        assertThat(output).contains(words);
+        System.out.println("upgrade: " + node + " does not start: " + output);
+    }
+
+    private void restart(int number, Distribution with, String what) throws Exception {
+        Node after = start(number, with);
         after.awaitReady(Cluster.START_TIMEOUT);
         System.out.println("upgrade: " + after + " " + what);
-        return after;
     }
 
     /** Statements of either release reach the other. */
@@ -106,29 +101,12 @@ class UpgradeIT {
         }
     }
 
-    /** Returns the error message. */
-    private String refuse(String statement) {
+    private void demandNewFeatureRefused(String olderNode) {
         SqlException refusal = catchThrowableOfType(SqlException.class,
-                () -> run(cluster.nodes().getFirst(), statement));
-        assertThat(refusal).as(statement).isNotNull();
-        assertThat(refusal.code()).as(refusal.getMessage()).isEqualTo(344);
-        System.out.println("upgrade: refused with 344: " + statement);
-        return refusal.getMessage();
-    }
-
-    /** The upgraded node tells it when it refuses a statement. */
-    private int olderLevel() {
-        String message = refuse(NEWEST_LEVEL.getFirst());
-        Matcher level = LEVEL.matcher(message);
-        assertThat(level.find()).as(message).isTrue();
-        return Integer.parseInt(level.group(1));
-    }
-
-    private void accept(List<String> statements) throws Exception {
-        for (String statement : statements) {
-            run(cluster.nodes().getFirst(), statement);
-            System.out.println("upgrade: accepted: " + statement);
-        }
+                () -> run(cluster.nodes().getFirst(), NEW_FEATURE));
+        assertThat(refusal).hasMessageContaining(olderNode);
+        assertThat(refusal.code()).isEqualTo(344);
+        System.out.println("upgrade: refused: " + refusal.getMessage());
     }
 
     private void awaitRows(String query, List<List<String>> rows) throws Exception {
@@ -138,48 +116,26 @@ class UpgradeIT {
         }
     }
 
-    /** The older release ignores codecs, but must read the parts that the newer one writes with them. */
-    private void shareCompressedParts(boolean canMerge) throws Exception {
-        Node upgraded = cluster.nodes().getFirst();
-        run(upgraded, "CREATE TABLE compressed (a UInt64 CODEC(DoubleDelta, ZSTD(3)), b String CODEC(LZ4HC),"
-                + " c Float64 CODEC(Gorilla), d String CODEC(NONE)) ENGINE = MergeTree ORDER BY a");
-        for (int i = 0; i < 2; i++) {
-            run(upgraded,
-                    "INSERT INTO compressed SELECT number * number AS a, toString(a), a, toString(a) FROM numbers(10000)");
+    /** Writes, on the first node, what needs one of the format levels 2 to 6. */
+    private void useFeatures() throws Exception {
+        for (String statement : List.of("OPTIMIZE TABLE stored FINAL",
+                "ALTER TABLE changed UPDATE b = b + 1 WHERE a = 1",
+                "DELETE FROM changed WHERE a = 2 SETTINGS lightweight_deletes_sync = 1",
+                "ALTER TABLE changed DETACH PARTITION 3", "ALTER TABLE changed MODIFY COLUMN b UInt64",
+                "INSERT INTO changed SETTINGS async_insert = 1 VALUES (4, 40)",
+                "CREATE VIEW running AS SELECT a, sum(b) OVER (ORDER BY a) AS total FROM changed",
+                "CREATE TABLE typed (n UInt64 CODEC(DoubleDelta, ZSTD(3)), ip IPv4, body JSON, v Variant(UInt8, String))"
+                        + " ENGINE = MergeTree ORDER BY n",
+                "INSERT INTO typed SELECT number * number, '10.0.0.1', '{\"user\": \"Ann\"}', 'x' FROM numbers(10000)",
+                "OPTIMIZE TABLE typed FINAL")) {
+            run(cluster.nodes().getFirst(), statement);
         }
-        if (canMerge) {
-            run(upgraded, "OPTIMIZE TABLE compressed FINAL SETTINGS alter_sync = 2");
-        }
-        awaitRows("SELECT count() FROM compressed WHERE toString(a) = b AND a = c AND b = d",
-                List.of(List.of("20000")));
     }
 
-    private void refuseAbove(int level) {
-        if (level < LEVEL_WITH_MUTATIONS) {
-            FOURTH_LEVEL.forEach(this::refuse);
-        }
-        if (level < LEVEL_WITH_JSON) {
-            FIFTH_LEVEL.forEach(this::refuse);
-        }
-        NEWEST_LEVEL.forEach(this::refuse);
-    }
-
-    private void useFifthLevel() throws Exception {
-        accept(FIFTH_LEVEL);
-        run(cluster.nodes().getLast(), "INSERT INTO documents VALUES (1, '{\"user\": {\"name\": \"Ann\"}}')");
-        awaitRows("SELECT id, body.user.name FROM documents", List.of(List.of("1", "Ann")));
+    private void awaitFeatures() throws Exception {
         awaitRows("SELECT a, total FROM running ORDER BY a", List.of(List.of("1", "11"), List.of("4", "51")));
-    }
-
-    private void useFourthLevel() throws Exception {
-        accept(FOURTH_LEVEL);
-        awaitRows("SELECT a, b FROM changed ORDER BY a", List.of(List.of("1", "11"), List.of("4", "40")));
-    }
-
-    private void useThirdLevel() throws Exception {
-        accept(THIRD_LEVEL);
-        run(cluster.nodes().getLast(), "INSERT INTO addresses SELECT ip FROM computed");
-        awaitRows("SELECT ip FROM addresses", List.of(List.of("10.0.0.1")));
+        awaitRows("SELECT ip, toString(body.user), toString(v), uniqExact(n) FROM typed GROUP BY ALL",
+                List.of(List.of("10.0.0.1", "Ann", "x", "10000")));
     }
 
     private void writeOldParts(Node node) throws Exception {
@@ -190,17 +146,6 @@ class UpgradeIT {
                     .mapToObj(a -> "(" + a + ", 'b" + a + "')")
                     .collect(Collectors.joining(", ")));
         }
-    }
-
-    private static void demandNoMerges(List<Node> nodes) throws Exception {
-        // nothing to wait for: a merge that is due starts within a second
-        Thread.sleep(3_000);
-        for (Node node : nodes) {
-            assertThat(node.sql().rows("SELECT table, name FROM system.parts WHERE level > 0"))
-                    .as("merged parts on %s", node)
-                    .isEmpty();
-        }
-        System.out.println("upgrade: nothing is merged on " + nodes);
     }
 
     private void awaitOldPartsMerged() throws Exception {
@@ -216,13 +161,52 @@ class UpgradeIT {
                 + IdenticalReplicas.check(cluster.nodes(), "default", "old_parts"));
     }
 
-    private void awaitShare(ProducerRecordBook book, double share) throws InterruptedException {
+    /** Waits until this share of the messages is sent. A fifth more follows during the next steps, so some are left for the last. */
+    private static void send(RecordingProducer producer, ProducerRecordBook book, double share)
+            throws InterruptedException {
+        producer.allow(Math.min(MESSAGES, (long) (MESSAGES * (share + 0.2))));
         Await.until("part of the messages is sent", DRAIN_TIMEOUT, () -> book.count() >= MESSAGES * share);
+    }
+
+    private void upgradeNodeByNode(RecordingProducer producer, ProducerRecordBook book) throws Exception {
+        restart(0, newer, "is upgraded");
+        makeTables("mixed");
+        demandNewFeatureRefused("format level 6");
+        useFeatures();
+        awaitFeatures();
+        send(producer, book, 0.3);
+        restart(0, older, "is back at the older release");
+        makeTables("back");
+        awaitFeatures();
+        send(producer, book, 0.5);
+        restart(0, newer, "is upgraded again");
+        stop(1);
+        demandNewFeatureRefused("(stopped, format level 6)");
+        restart(1, newer, "is upgraded");
+        run(cluster.nodes().getFirst(), NEW_FEATURE);
+    }
+
+    private void upgradeWithAllStopped(RecordingProducer producer, ProducerRecordBook book) throws Exception {
+        demandRefusedStart(0, newer, "cannot run beside", "stop all nodes", "c662c2a9");
+        restart(0, older, "is back at the older release");
+        makeTables("back");
+        send(producer, book, 0.3);
+        stop(0);
+        stop(1);
+        restart(0, newer, "is upgraded, and alone");
+        useFeatures();
+        Node first = cluster.nodes().getFirst();
+        run(first, NEW_FEATURE);
+        long sentCount = book.count();
+        Await.until(first + " ingests alone", DRAIN_TIMEOUT,
+                () -> first.sql().number("SELECT count() FROM stored") >= sentCount);
+        demandRefusedStart(1, older, "/cluster/id", "upgrade the node");
+        restart(1, newer, "is upgraded");
     }
 
     @Test
     @Timeout(1_800)
-    void nodesAreUpgradedOneByOneAndBackAgainWhileMessagesAreIngested() throws Exception {
+    void aClusterIsUpgradedWhileMessagesAreSent() throws Exception {
         Topics.create(cluster.bootstrap(), "upgrade", PARTITIONS);
         Node first = cluster.nodes().getFirst();
         run(first,
@@ -240,53 +224,16 @@ class UpgradeIT {
         try (RecordingProducer producer = new RecordingProducer(cluster.bootstrap(), "upgrade", book, new Random(1),
                 MESSAGES, RATE)) {
             producer.start();
-            producer.allow(MESSAGES);
-            awaitShare(book, 0.1);
-            restart(0, newer, "is upgraded");
-            makeTables("mixed");
-            int olderLevel = olderLevel();
-            boolean olderMerges = olderLevel >= LEVEL_WITH_MERGES;
-            boolean olderMutates = olderLevel >= LEVEL_WITH_MUTATIONS;
-            refuseAbove(olderLevel);
-            if (olderMutates) {
-                useFourthLevel();
-            }
-            if (olderLevel >= LEVEL_WITH_JSON) {
-                useFifthLevel();
-            }
-            if (olderLevel >= LEVEL_WITH_CODECS) {
-                shareCompressedParts(olderMerges);
-            }
-            awaitShare(book, 0.3);
-            if (olderMerges) {
-                useThirdLevel();
+            send(producer, book, 0.1);
+            if (IS_RETIRED) {
+                upgradeWithAllStopped(producer, book);
             } else {
-                THIRD_LEVEL.forEach(this::refuse);
-                demandNoMerges(cluster.nodes());
+                upgradeNodeByNode(producer, book);
             }
-            restart(0, older, "is back at the older release");
-            awaitShare(book, 0.5);
-            restart(0, newer, "is upgraded again");
-            // a stopped node counts too: it may come back with the older release
-            cluster.nodes().getLast().process().stop(STOP_TIMEOUT);
-            refuseAbove(olderLevel);
-            if (!olderMerges) {
-                demandNoMerges(List.of(cluster.nodes().getFirst()));
-            }
-            restart(1, newer, "is upgraded");
             makeTables("upgraded");
-            if (!olderMerges) {
-                useThirdLevel();
-            }
-            if (!olderMutates) {
-                useFourthLevel();
-            }
-            if (olderLevel < LEVEL_WITH_JSON) {
-                useFifthLevel();
-            }
-            accept(NEWEST_LEVEL);
+            awaitFeatures();
             awaitOldPartsMerged();
-            awaitShare(book, 1);
+            send(producer, book, 1);
             producer.check();
         }
         compare(book);

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 
 /**
  * The block hashes of several inserts that share their parts. They go into {@link BlockCommit#others} of a commit whose log entries have
- * no hash. Format level 6: an older node would not find them when it drops a part. Owned by the committing thread.
+ * no hash. Owned by the committing thread.
  */
 public final class GatheredHashes {
     private final Znodes znodes;

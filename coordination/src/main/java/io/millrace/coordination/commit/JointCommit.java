@@ -29,7 +29,7 @@ import java.util.UUID;
 /**
  * Appends entries to the logs of several tables in one transaction. It also writes its token to a <i>receipt</i>, which tells the
  * outcome after a lost reply or a restart, even if the logs were truncated. A node has one receipt in each table, so the caller runs
- * one commit at a time there. Format level 4.
+ * one commit at a time there.
  *
  * @param home the table that has the receipt; it must be one of those that change
  */

@@ -3,8 +3,6 @@ package io.millrace.coordination.ddl;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.WriterFence;
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.coordination.znode.ZnodeConflictException;
 import io.millrace.coordination.znode.ZnodeOp;
@@ -30,7 +28,6 @@ public final class DdlTruncation {
 
     private final Znodes znodes;
     private final WriterFence fence;
-    private final ClusterLevel level;
     private final DdlLog log;
     private final DdlSnapshots snapshots;
     private final DdlProgress progress;
@@ -42,10 +39,9 @@ public final class DdlTruncation {
     private record Seen(Versioned<SnapshotMark> mark, DdlProgress.Slowest slowest) {}
 
     /** @param keptStatements that all nodes have applied, and that stay all the same; the last one always does */
-    public DdlTruncation(Znodes znodes, WriterFence fence, ClusterLevel level, int keptStatements) {
+    public DdlTruncation(Znodes znodes, WriterFence fence, int keptStatements) {
         this.znodes = znodes;
         this.fence = fence;
-        this.level = level;
         this.log = new DdlLog(znodes, fence);
         this.snapshots = new DdlSnapshots(znodes, fence);
         this.progress = new DdlProgress(znodes, fence);
@@ -70,7 +66,7 @@ public final class DdlTruncation {
 
     // step 1
     private boolean isWorthIt(long firstKept) {
-        DdlProgress.Slowest slowest = slowest();
+        DdlProgress.Slowest slowest = progress.slowest();
         boolean isWorthIt = slowest.index() + 1 - firstKept > 2L * keptStatements;
         String holdsUp = isWorthIt ? "" : slowest.node();
         if (!isWorthIt && !holdsUp.equals(heldUpBy)) {
@@ -81,15 +77,10 @@ public final class DdlTruncation {
         return isWorthIt;
     }
 
-    private DdlProgress.Slowest slowest() {
-        List<NodeBehind> older = level.behind(READS_SNAPSHOTS);
-        return older.isEmpty() ? progress.slowest() : new DdlProgress.Slowest(older.getFirst().node(), DdlLog.START);
-    }
-
     private Seen look() {
         return fence.readSettled(() -> new Seen(SnapshotMark.read(znodes)
                 .orElseThrow(() -> new RetriableException("the ZooKeeper server lags: no " + SnapshotMark.PATH)),
-                slowest()));
+                progress.slowest()));
     }
 
     private void raiseFirstKept() {

@@ -20,8 +20,7 @@ import java.util.TreeMap;
  */
 public record LoggedStatement(String token, String initiator, String statement, int formatLevel,
         SortedMap<String, String> attributes) {
-    private static final ValueFormat FIRST_FORMAT = new ValueFormat("ddl", 1);
-    /** Nodes of the first level refuse this version, so they wait at such a statement for their upgrade. */
+    /** Version 1 has no format level. */
     private static final ValueFormat FORMAT = new ValueFormat("ddl", 2);
 
     public LoggedStatement {
@@ -32,9 +31,9 @@ public record LoggedStatement(String token, String initiator, String statement, 
         attributes = Collections.unmodifiableSortedMap(new TreeMap<>(attributes));
     }
 
-    /** A statement that every release can apply. */
+    /** A statement that the previous release can apply too. */
     public static LoggedStatement of(String token, String initiator, String statement, Map<String, String> attributes) {
-        return new LoggedStatement(token, initiator, statement, FormatLevel.FIRST, new TreeMap<>(attributes));
+        return new LoggedStatement(token, initiator, statement, FormatLevel.PREVIOUS, new TreeMap<>(attributes));
     }
 
     /** The same statement, for nodes of this format level and later ones. */
@@ -50,13 +49,11 @@ public record LoggedStatement(String token, String initiator, String statement, 
 
     /** The znode's text. */
     public String encode() {
-        Fields fields = new Fields().with("token", token)
+        return FORMAT.encode(new Fields().with("token", token)
                 .with("initiator", initiator)
                 .with("statement", statement)
-                .withMap("attributes", attributes);
-        return formatLevel == FormatLevel.FIRST
-                ? FIRST_FORMAT.encode(fields)
-                : FORMAT.encode(fields.with("formatLevel", formatLevel));
+                .withMap("attributes", attributes)
+                .with("formatLevel", formatLevel));
     }
 
     /**

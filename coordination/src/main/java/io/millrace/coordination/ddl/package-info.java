@@ -14,15 +14,15 @@
  * 1. The initiator appends the statement (a fenced write: exactly once). 2. Each node applies the statements in order,
  * 3. remembers the index durably on its own disk, 4. writes its result. 5. The initiator waits for the results.
  *
- * A statement that older releases would refuse or misread names the format level that it needs. It is appended only when all nodes
+ * A statement names the format level that it needs: that of the previous release, or else this one's. It is appended only when all nodes
  * have that level. A node that has not, since it was started later, stops before it, and goes on from there after its upgrade.
  *
  * <h2>Truncation</h2>
  * A snapshot, the definitions that all statements up to an index have led to, replaces the beginning of the log. A new node, or one whose
  * data directory was emptied, first raises its fence, then reads the snapshot, then follows the log from there.
  * <ol>
- * <li>Each node tells now and then how far it has applied the log. Go on if all known nodes, stopped ones included, can read snapshots
- * and have applied more than twice as many statements as are kept.</li>
+ * <li>Each node tells now and then how far it has applied the log. Go on if all known nodes, stopped ones included,
+ * have applied more than twice as many statements as are kept.</li>
  * <li>Write the pieces of a snapshot of this node.</li>
  * <li>One multi makes it valid: {@code /ddl/snapshot}, expecting the version that was read, with a check that the pieces are there.</li>
  * <li>Delete all other pieces.</li>

@@ -1,6 +1,8 @@
 package io.millrace.coordination.fence;
 
+import io.millrace.coordination.znode.Znode;
 import io.millrace.coordination.znode.ZnodeName;
+import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,25 +11,31 @@ import java.util.Optional;
 /**
  * A node that has written to the cluster at some time, as it last started.
  *
- * @param formatLevel of the release that it ran then
+ * @param formatLevel  of the release that it ran then
+ * @param fenceVersion as it was read
  */
-public record KnownWriter(String node, String installationId, String instanceId, int formatLevel) {
+public record KnownWriter(String node, String installationId, String instanceId, int formatLevel, int fenceVersion) {
 
     /** All of them, by name. */
     public static List<KnownWriter> list(Znodes znodes) {
         List<String> nodes = znodes.children(WriterRecord.ROOT).stream().map(ZnodeName::unescape).sorted().toList();
-        List<Optional<WriterRecord>> records = znodes.readAll(nodes.stream().map(WriterRecord::path).toList())
-                .stream()
-                .map(found -> found.map(znode -> WriterRecord.decode(znode.text(), WriterRecord.ROOT)))
-                .toList();
+        List<Optional<Znode>> found = znodes.readAll(nodes.stream().map(WriterRecord::path).toList());
         List<KnownWriter> out = new ArrayList<>();
         for (int i = 0; i < nodes.size(); i++) {
             String node = nodes.get(i);
-            records.get(i)
-                    .ifPresent(record -> out.add(new KnownWriter(node, record.installationId(), record.instanceId(),
-                            record.formatLevel())));
+            found.get(i).ifPresent(znode -> {
+                WriterRecord record = WriterRecord.decode(znode.text(), WriterRecord.ROOT);
+                out.add(new KnownWriter(node, record.installationId(), record.instanceId(), record.formatLevel(),
+                        znode.version()));
+            });
         }
         return out;
+    }
+
+    /** Takes the fence from that run of the node: if its process still lives, it ends at its next write. */
+    public ZnodeOp superseding() {
+        return new ZnodeOp.SetData(path(node), new WriterRecord(installationId, "superseded", formatLevel).encode(),
+                fenceVersion);
     }
 
     /** The znode of the node's fence. */

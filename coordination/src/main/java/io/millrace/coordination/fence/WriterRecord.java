@@ -26,8 +26,9 @@ record WriterRecord(String installationId, String instanceId, int formatLevel) {
     }
 
     String encode() {
-        Fields fields = new Fields().with("installation", installationId).with("instance", instanceId);
-        return FORMAT.encode(formatLevel == FormatLevel.FIRST ? fields : fields.with("formatLevel", formatLevel));
+        return FORMAT.encode(new Fields().with("installation", installationId)
+                .with("instance", instanceId)
+                .with("formatLevel", formatLevel));
     }
 
     static WriterRecord decode(String text, String where) {

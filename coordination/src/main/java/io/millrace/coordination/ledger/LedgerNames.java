@@ -2,8 +2,6 @@ package io.millrace.coordination.ledger;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
@@ -21,26 +19,21 @@ import java.util.function.Predicate;
 
 /**
  * Keeps the ledgers of several Kafka clusters apart that have groups and topics of equal names. The cluster that had the names
- * first keeps {@code /kafka/<group>/<topic>}, where releases that know nothing of clusters look, too; each other one has a path of
- * its own. Who was first is recorded once, in a znode that those releases never touch, and not before the last node of them is gone. The
- * package tells why. Stateless; for any thread.
+ * first keeps {@code /kafka/<group>/<topic>}; each other one has a path of its own. Who was first is recorded once.
+ * Stateless; for any thread.
  */
 public final class LedgerNames {
     private static final String ROOT = "/kafka-names";
     private static final Duration PAUSE = Duration.ofMillis(20);
-    /** The first format level whose releases know the other paths. */
-    private static final int LEVEL = 2;
 
     private final Ledgers ledgers;
     private final Znodes znodes;
-    private final ClusterLevel level;
     private final Ticker ticker;
     private final Duration timeout;
 
-    LedgerNames(Ledgers ledgers, Znodes znodes, ClusterLevel level, Ticker ticker, Duration timeout) {
+    LedgerNames(Ledgers ledgers, Znodes znodes, Ticker ticker, Duration timeout) {
         this.ledgers = ledgers;
         this.znodes = znodes;
-        this.level = level;
         this.ticker = ticker;
         this.timeout = timeout;
     }
@@ -55,13 +48,8 @@ public final class LedgerNames {
         return cluster.isEmpty() ? named : look(named, cluster).decided().orElse(named);
     }
 
-    /** Nodes that look only where the names alone lead; as long as there are any nothing is decided. */
-    public List<NodeBehind> nodesThatKnowNoClusters() {
-        return level.behind(LEVEL);
-    }
-
     /**
-     * As {@link #find}, and decides whose the names are if nobody has asked before and every node knows of it. Ledgers of before then
+     * As {@link #find}, and decides whose the names are if nobody has asked before. Ledgers of before then
      * belong to the cluster whose topic they count for.
      *
      * @param isOfTopic whether a ledger may count for the caller's topic
@@ -83,9 +71,6 @@ public final class LedgerNames {
                 Found found = look(named, cluster);
                 if (found.decided().isPresent()) {
                     return found.decided();
-                }
-                if (!level.has(LEVEL)) {
-                    return Optional.of(named);
                 }
                 Map<Integer, Versioned<LedgerState>> before = ledgers.readTopic(group, topic);
                 boolean isOurs = before.isEmpty()

@@ -1,11 +1,8 @@
 package io.millrace.coordination.ledger;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.time.Ticker;
@@ -37,7 +34,6 @@ public final class Ledgers {
     private final Ticker ticker;
     private final Duration timeout;
     private final Supplier<String> tokens;
-    private final ClusterLevel level;
 
     /**
      * @param timeout how long one call tries, in all
@@ -48,12 +44,11 @@ public final class Ledgers {
         this.ticker = ticker;
         this.timeout = timeout;
         this.tokens = tokens;
-        this.level = new ClusterLevel(znodes);
     }
 
     /** Which of them belong to which Kafka cluster. */
     public LedgerNames names() {
-        return new LedgerNames(this, znodes, level, ticker, timeout);
+        return new LedgerNames(this, znodes, ticker, timeout);
     }
 
     /** The ledger as seen now, if there is one. It may be older than the newest; writes by its version are the truth. */
@@ -251,11 +246,6 @@ public final class Ledgers {
     /** Calls back after a {@link #move} in the group, by the rules of {@link Znodes#watch}. Commits do not call back. */
     public Watch watchMoves(String group, Runnable onChange) {
         return znodes.watch(LedgerKey.groupPath("", group), onChange);
-    }
-
-    /** Nodes whose consumers do not watch for moves. */
-    public List<NodeBehind> nodesThatMissMoves() {
-        return level.behind(FormatLevel.FOURTH);
     }
 
     /** A token for a write. */

@@ -16,9 +16,8 @@
  * </pre>
  *
  * Names of groups and topics are unique within a Kafka cluster only. The cluster that uses them first owns the path without a
- * cluster; a release that knows nothing of clusters (format level 1) uses that one alone, and never touches the other two. So nobody
- * is made its owner, and no cluster gets a path of its own, while a node of that release is known: both releases count in the one path,
- * whatever becomes of the topic. A topic partition that has a ledger in its cluster's own path keeps it, whoever owns the names.
+ * cluster. Format level 1 knew nothing of clusters, and counted all of them in that path; such ledgers belong to the cluster whose topic
+ * they count for. A topic partition that has a ledger in its cluster's own path keeps it, whoever owns the names.
  *
  * <h2>Steps</h2>
  * Two steps of the {@linkplain io.millrace.coordination.commit commit} write a ledger. Step 0 takes ownership: write owner = me, epoch + 1,

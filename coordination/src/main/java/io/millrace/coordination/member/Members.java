@@ -21,6 +21,8 @@ public final class Members {
     private static final String CLUSTER = "/cluster";
     private static final String CLUSTER_ID = "/cluster/id";
     private static final ValueFormat CLUSTER_FORMAT = new ValueFormat("cluster", 1);
+    /** The same fields. Every release up to format level 6 reads the id before it opens a table, and ends at this version. */
+    private static final ValueFormat CLOSED_FORMAT = new ValueFormat("cluster", 2);
 
     private final Znodes znodes;
     private final Ephemerals ephemerals;
@@ -93,7 +95,16 @@ public final class Members {
 
     /** Empty if no node has ever started with this tree. */
     public static Optional<String> readClusterId(Znodes znodes) {
-        return znodes.read(CLUSTER_ID).map(znode -> CLUSTER_FORMAT.decode(znode.text(), CLUSTER_ID).string("id"));
+        return znodes.read(CLUSTER_ID).map(znode -> CLOSED_FORMAT.decode(znode.text(), CLUSTER_ID).string("id"));
+    }
+
+    /** The write after which no older release starts; empty if it is done, or there is no cluster yet. */
+    static Optional<ZnodeOp> closeToOlderReleases(Znodes znodes) {
+        return znodes.read(CLUSTER_ID).flatMap(znode -> {
+            String closed = CLOSED_FORMAT.encode(CLOSED_FORMAT.decode(znode.text(), CLUSTER_ID));
+            return closed.equals(znode.text()) ? Optional.empty()
+                    : Optional.of(new ZnodeOp.SetData(CLUSTER_ID, closed, znode.version()));
+        });
     }
 
     private static String path(String name) {

@@ -1,6 +1,9 @@
 package io.millrace.coordination.member;
 
+import io.millrace.coordination.fence.KnownWriter;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * A node that cannot read what somebody wants to write.
@@ -9,7 +12,20 @@ import java.util.Optional;
  */
 public record NodeBehind(String node, int formatLevel, Optional<String> release) {
 
-    /** For messages: {@code n2 (release 0.1.0, format level 1)}. */
+    static NodeBehind running(NodeInfo node) {
+        return new NodeBehind(node.name(), node.formatLevel(), Optional.of(node.release()));
+    }
+
+    static NodeBehind stopped(KnownWriter known) {
+        return new NodeBehind(known.node(), known.formatLevel(), Optional.empty());
+    }
+
+    /** For messages. */
+    public static String text(List<NodeBehind> nodes) {
+        return nodes.stream().map(NodeBehind::toString).collect(Collectors.joining(", "));
+    }
+
+    /** For messages: {@code n2 (release 0.1.0, format level 6)}. */
     @Override
     public String toString() {
         return node + " (" + release.map(name -> "release " + name).orElse("stopped") + ", format level " + formatLevel

@@ -48,14 +48,14 @@ public record NodeInfo(String name, String installationId, String instanceId, St
 
     /** The znode's text. */
     public String encode() {
-        Fields fields = new Fields().with("name", name)
+        return FORMAT.encode(new Fields().with("name", name)
                 .with("installation", installationId)
                 .with("instance", instanceId)
                 .with("release", release)
                 .with("startedAtMs", startedAtMs)
                 .withMap("addresses", addresses)
-                .withMap("macros", macros);
-        return FORMAT.encode(formatLevel == FormatLevel.FIRST ? fields : fields.with("formatLevel", formatLevel));
+                .withMap("macros", macros)
+                .with("formatLevel", formatLevel));
     }
 
     /** Reads a znode's text. */

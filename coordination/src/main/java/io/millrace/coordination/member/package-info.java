@@ -3,13 +3,25 @@
  *
  * <h2>Layout</h2>
  * <pre>
- * /cluster/id      persistent   cluster/1: random id of the cluster
+ * /cluster/id      persistent   cluster/1: random id of the cluster; cluster/2: the same, and older releases are locked out
  * /nodes/&lt;node&gt;    ephemeral    node/1: addresses, release, format level, macros, installation and instance id
  * </pre>
  *
  * <h2>Upgrades</h2>
- * A release tells by its format level what it can read; releases that tell none have 1. What needs a higher one is written only
- * once every node has it ({@link io.millrace.coordination.member.ClusterLevel}). Until then a node can go back to the older release.
+ * A release tells by its format level what it can read; releases that tell none have 1. What the previous release cannot read is written
+ * only once every node is upgraded ({@link io.millrace.coordination.member.ClusterLevel}). Until then a node can go back.
+ * <p>
+ * Nothing waits for nodes of lower levels, so they must never run again ({@link io.millrace.coordination.member.RetiredLevels}).
+ * A node that starts does this before it raises its fence:
+ * <ol>
+ * <li>Read the fences, then the live nodes. If a node of a retired level is live, do not start. If no fence has such a level, or the
+ * cluster's id is {@code cluster/2} already, go on with the start.</li>
+ * <li>If a node of the previous release is live, do not start: step 3 would lock it out too.</li>
+ * <li>One multi rewrites the cluster's id as {@code cluster/2}, and gives each fence of a retired level to another instance, expecting
+ * the versions that were read.</li>
+ * </ol>
+ * An old process that raised its fence before 3 fails its next fenced write and ends, even if it was not listed. One that raises it after
+ * 3 reads the cluster's id next, and ends there.
  *
  * <h2>Guarantees</h2>
  * A live node is listed within one round of its start (the ephemeral package), a dead one until its session ends. A node

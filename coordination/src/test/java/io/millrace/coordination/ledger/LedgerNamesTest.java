@@ -3,20 +3,13 @@ package io.millrace.coordination.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.znode.Versioned;
-import io.millrace.coordination.znode.ZnodeOp;
-import io.millrace.coordination.znode.ZnodeOp.CreateMode;
-import io.millrace.coordination.znode.Znodes;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class LedgerNamesTest {
@@ -34,17 +27,8 @@ final class LedgerNamesTest {
     }
 
     @Test
-    void allCountInOnePathUntilEveryNodeKnowsTheOthers() {
-        znodes.ensurePath("/writers");
-        String firstRelease = new ValueFormat("writer", 1)
-                .encode(new Fields().with("installation", "inst").with("instance", "run"));
-        List<String> _ = znodes.multi(List.of(new ZnodeOp.Create("/writers/old", firstRelease, CreateMode.PERSISTENT)));
+    void ledgersOfAnotherTopicFromBeforeTheNamesWereDecidedAreLeftAlone() {
         ledgers.takeOwnership(KEY, "n1/c1", "id", 42);
-        assertThat(claim("c1")).isEqualTo(KEY);
-        assertThat(claim("c2")).isEqualTo(KEY);
-        assertThat(ledgers.names().nodesThatKnowNoClusters()).extracting(NodeBehind::node).containsExactly("old");
-        assertThat(znodes.exists("/kafka-names")).isFalse();
-        List<String> _ = znodes.multi(List.of(new ZnodeOp.Delete("/writers/old", Znodes.ANY_VERSION)));
         assertThat(claim("c2")).isEqualTo(KEY.in("c2"));
     }
 

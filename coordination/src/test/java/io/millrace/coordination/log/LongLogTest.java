@@ -9,11 +9,8 @@ import io.millrace.coordination.ddl.DdlSnapshot;
 import io.millrace.coordination.ddl.DdlTruncation;
 import io.millrace.coordination.ddl.IndexedStatement;
 import io.millrace.coordination.ddl.LoggedStatement;
-import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.WriterFence;
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.Members;
 import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
@@ -21,7 +18,6 @@ import io.millrace.coordination.table.LogHead;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.TableSchema;
 import io.millrace.coordination.table.Tables;
-import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.Children;
 import io.millrace.coordination.znode.ZnodeOp;
@@ -117,8 +113,7 @@ final class LongLogTest {
         assertThat(appended).isEqualTo(ENTRIES);
         assertThat(log.read(next, BATCH)).singleElement().extracting(IndexedStatement::index).isEqualTo(appended);
         new DdlProgress(limited, fence).publish(appended);
-        DdlTruncation truncation = new DdlTruncation(limited, fence, new ClusterLevel(limited, new Members(limited,
-                new Ephemerals(limited, Duration.ofSeconds(1), Threads.PLATFORM))), BATCH);
+        DdlTruncation truncation = new DdlTruncation(limited, fence, BATCH);
         int deleted = 0;
         for (int each = truncation.run(() -> new DdlSnapshot(appended, "")); each > 0; each = truncation
                 .run(() -> new DdlSnapshot(appended, ""))) {

@@ -1,9 +1,12 @@
 package io.millrace.coordination.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ephemeral.Ephemerals;
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.fence.KnownWriter;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.memory.ManualTicker;
 import io.millrace.coordination.memory.MemoryZnodes;
@@ -21,36 +24,45 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class ClusterLevelTest {
-    private static final int NEXT = FormatLevel.FIRST + 1;
-
     private final MemoryZooKeeper service = new MemoryZooKeeper(() -> Instant.EPOCH);
     private final MemoryZnodes own = service.connect();
-    private final ClusterLevel level = new ClusterLevel(own, new Members(own, ephemerals(own)));
+    private final ClusterLevel level = new ClusterLevel(own);
 
     private static Ephemerals ephemerals(Znodes znodes) {
         return new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM);
     }
 
-    private MemoryZnodes start(String name, String installation) {
+    /** As a node of this release starts. */
+    private void start(String name, String installation) {
         MemoryZnodes znodes = service.connect();
-        WriterFence.open(znodes, new ManualTicker(), name, installation, "run", Duration.ofSeconds(1));
-        new Members(znodes, ephemerals(znodes)).register(info(name, installation));
-        return znodes;
+        RetiredLevels.lockOut(znodes, installation);
+        WriterFence.open(znodes, new ManualTicker(), name, installation, "next-run", Duration.ofSeconds(1));
+        join(znodes, name, installation, FormatLevel.CURRENT);
     }
 
-    private static NodeInfo info(String name, String installation) {
-        return NodeInfo.of(name, installation, "run", "0.1.0", 0, Map.of(), Map.of());
-    }
-
-    /** What the first release leaves, as in the golden files: a fence and an entry that tell no level. */
-    private MemoryZnodes startFirstRelease(String name) throws IOException {
+    /** With the fence that an older release leaves, as in the golden files. Its installation is {@code inst}. */
+    private MemoryZnodes startOlder(String name, int formatLevel) throws IOException {
         MemoryZnodes znodes = service.connect();
         znodes.ensurePath("/writers");
-        znodes.multi(List.of(new ZnodeOp.Create("/writers/" + name, golden("writer"), CreateMode.PERSISTENT)));
-        new Members(znodes, ephemerals(znodes)).register(info(name, "inst").withFormatLevel(FormatLevel.FIRST));
+        String fence = golden(switch (formatLevel) {
+            case 1 -> "writer";
+            case 2 -> "writer-leveled";
+            default -> "writer-level-" + formatLevel;
+        });
+        znodes.multi(List.of(new ZnodeOp.Create("/writers/" + name, fence, CreateMode.PERSISTENT)));
+        join(znodes, name, "inst", formatLevel);
         return znodes;
+    }
+
+    private static void join(Znodes znodes, String name, String installation, int formatLevel) {
+        Members members = new Members(znodes, ephemerals(znodes));
+        assertThat(members.clusterId("c0ffee")).isEqualTo("c0ffee");
+        members.register(NodeInfo.of(name, installation, "run", "0.1.0", 0, Map.of(), Map.of())
+                .withFormatLevel(formatLevel));
     }
 
     private static String golden(String name) throws IOException {
@@ -59,46 +71,68 @@ final class ClusterLevelTest {
         }
     }
 
-    @Test
-    void nodesOfOneReleaseHaveItsLevel() {
-        start("n1", "i1");
-        start("n2", "i2");
-        assertThat(level.has(FormatLevel.CURRENT)).isTrue();
-        assertThat(level.behind(FormatLevel.CURRENT + 1)).hasSize(2);
-        assertThat(level.has(FormatLevel.CURRENT + 1)).isFalse();
+    private void assertRefused(String... parts) {
+        Map<String, String> before = service.dump();
+        assertThatThrownBy(() -> start("new", "other")).isInstanceOf(CorruptionException.class)
+                .hasMessageContainingAll(parts)
+                .hasMessageContainingAll("stop all nodes", "c662c2a9");
+        assertThat(service.dump()).isEqualTo(before);
     }
 
     @Test
-    void aNodeOfTheFirstReleaseIsNamedWithItsVersion() throws IOException {
+    void aNodeOfThePreviousReleaseCountsUntilItHasStartedWithThisOne() throws IOException {
+        MemoryZnodes previous = startOlder("n2", 6);
         start("n1", "i1");
-        startFirstRelease("n2");
-        assertThat(level.has(FormatLevel.FIRST)).isTrue();
-        assertThat(level.has(NEXT)).isFalse();
-        assertThat(level.behind(NEXT)).singleElement()
-                .hasToString("n2 (release 0.1.0, format level 1)");
-    }
-
-    @Test
-    void aNodeThatIsStoppedForItsUpgradeCountsUntilItHasStartedWithTheNewRelease() throws IOException {
-        start("n1", "i1");
-        startFirstRelease("n2").expire();
-        assertThat(level.behind(NEXT)).singleElement().hasToString("n2 (stopped, format level 1)");
+        assertThat(level.behind()).singleElement().hasToString("n2 (release 0.1.0, format level 6)");
+        previous.expire();
+        assertThat(level.behind()).singleElement().hasToString("n2 (stopped, format level 6)");
         start("n2", "inst");
-        assertThat(level.has(NEXT)).isTrue();
+        assertThat(level.behind()).isEmpty();
+        assertThat(service.dump().get("/cluster/id")).isEqualTo(golden("cluster"));
     }
 
     @Test
     void aNodeThatWasRenamedIsNotTakenForAnotherThatIsStopped() throws IOException {
-        startFirstRelease("old-name").expire();
+        startOlder("old-name", 6).expire();
         start("new-name", "inst");
-        assertThat(level.has(NEXT)).isTrue();
+        assertThat(level.behind()).isEmpty();
     }
 
     @Test
     void aNodeThatIsGoneForGoodIsForgottenWithItsFence() throws IOException {
-        start("n1", "i1");
-        startFirstRelease("n2").expire();
+        startOlder("n2", 6).expire();
         own.multi(List.of(new ZnodeOp.Delete("/writers/n2", Znodes.ANY_VERSION)));
-        assertThat(level.has(NEXT)).isTrue();
+        assertThat(level.behind()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void aNodeOfARetiredLevelMustBeStoppedAndIsThenLockedOut(int formatLevel) throws IOException {
+        MemoryZnodes old = startOlder("old", formatLevel);
+        assertRefused("cannot run beside old (release 0.1.0, format level " + formatLevel + ")");
+        old.expire();
+        start("new", "other");
+        assertThat(level.behind()).isEmpty();
+        assertThat(service.dump().get("/cluster/id")).isEqualTo(golden("cluster-closed"));
+        // A process that had only lost its session finds its fence taken.
+        assertThat(KnownWriter.list(own)).contains(new KnownWriter("old", "inst", "superseded", formatLevel, 1));
+        start("old", "inst");
+    }
+
+    @Test
+    void aKilledNodeDoesNotWaitForItsOwnSession() throws IOException {
+        startOlder("n1", 1);
+        start("n1", "inst");
+        assertThat(service.dump().get("/cluster/id")).isEqualTo(golden("cluster-closed"));
+    }
+
+    @Test
+    void aRunningNodeOfThePreviousReleaseIsNotLockedOutWithARetiredOne() throws IOException {
+        startOlder("old", 5).expire();
+        MemoryZnodes previous = startOlder("previous", 6);
+        assertRefused("lock out old (stopped, format level 5)", "previous (release 0.1.0, format level 6)");
+        previous.expire();
+        start("new", "other");
+        assertThat(service.dump().get("/cluster/id")).isEqualTo(golden("cluster-closed"));
     }
 }

@@ -3,15 +3,12 @@ package io.millrace.ingest.consume;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.znode.Versioned;
 import io.millrace.ingest.source.TopicIds;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -79,11 +76,6 @@ final class LedgerIdentity {
         String either = lags
                 + "; or another Kafka cluster has a group and a topic of these names, and a node of an older release"
                 + " took the ledger for it";
-        List<NodeBehind> behind = subscription.ledgers().names().nodesThatKnowNoClusters();
-        if (!behind.isEmpty()) {
-            throw new RetriableException(either + ". In that case reading resumes when these nodes are upgraded: "
-                    + behind.stream().map(NodeBehind::toString).collect(Collectors.joining(", ")));
-        }
         if (takenIn.isEmpty() && !isStrangeForLong(partition.topicPartition())) {
             strangeSinceNs.putIfAbsent(partition.topicPartition(), timing.nowNs());
             throw new RetriableException(either + ". This is assumed after " + patience().toSeconds() + " s");

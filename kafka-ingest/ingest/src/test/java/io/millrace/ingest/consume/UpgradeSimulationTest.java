@@ -21,10 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * An upgrade node by node from the first release, with virtual time: topic partitions move between nodes of both releases, with and without
- * notice, topics are deleted and created again, connections to ZooKeeper are lost, and, with every second seed, another Kafka cluster has a
- * group and a topic of equal names. No message is ever stored twice. Once all nodes are upgraded, every message of the topics that are there is
- * stored.
+ * An upgrade from the first release, with virtual time: before and after it, topic partitions move between nodes, with and without notice,
+ * topics are deleted and created again, connections to ZooKeeper are lost, and, with every second seed, another Kafka cluster has a group
+ * and a topic of equal names. No message is ever stored twice, and in the end every message of the topics that are there is stored.
  */
 final class UpgradeSimulationTest {
     private static final int PARTITIONS = 2;
@@ -93,32 +92,13 @@ final class UpgradeSimulationTest {
             nodes.get(to).source.assign(List.of(partition));
         }
 
-        /** Its topic partitions go to another node meanwhile, or wait for it. */
-        void upgrade(int i) {
-            List<TopicPartition> had = owners.entrySet()
-                    .stream()
-                    .filter(e -> e.getValue() == i)
-                    .map(Map.Entry::getKey)
-                    .toList();
-            if (random.nextBoolean()) {
-                had.forEach(partition -> assign(partition, (i + 1) % NODES));
-                nodes.get(i).source.lose(had);
-                run(random.nextInt(40));
+        /** All nodes are killed, and started with this release. */
+        void upgrade() {
+            for (int i = 0; i < NODES; i++) {
+                nodes.set(i, prepared(new LoopFixture(world, name + i, limits(), ErrorMode.DEFAULT, 0,
+                        ResetPolicy.EARLIEST, random)));
             }
-            FirstRelease.ends(world, name + i);
-            nodes.set(i, prepared(new LoopFixture(world, name + i, limits(), ErrorMode.DEFAULT, 0,
-                    ResetPolicy.EARLIEST, random)));
-            owners.forEach((partition, owner) -> {
-                if (owner == i) {
-                    assign(partition, i);
-                }
-            });
-        }
-
-        private void run(int rounds) {
-            for (int i = 0; i < rounds; i++) {
-                step();
-            }
+            Map.copyOf(owners).forEach(this::assign);
         }
 
         void step() {
@@ -205,7 +185,7 @@ final class UpgradeSimulationTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-    void noMessageIsStoredTwiceWhileNodesOfBothReleasesTakeTurns(long seed) {
+    void noMessageIsStoredTwiceAcrossTheUpgrade(long seed) {
         Random random = new Random(seed);
         List<Side> sides = new ArrayList<>();
         World here = new World();
@@ -215,12 +195,8 @@ final class UpgradeSimulationTest {
             sides.add(new Side("there", new World(new FakeKafka(), here.ticker(), here.zooKeeper(),
                     new StoreSink.Store(), here.tokens()), random, others));
         }
-        for (int i = 0; i < NODES; i++) {
-            for (Side side : sides) {
-                run(sides, random.nextInt(ROUNDS / 4));
-                side.upgrade(i);
-            }
-        }
+        run(sides, random.nextInt(ROUNDS / 2));
+        sides.forEach(Side::upgrade);
         run(sides, ROUNDS / 4);
         sides.forEach(Side::calmDown);
         for (int calm = 0; calm < 60; calm++) {

@@ -11,7 +11,7 @@ import java.util.List;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
-/** Nodes of the first release, which knows one path of ledgers only, beside nodes of this one, and what is left of that later. */
+/** What the first release, which knows one path of ledgers only, leaves to this one. */
 final class UpgradeTest {
     private final World here = new World();
     private final World there = new World(new FakeKafka(), here.ticker(), here.zooKeeper(), new StoreSink.Store(),
@@ -37,7 +37,7 @@ final class UpgradeTest {
     }
 
     @Test
-    void aTopicCreatedAgainWhileNobodyConsumedIsReadOnceByNodesOfBothReleases() {
+    void aTopicCreatedAgainWhileNobodyConsumedIsReadOnceAfterTheUpgrade() {
         LoopFixture old = FirstRelease.node(here, "node1");
         old.source.assign(List.of(P0));
         old.produce(P0, 5);
@@ -50,19 +50,9 @@ final class UpgradeTest {
         upgraded.source.assign(List.of(P0));
         minutes(upgraded, 1);
         assertThat(here.store().rowCount()).isEqualTo(13);
-        move(P0, upgraded, old);
-        assertThat(here.store().rowCount()).isEqualTo(13);
-        old.produce(P0, 1);
-        old.flush();
-        old.source.revoke(List.of(P0));
-        old.steps(2);
-        FirstRelease.ends(here, "node1");
-        LoopFixture last = LoopFixture.of(here, "node1");
-        last.source.assign(List.of(P0));
-        last.produce(P0, 1);
-        minutes(last, 1);
-        assertThat(here.store().rowCount()).isEqualTo(15);
-        assertThat(last.ledger(P0).nextOffset()).isEqualTo(10);
+        upgraded.produce(P0, 1);
+        move(P0, upgraded, LoopFixture.of(here, "node1"));
+        assertThat(here.store().rowCount()).isEqualTo(14);
     }
 
     /** The other cluster took its ledger, as the first release does. */
@@ -84,19 +74,15 @@ final class UpgradeTest {
     }
 
     @Test
-    void aClusterWhoseLedgerWasTakenGoesOnWhereItWasOnceAllNodesAreUpgraded() {
+    void aClusterWhoseLedgerWasTakenGoesOnWhereItWasAfterTheUpgrade() {
         LoopFixture other = robbed();
-        FirstRelease.ends(here, "node1");
+        other.source.revoke(List.of(P0));
+        other.steps(2);
         LoopFixture first = LoopFixture.of(here, "node1");
         first.source.assign(List.of(P0));
         first.produce(P0, 2);
         minutes(first, 5);
-        here.store().assertOnce(5);
-        assertThat(first.exceptions()).contains("another Kafka cluster",
-                "node2-as-first-release (stopped, format level 1)");
-        other.source.revoke(List.of(P0));
-        other.steps(2);
-        FirstRelease.ends(there, "node2");
+        assertThat(first.exceptions()).contains("another Kafka cluster");
         LoopFixture second = LoopFixture.of(there, "node2");
         second.source.assign(List.of(P0));
         second.produce(P0, 1);
@@ -117,16 +103,13 @@ final class UpgradeTest {
         old.source.assign(List.of(P0));
         old.produce(P0, 8);
         old.flush();
+        old.source.revoke(List.of(P0));
+        old.steps(2);
         first.produce(P0, 2);
         first.produce(P1, 1);
         here.kafka().committed.clear();
         minutes(first, 5);
-        here.store().assertOnce(10);
-        assertThat(first.exceptions()).contains("another Kafka cluster", "node2");
-        old.source.revoke(List.of(P0));
-        old.steps(2);
-        FirstRelease.ends(there, "node2");
-        minutes(first, 2);
+        assertThat(first.exceptions()).contains("another Kafka cluster");
         here.store().assertOnce(12);
         // Whoever took it goes on in a ledger of its own, too, from where it was.
         there.kafka().committed.clear();
@@ -173,7 +156,6 @@ final class UpgradeTest {
         assertThat(here.store().rowCount()).isEqualTo(13);
         old.source.revoke(List.of(P0));
         old.steps(2);
-        FirstRelease.ends(here, "node1");
         // Nobody tells any more in which cluster the first release saw the new topic.
         here.kafka().topicId = "id-1";
         LoopFixture upgraded = LoopFixture.of(here, "node1");

@@ -1,6 +1,5 @@
 package io.millrace.database.catalog;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.database.namedcollection.CollectionArguments;
 import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.sql.syntax.QualifiedName;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * All databases at one index of the DDL log. Immutable; read by any thread.
  *
  * @param ddlIndex the last entry of the DDL log that is in it; -1 for none
- * @param formatLevel 1 if a node of level 1 applied the log and may have skipped statements; otherwise 2, also in later releases
+ * @param formatLevel 1 if a node of level 1 applied the log and may have skipped statements; otherwise {@link #COMPLETE}
  * @param dropped tables that still have their data, oldest first
  * @param collections those made by SQL
  */
@@ -30,10 +29,13 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
     /** The database that is there from the start and cannot be dropped away for good. */
     public static final String DEFAULT_DATABASE = "default";
 
+    /** The level of every catalog that has skipped no statement, whichever release wrote it. */
+    public static final int COMPLETE = 2;
+
     /** A new cluster: one empty database, of the same UUID on every node. */
     public static final Catalog EMPTY = new Catalog(
             Map.of(DEFAULT_DATABASE, new DatabaseEntry(DEFAULT_DATABASE, new UUID(0, 1), Map.of())), -1,
-            FormatLevel.SECOND);
+            COMPLETE);
 
     public Catalog {
         databases = Collections.unmodifiableMap(new TreeMap<>(databases));
@@ -119,9 +121,9 @@ public record Catalog(Map<String, DatabaseEntry> databases, long ddlIndex, int f
         return new Catalog(databases, index, formatLevel, dropped, collections, functions);
     }
 
-    /** The same, known to lack nothing that this level can read. */
-    Catalog of(int level) {
-        return new Catalog(databases, ddlIndex, level, dropped, collections, functions);
+    /** The same, known to have skipped no statement. */
+    public Catalog asComplete() {
+        return new Catalog(databases, ddlIndex, COMPLETE, dropped, collections, functions);
     }
 
     public Catalog withDropped(List<DroppedTable> tables) {

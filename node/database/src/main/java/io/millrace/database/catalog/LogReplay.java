@@ -1,6 +1,5 @@
 package io.millrace.database.catalog;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.database.catalog.CatalogStep.Effect;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
@@ -65,10 +64,10 @@ public final class LogReplay {
             Optional<DatabaseEntry> database = result.database(table.database());
             if (database.isEmpty() || result.entry(table.name()).isPresent()) {
                 LOG.error("The catalog is unchanged: table {} does not match the DDL log", table.name());
-                return own.of(FormatLevel.SECOND);
+                return own.asComplete();
             }
             result = result.with(table);
         }
-        return result.of(FormatLevel.SECOND);
+        return result.asComplete();
     }
 }

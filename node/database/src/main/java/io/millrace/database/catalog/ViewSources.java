@@ -4,7 +4,6 @@ import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -59,26 +58,6 @@ public final class ViewSources {
             case FromItem.QuerySource inner -> of(inner.query(), commonTables);
             case FromItem.Join join -> of(join.left(), commonTables);
             case FromItem.ArrayJoin join -> of(join.left(), commonTables);
-        };
-    }
-
-    /** Whether the source stands in a WITH element, where the first release did not look for it. */
-    public static boolean isInWith(Query query) {
-        return switch (query) {
-            case Query.Select select -> select.from() != null && isInWith(select.from(), select.with());
-            case Query.Union union -> isInWith(union.members().getFirst());
-        };
-    }
-
-    private static boolean isInWith(FromItem from, List<Query.WithElement> with) {
-        return switch (from) {
-            case FromItem.Table table -> with.stream()
-                    .anyMatch(e -> e instanceof Query.WithElement.CommonTable c
-                            && table.name().equals(QualifiedName.of(c.name())));
-            case FromItem.Function function -> false;
-            case FromItem.QuerySource inner -> isInWith(inner.query());
-            case FromItem.Join join -> isInWith(join.left(), with);
-            case FromItem.ArrayJoin join -> isInWith(join.left(), with);
         };
     }
 }

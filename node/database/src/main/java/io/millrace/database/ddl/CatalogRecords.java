@@ -1,6 +1,5 @@
 package io.millrace.database.ddl;
 
-import io.millrace.coordination.failure.RetriableException;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogCodec;
 import io.millrace.database.catalog.TableEntry;
@@ -10,13 +9,12 @@ import java.util.IdentityHashMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 
 /**
  * Stores the catalog so that a new table costs about the same however many there are. Owned by the thread {@code ddl}.
  *
  * <p>
- * The key {@code catalog} holds the whole catalog, or, from level 5, the tables that were added to the one under {@code base}. The base is
+ * The key {@code catalog} holds the whole catalog, or the tables that were added to the one under {@code base}. The base is
  * changed only while {@code catalog} is whole, so a crash between two writes loses nothing.
  */
 public final class CatalogRecords {
@@ -26,15 +24,12 @@ public final class CatalogRecords {
     private static final String BASE_KEY = "base";
 
     private final MetaSpace space;
-    private final BooleanSupplier mayAdd;
     /** The tables of the catalog that this process last stored whole. */
     private final Set<TableEntry> baseTables = Collections.newSetFromMap(new IdentityHashMap<>());
     private boolean isBaseStored;
 
-    /** @param mayAdd whether all nodes have level 5; may throw {@link RetriableException} */
-    public CatalogRecords(MetaSpace space, BooleanSupplier mayAdd) {
+    public CatalogRecords(MetaSpace space) {
         this.space = space;
-        this.mayAdd = mayAdd;
     }
 
     public Optional<Catalog> load() {
@@ -42,7 +37,7 @@ public final class CatalogRecords {
     }
 
     public void save(Catalog catalog) {
-        if (addsFewTables(catalog) && isAllowed()) {
+        if (addsFewTables(catalog)) {
             if (!isBaseStored) {
                 space.put(BASE_KEY, Objects.requireNonNull(space.get(KEY)));
                 isBaseStored = true;
@@ -60,13 +55,5 @@ public final class CatalogRecords {
     private boolean addsFewTables(Catalog catalog) {
         return baseTables.size() >= MAX_ADDITIONS && catalog.tables().count() <= baseTables.size() + MAX_ADDITIONS
                 && catalog.tables().filter(baseTables::contains).count() == baseTables.size();
-    }
-
-    private boolean isAllowed() {
-        try {
-            return mayAdd.getAsBoolean();
-        } catch (RetriableException e) {
-            return false; // a whole catalog is right at any level
-        }
     }
 }

@@ -11,6 +11,7 @@ import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.Members;
+import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
@@ -21,10 +22,8 @@ import io.millrace.database.catalog.ColumnTypes;
 import io.millrace.database.catalog.Completion;
 import io.millrace.database.catalog.DroppedTable;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.catalog.TableNames;
 import io.millrace.database.deadletter.DeadLetterTables;
 import io.millrace.database.namedcollection.NamedCollection;
-import io.millrace.sql.analysis.scope.CompositeSyntax;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
@@ -57,13 +56,12 @@ public final class DdlService {
     private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
     /** Of an ALTER that others keep overtaking. */
     private static final int MAX_TRIES = 10;
-    private static final Duration KEEP_DROPPED = Duration.ofMinutes(8);
     private static final Duration FREE_TIMEOUT = Duration.ofSeconds(10);
 
     private final String node;
     private final DdlLog log;
     private final Members members;
-    private final LevelCheck level;
+    private final ClusterLevel level;
     private final CatalogHolder holder;
     private final TableHost host;
     private final DdlApplier applier;
@@ -78,7 +76,7 @@ public final class DdlService {
         this.node = node;
         this.log = log;
         this.members = members;
-        this.level = new LevelCheck(level);
+        this.level = level;
         this.holder = holder;
         this.host = host;
         this.applier = applier;
@@ -120,10 +118,9 @@ public final class DdlService {
         DdlStatement complete = new Completion(catalog, database, UUID::randomUUID, types(columnsOf))
                 .complete(statement);
         CatalogStep step = CatalogMachine.propose(catalog, complete);
-        Set<CompositeSyntax> syntax = CompositeSyntax.usedDuring(() -> host.check(catalog, step));
-        int formatLevel = Math.max(level.require(complete, types(columnsOf), syntax), level.require(step));
-        StatementTerms terms = formatLevel >= FormatLevel.FOURTH ? StatementTerms.of(catalog, complete)
-                : optionalTerms(catalog, complete, step);
+        host.check(catalog, step);
+        int formatLevel = requireLevel(complete);
+        StatementTerms terms = StatementTerms.of(catalog, complete, step, Instant.now());
         if (!DeadLetterTables.areIn(catalog) && host.needsDeadLetters(step)) {
             DeadLetterTables.statements().forEach(create -> execute(create, database, timeout, columnsOf));
         }
@@ -136,8 +133,7 @@ public final class DdlService {
                             && host.sharePlace(table, dropped.table())),
                     deadline);
         }
-        long index = append(SqlText.format(complete), terms,
-                terms.attributes().isEmpty() ? formatLevel : Math.max(formatLevel, FormatLevel.FOURTH), deadline);
+        long index = append(SqlText.format(complete), terms, formatLevel, deadline);
         failpoints.reach(DdlFailpoints.AFTER_APPEND);
         applier.wake();
         // step 5
@@ -145,32 +141,40 @@ public final class DdlService {
         return complete;
     }
 
-    /** DROP and RENAME go without these while a node of an older release is left. */
-    private StatementTerms optionalTerms(Catalog catalog, DdlStatement statement, CatalogStep step) {
-        StatementTerms wanted = switch (statement) {
-            case DdlStatement.Drop drop when !drop.sync() && drop.kind() != DdlStatement.EntityKind.DATABASE
-                    && !step.effects().isEmpty() ->
-                StatementTerms.keepingUntil(Instant.now().plus(KEEP_DROPPED).toEpochMilli());
-            case DdlStatement.Rename rename when !TableNames.withFixedPaths(catalog, rename).equals(catalog) ->
-                StatementTerms.FIXING_PATHS;
-            default -> StatementTerms.NONE;
-        };
-        return !wanted.attributes().isEmpty() && hasLevel(FormatLevel.FOURTH) ? wanted : StatementTerms.NONE;
-    }
-
     /**
      * For expressions and types that every node has to read, although they are not in the DDL log.
      *
-     * @param syntax what the analysis of the expressions has found
      * @throws UserException SUPPORT_IS_DISABLED (344) naming the nodes that are behind
      */
-    public void requireLevelOf(List<Expression> expressions, List<TypeName> types, Set<CompositeSyntax> syntax) {
-        level.require(expressions, types, syntax);
+    public void requireLevelOf(List<Expression> expressions, List<TypeName> types) {
+        requireLevel(List.of(expressions, types));
     }
 
-    /** Whether all nodes have a format level. */
-    public boolean hasLevel(int formatLevel) {
-        return level.behind(formatLevel).isEmpty();
+    /** Returns the format level that a syntax tree needs; all nodes have it. */
+    private int requireLevel(Object tree) {
+        Optional<String> feature = PreviousRelease.C662C2A9.lacks(tree);
+        if (feature.isEmpty()) {
+            return FormatLevel.PREVIOUS;
+        }
+        List<NodeBehind> behind;
+        try {
+            behind = level.behind();
+        } catch (RetriableException e) {
+            throw notRun(e);
+        }
+        if (!behind.isEmpty()) {
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, feature.get()
+                    + " can be used as soon as all nodes of the cluster understand it. These have to be upgraded first: "
+                    + NodeBehind.text(behind));
+        }
+        return FormatLevel.CURRENT;
+    }
+
+    private static UserException notRun(RetriableException e) {
+        return new UserException(ErrorCode.KEEPER_EXCEPTION,
+                "ZooKeeper cannot be reached, so the statement was not run on any node. It may be sent again. Cause: "
+                        + e.getMessage(),
+                e);
     }
 
     /** Has every node delete the dropped tables whose time is over. Does not wait for them; harmless to repeat. */
@@ -192,7 +196,7 @@ public final class DdlService {
         if (!tables.isEmpty()) {
             DdlStatement drop = new DdlStatement.Drop(DdlStatement.EntityKind.TABLE, false, true,
                     tables.stream().map(TableEntry::name).toList(), null, true);
-            append(SqlText.format(drop), StatementTerms.freeing(tables), FormatLevel.FOURTH, deadline);
+            append(SqlText.format(drop), StatementTerms.freeing(tables), FormatLevel.PREVIOUS, deadline);
         }
     }
 
@@ -269,10 +273,7 @@ public final class DdlService {
             faults.fault("logging a statement", e);
             throw new UserException(ErrorCode.ABORTED, "This node is stopping: " + e.getMessage(), e);
         } catch (RetriableException e) {
-            throw new UserException(ErrorCode.KEEPER_EXCEPTION,
-                    "ZooKeeper cannot be reached, so the statement was not run on any"
-                            + " node. It may be sent again. Cause: " + e.getMessage(),
-                    e);
+            throw notRun(e);
         } catch (UnknownOutcomeException e) {
             throw new UserException(ErrorCode.KEEPER_EXCEPTION,
                     "The connection to ZooKeeper broke while the statement was being"

@@ -1,6 +1,5 @@
 package io.millrace.database.ddl;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlProgress;
 import io.millrace.coordination.ddl.DdlSnapshot;
@@ -26,7 +25,7 @@ public final class FirstCatalog {
         Optional<Catalog> stored = store.load();
         if (stored.isPresent()) {
             log.requireKept(stored.get().ddlIndex());
-            if (stored.get().formatLevel() >= FormatLevel.SECOND) {
+            if (stored.get().formatLevel() >= Catalog.COMPLETE) {
                 return stored.get();
             }
         } else if (progress.isPublished()) {
@@ -53,7 +52,6 @@ public final class FirstCatalog {
                     + " statements, and the DDL log has been truncated: start this node with an empty"
                     + " data directory, so that it copies everything from the other nodes");
         }
-        return new Catalog(stored.databases(), stored.ddlIndex(), FormatLevel.SECOND, stored.dropped(),
-                stored.collections(), stored.functions());
+        return stored.asComplete();
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.database.ddl;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.IndexedStatement;
 import io.millrace.database.catalog.Catalog;
@@ -20,7 +19,7 @@ final class MissedStatements {
      */
     static Catalog load(CatalogStore store, DdlLog log) {
         Catalog stored = store.load().orElse(Catalog.EMPTY);
-        if (stored.formatLevel() >= FormatLevel.SECOND) {
+        if (stored.formatLevel() >= Catalog.COMPLETE) {
             return stored;
         }
         LogReplay replay = new LogReplay();

@@ -6,15 +6,19 @@ import io.millrace.database.catalog.CatalogStep;
 import io.millrace.database.catalog.DroppedTables;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableNames;
+import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Statement.EntityKind;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * What a logged statement means beyond its text: its attributes. Only statements of format level 4 have some. Pure.
+ * What a logged statement means beyond its text: its attributes. Pure.
  *
  * <pre>
  * expects      ALTER: the table and schema version that it was checked against
@@ -29,17 +33,29 @@ record StatementTerms(Map<String, String> attributes) {
     private static final String KEEP_UNTIL = "keepUntilMs";
     private static final String FREES = "frees";
     private static final String FIXES_PATHS = "fixesPaths";
-    static final StatementTerms FIXING_PATHS = new StatementTerms(Map.of(FIXES_PATHS, "1"));
+    private static final Duration KEEP_DROPPED = Duration.ofMinutes(8);
 
     StatementTerms {
         attributes = Map.copyOf(attributes);
     }
 
-    /** For a statement that was checked against this catalog. */
-    static StatementTerms of(Catalog catalog, DdlStatement statement) {
-        return statement instanceof DdlStatement.AlterTable alter
-                ? new StatementTerms(Map.of(EXPECTS, version(catalog, alter)))
-                : NONE;
+    /** For a statement that was checked against this catalog, and made that step. */
+    static StatementTerms of(Catalog catalog, DdlStatement statement, CatalogStep step, Instant now) {
+        return switch (statement) {
+            case DdlStatement.AlterTable alter when !alter.actions().stream().allMatch(StatementTerms::fitsAnyOrder) ->
+                new StatementTerms(Map.of(EXPECTS, version(catalog, alter)));
+            case DdlStatement.Drop drop when !drop.sync() && !step.effects().isEmpty()
+                    && drop.kind() != EntityKind.DATABASE && drop.kind() != EntityKind.DICTIONARY ->
+                keepingUntil(now.plus(KEEP_DROPPED).toEpochMilli());
+            case DdlStatement.Rename rename when !TableNames.withFixedPaths(catalog, rename).equals(catalog) ->
+                new StatementTerms(Map.of(FIXES_PATHS, "1"));
+            default -> NONE;
+        };
+    }
+
+    /** Many clients may send these at once, and none has to try again. */
+    private static boolean fitsAnyOrder(AlterAction action) {
+        return action instanceof AlterAction.AddColumn || action instanceof AlterAction.CommentColumn;
     }
 
     /** @throws UserException when the statement cannot be, on every node alike */

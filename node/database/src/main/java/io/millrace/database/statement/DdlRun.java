@@ -1,6 +1,5 @@
 package io.millrace.database.statement;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.database.catalog.NestedColumns;
 import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.ddl.CatalogHolder;
@@ -41,7 +40,7 @@ record DdlRun(CatalogHolder catalog, DdlService ddl, LiveTables tables, Inserts 
         Consumer<DdlStatement> run = each -> ddl.execute(nested.flatten(TableArguments.qualify(each, database)),
                 database, timeout, query -> columns(query, context));
         Optional<TableReplacement> replacement = TableReplacement.of(statement, catalog.catalog(), database);
-        if (replacement.isPresent() && ddl.hasLevel(FormatLevel.FOURTH)) {
+        if (replacement.isPresent()) {
             replacement.get().run(database, run, (table, query) -> inserts.fill(table, query, context));
             return;
         }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.failure.CorruptionException;
 import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogCodec;
 import io.millrace.database.catalog.Catalogs;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.store.MetaSpace;
@@ -26,7 +25,7 @@ final class CatalogRecordsTest {
 
     private final PartStore store = PartStore.open(new MemoryDisk().open(), Failpoints.NONE, InstantSource.system());
     private final MetaSpace space = store.space("catalog");
-    private final CatalogRecords records = new CatalogRecords(space, () -> true);
+    private final CatalogRecords records = new CatalogRecords(space);
 
     private static String create(String table) {
         return "CREATE TABLE " + table + " (a UInt8) ENGINE = Memory";
@@ -57,16 +56,7 @@ final class CatalogRecordsTest {
                 "DROP DATABASE d")) {
             catalog = Catalogs.after(catalog, statement);
             records.save(catalog);
-            assertThat(new CatalogRecords(space, () -> true).load()).as(statement).contains(catalog);
+            assertThat(new CatalogRecords(space).load()).as(statement).contains(catalog);
         }
-    }
-
-    @Test
-    void staysWholeDuringAnUpgrade() {
-        CatalogRecords older = new CatalogRecords(space, () -> false);
-        Catalog next = Catalogs.after(LARGE, create("added"));
-        older.save(LARGE);
-        older.save(next);
-        assertThat(CatalogCodec.decode(space.get("catalog"))).isEqualTo(next);
     }
 }

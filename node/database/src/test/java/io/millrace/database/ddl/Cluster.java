@@ -188,9 +188,8 @@ final class Cluster implements Ticker {
             holder = new CatalogHolder(FirstCatalog.load(disk, log, new DdlSnapshots(znodes, fence), progress));
             applier = new DdlApplier(name, log, progress, holder, disk, tables, (where, failure) -> faults.add(failure),
                     Failpoints.NONE);
-            ClusterLevel level = new ClusterLevel(znodes, members);
-            truncation = new DdlTruncation(znodes, fence, level, keptStatements);
-            service = new DdlService(name, log, members, level, holder, tables, applier,
+            truncation = new DdlTruncation(znodes, fence, keptStatements);
+            service = new DdlService(name, log, members, new ClusterLevel(znodes), holder, tables, applier,
                     Cluster.this,
                     (where, failure) -> faults.add(failure), Failpoints.NONE);
         }

@@ -2,7 +2,6 @@ package io.millrace.database.ddl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ddl.LoggedStatement;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.catalog.Catalog;
@@ -39,8 +38,8 @@ final class MissedStatementsTest {
             catalog = Catalogs.after(catalog, statement);
         }
         String text = new String(CatalogCodec.encode(catalog.at(current.catalog().ddlIndex())), StandardCharsets.UTF_8);
-        assertThat(text).contains("\"formatLevel\":" + FormatLevel.SECOND + ",").doesNotContain(passedOver);
-        old.save(CatalogCodec.decode(text.replace("\"formatLevel\":" + FormatLevel.SECOND + ",", "")
+        assertThat(text).contains("\"formatLevel\":" + Catalog.COMPLETE + ",").doesNotContain(passedOver);
+        old.save(CatalogCodec.decode(text.replace("\"formatLevel\":" + Catalog.COMPLETE + ",", "")
                 .getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -68,6 +67,6 @@ final class MissedStatementsTest {
         Catalog loaded = MissedStatements.load(old, current.log);
         assertThat(loaded.tables()).hasSize(2);
         assertThat(loaded.ddlIndex()).isEqualTo(current.catalog().ddlIndex());
-        assertThat(loaded.formatLevel()).isEqualTo(FormatLevel.SECOND);
+        assertThat(loaded.formatLevel()).isEqualTo(Catalog.COMPLETE);
     }
 }

@@ -5,12 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.ddl.LoggedStatement;
+import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogCodec;
 import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.CatalogStep;
 import io.millrace.database.catalog.Catalogs;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.values.error.UserException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -19,8 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 final class StatementTermsTest {
     private final Cluster cluster = new Cluster();
@@ -42,12 +46,32 @@ final class StatementTermsTest {
                 .isEqualTo(Map.of("expects", Catalogs.table(a.catalog(), "t").uuid() + "/1"));
     }
 
-    @ParameterizedTest
-    @CsvSource({"Null, 1", "Memory, 4", "Kafka, 4"})
-    void theLevelOfAnAddedColumnDependsOnTheEngine(String engine, int level) {
-        a.run("CREATE TABLE t (k UInt8) ENGINE = " + engine);
+    @Test
+    void anAddedColumnExpectsNothing() {
+        a.run("CREATE TABLE t (k UInt8) ENGINE = Null");
         a.run("ALTER TABLE t ADD COLUMN v UInt8");
-        assertThat(lastLogged().formatLevel()).isEqualTo(level);
+        assertThat(lastLogged().attributes()).isEmpty();
+    }
+
+    @Test
+    void whatThePreviousReleaseLacksWaitsForItsLastNode() {
+        String msk = "CREATE TABLE k (k UInt8) ENGINE = Kafka SETTINGS kafka_sasl_mechanism = 'AWS_MSK_IAM'";
+        a.znodes.multi(List.of(new ZnodeOp.Create("/nodes/old",
+                NodeInfo.of("old", "i", "run", "0.1.0", 0, Map.of(), Map.of())
+                        .withFormatLevel(FormatLevel.PREVIOUS)
+                        .encode(),
+                ZnodeOp.CreateMode.EPHEMERAL)));
+        assertThatThrownBy(() -> a.run(msk))
+                .isInstanceOfSatisfying(UserException.class, e -> assertThat(e.code().number()).isEqualTo(344))
+                .hasMessage(
+                        "kafka_sasl_mechanism = 'AWS_MSK_IAM' can be used as soon as all nodes of the cluster understand"
+                                + " it. These have to be upgraded first: old (release 0.1.0, format level 6)");
+        Expression asMutation = SqlParser.parseExpression("k IN (SELECT k FROM system.not_invented_yet)");
+        assertThatThrownBy(() -> a.service.requireLevelOf(List.of(asMutation), List.of()))
+                .hasMessageContaining("old (");
+        a.znodes.multi(List.of(new ZnodeOp.Delete("/nodes/old", Znodes.ANY_VERSION)));
+        a.run(msk);
+        assertThat(lastLogged().formatLevel()).isEqualTo(FormatLevel.CURRENT);
     }
 
     @Test
@@ -70,7 +94,7 @@ final class StatementTermsTest {
         a.run("CREATE TABLE t (k UInt8) ENGINE = Null");
         UUID old = Catalogs.table(a.catalog(), "t").uuid();
         a.run("DROP TABLE t");
-        assertThat(lastLogged().formatLevel()).isEqualTo(FormatLevel.FOURTH);
+        assertThat(lastLogged().formatLevel()).isEqualTo(FormatLevel.PREVIOUS);
         a.run("CREATE TABLE t (k UInt8) ENGINE = Null");
         a.service.freeExpired(Instant.now().plusSeconds(400));
         assertThat(deleted()).isEmpty();

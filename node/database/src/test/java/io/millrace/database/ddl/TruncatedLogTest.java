@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.codec.Fields;
+import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.codec.ValueFormat;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlTruncatedException;
@@ -313,7 +314,7 @@ final class TruncatedLogTest {
     }
 
     @Test
-    void aCatalogOfLevelTwoOpensAfterTruncationAndNothingWrittenKeepsTheNodeFromGoingBack() {
+    void aCatalogOfLevelTwoOpensAfterTruncationAndKeepsItsLevel() {
         cluster.keptStatements = FEW;
         Node a = cluster.node("a");
         log(a, 60);
@@ -329,7 +330,7 @@ final class TruncatedLogTest {
         upgraded.run("CREATE TABLE later (a UInt8 CODEC(ZSTD)) ENGINE = MergeTree ORDER BY a");
 
         assertThat(upgraded.log.read(stored.ddlIndex(), BATCH)).extracting(each -> each.statement().formatLevel())
-                .containsExactly(2);
+                .containsExactly(FormatLevel.PREVIOUS);
         assertThat(upgraded.disk.load().orElseThrow().formatLevel()).isEqualTo(2);
         assertThat(cluster.node("c").catalog().formatLevel()).as("of the snapshot").isEqualTo(2);
     }

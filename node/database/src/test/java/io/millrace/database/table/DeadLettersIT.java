@@ -11,7 +11,6 @@ import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.log.SourceRange;
-import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
@@ -129,7 +128,7 @@ final class DeadLettersIT {
             new KafkaTableSettings.SessionDefaults(false, TIMEOUT, TIMEOUT, 1000, 1000), 100, TableFixture.ZONE,
             () -> TableFixture.CONTEXTS.get().withNow(NOW).withSettings(profile), Ticker.SYSTEM, Failpoints.NONE,
             Meters.NONE,
-            MergeServices.of(merges, limits, new ClusterLevel(znodes), Meters.NONE),
+            MergeServices.of(merges, limits, Meters.NONE),
             new Retention(context, merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> catalog)));
     private final LiveTables tables = new LiveTables(services);
     private long nextOffset;

@@ -1,7 +1,6 @@
 package io.millrace.server.main;
 
 import io.millrace.api.configfile.ConfigException;
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlProgress;
@@ -16,6 +15,7 @@ import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.member.RetiredLevels;
 import io.millrace.coordination.rescue.RescueMode;
 import io.millrace.coordination.thread.Threads;
 import io.millrace.coordination.time.Deadline;
@@ -192,8 +192,7 @@ final class NodeParts {
                 rescue);
         Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM);
         Members members = new Members(znodes, ephemerals);
-        ClusterLevel level = new ClusterLevel(znodes, members);
-        StoredCatalog stored = new StoredCatalog(store.space("catalog"), level);
+        StoredCatalog stored = new StoredCatalog(store.space("catalog"));
         Catalog onDisk = stored.load().orElse(Catalog.EMPTY);
         ClusterMemory known = new ClusterMemory(store.space(ClusterMemory.SPACE));
         ClusterCheck check = new ClusterCheck(znodes, fence, known, onDisk, new Macros(config.macros()),
@@ -202,6 +201,7 @@ final class NodeParts {
         session.checkConnectionsWith(check);
         failpoints.reach(StartFailpoints.BEFORE_FENCE);
         var _ = patient.unlessRescued(rescue, unreachable, () -> {
+            RetiredLevels.lockOut(znodes, installationId);
             fence.raise(OPERATION_TIMEOUT);
             return fence;
         });
@@ -239,7 +239,7 @@ final class NodeParts {
         Retention retention = new Retention(context, merges, current);
         KafkaSetup kafka = new NodeKafkaSetup(inForce, catalog::catalog, ingestMemory);
         LiveTables tables = tables(kafka, context, replicas, ledgers,
-                MergeServices.of(merges, mergeLimits, level, meters).withDefaults(config.merges().tableDefaults()),
+                MergeServices.of(merges, mergeLimits, meters).withDefaults(config.merges().tableDefaults()),
                 retention);
         Refreshes refreshes = new Refreshes(tables, current, memory);
         ShardWatch shards = new ShardWatch(
@@ -273,7 +273,7 @@ final class NodeParts {
         keep.accept(refreshes);
         keep.accept(shards);
         DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, stored, tables, end, failpoints);
-        AsyncInserts asyncInserts = new AsyncInserts(() -> level.has(FormatLevel.SIXTH), memory,
+        AsyncInserts asyncInserts = new AsyncInserts(memory,
                 activity.asyncInserts(), meters);
         applier.runChangesIn(asyncInserts::change);
         applier.afterEachBatch(
@@ -296,10 +296,11 @@ final class NodeParts {
         });
         patient.unlessRescued(rescue, unreachable, () -> log.watch(applier::wake)).ifPresent(keep);
         patient.unlessRescued(rescue, unreachable, () -> members.watch(shards::wake)).ifPresent(keep);
-        DdlService ddlService = new DdlService(config.nodeName(), log, members, level, catalog, tables, applier, ticker,
+        DdlService ddlService = new DdlService(config.nodeName(), log, members, new ClusterLevel(znodes), catalog,
+                tables, applier, ticker,
                 end,
                 failpoints);
-        DdlTruncation truncation = new DdlTruncation(znodes, fence, level, config.test().chores().keptEntries());
+        DdlTruncation truncation = new DdlTruncation(znodes, fence, config.test().chores().keptEntries());
         patient.unlessRescued(rescue, unreachable,
                 () -> new Chores(replicas, context, new Leases(znodes, ephemerals),
                         config.macros().getOrDefault("shard", ""), config.test().chores(),

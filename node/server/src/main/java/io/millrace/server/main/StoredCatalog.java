@@ -1,7 +1,5 @@
 package io.millrace.server.main;
 
-import io.millrace.coordination.codec.FormatLevel;
-import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogCodec;
 import io.millrace.database.catalog.DroppedTable;
@@ -21,8 +19,8 @@ final class StoredCatalog implements CatalogStore {
     private final MetaSpace space;
     private final CatalogRecords records;
 
-    StoredCatalog(MetaSpace space, ClusterLevel level) {
-        this.records = new CatalogRecords(space, () -> level.has(FormatLevel.FIFTH));
+    StoredCatalog(MetaSpace space) {
+        this.records = new CatalogRecords(space);
         this.space = space;
     }
 

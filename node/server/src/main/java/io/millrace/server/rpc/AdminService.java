@@ -117,7 +117,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                         scope.stream().mapToInt(TopicPartitionRef::topicPartition).findFirst(), target);
                 return SeekMessages.response(source.nodeName(), source.moveLedgers(table, order));
             }
-            // The owner can commit what it has read first, and can seek at any format level.
+            // The owner can commit what it has read first.
             TopicPartitionRef partition = scope.orElseThrow();
             source.seekConsumption(table, partition, request.getOffset());
             LOG.info("consumption of {} sent to another offset by the admin RPC: {} from {} to {}", table, partition,

@@ -2,24 +2,14 @@ package io.millrace.server.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.embedded.EmbeddedZooKeeper;
-import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.member.Members;
-import io.millrace.coordination.member.NodeInfo;
-import io.millrace.coordination.thread.Threads;
-import io.millrace.coordination.time.Ticker;
-import io.millrace.coordination.zookeeper.CuratorZnodes;
-import io.millrace.coordination.zookeeper.ZooKeeperConfig;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,27 +54,6 @@ final class MutationsIT {
                 assertThat(second.ask(ROWS)).isEqualTo("[(2,1),(3,1)]");
                 assertThat(second.ask("SELECT DISTINCT is_done FROM system.mutations")).isEqualTo("1");
             }
-        }
-    }
-
-    @Test
-    void aMutationThatAnOlderNodeCannotRunIsRefused() throws Exception {
-        try (EmbeddedZooKeeper zooKeeper = EmbeddedZooKeeper.start(dir.resolve("zookeeper"), "127.0.0.1", 0);
-                TestNode node = start("n1", zooKeeper);
-                CuratorZnodes znodes = CuratorZnodes.connect(ZooKeeperConfig.of(zooKeeper.connectString()),
-                        Ticker.SYSTEM);
-                Ephemerals ephemerals = new Ephemerals(znodes, Duration.ofSeconds(10), Threads.PLATFORM)) {
-            node.run("CREATE TABLE t (k UInt8, x String) ORDER BY k", "INSERT INTO t VALUES (1, '')");
-            new Members(znodes, ephemerals).register(
-                    NodeInfo.of("old", "i", "run", "0.1.0", 0, Map.of(), Map.of()).withFormatLevel(FormatLevel.FIFTH));
-            for (String statement : List.of("DELETE FROM t WHERE toString(if(k, 1, 'a')) = 'a'",
-                    "ALTER TABLE t UPDATE x = wkt((k, k)::Point) WHERE 1",
-                    "ALTER TABLE t DELETE WHERE (k, k) IN (SELECT (1, 1)::Point)")) {
-                assertThat(node.ask(statement)).as(statement).startsWith("Code: 344").contains("old");
-            }
-            // Only the value of a subquery is stored.
-            node.run("ALTER TABLE t UPDATE x = (SELECT wkt((1, 2)::Point)) WHERE 1");
-            node.await(ROWS, "[(1,'POINT(1 2)')]");
         }
     }
 

@@ -237,10 +237,6 @@ public sealed interface DdlStatement extends Statement {
         public List<Expression> expressions() {
             return elements.stream().map(KeyElement::expression).toList();
         }
-
-        public boolean hasDescending() {
-            return elements.stream().anyMatch(KeyElement::descending);
-        }
     }
 
     /** @param descending only in ORDER BY */

@@ -21,6 +21,13 @@ public final class SyntaxTrees {
         };
     }
 
+    /** The root, if it is a node, and all nodes below it. */
+    public static Stream<Record> nodes(@Nullable Object tree) {
+        List<Record> all = new ArrayList<>();
+        var _ = any(tree, node -> !all.add(node));
+        return all.stream();
+    }
+
     /** A copy in which each node of the given kind below the root is replaced. What is below such a node is left to {@code change}. */
     @SuppressWarnings("unchecked") // the copy has the class of the root
     public static <T, K> T replaceBelow(T root, Class<K> kind, UnaryOperator<K> change) {

@@ -1,7 +1,5 @@
 package io.millrace.storage.background;
 
-import io.millrace.coordination.codec.FormatLevel;
-import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.values.allowance.MemoryBudget;
@@ -15,10 +13,8 @@ import java.util.concurrent.Semaphore;
  *
  * @param mutationThreads keeps one thread free of mutations, so that new parts are still merged
  */
-record MergeContext(ReplicaContext replicas, MergeLimits limits, MemoryBudget memory, ClusterLevel level,
+record MergeContext(ReplicaContext replicas, MergeLimits limits, MemoryBudget memory,
         MergeAgenda agenda, MergeHistory history, InsertLoad load, Semaphore mutationThreads, MergeMemory planned) {
-    /** The format level that knows stand-ins. */
-    static final int FORMAT_LEVEL = FormatLevel.THIRD;
 
     long nowNs() {
         return replicas.ticker().nanoTime();

@@ -153,10 +153,6 @@ final class MergeScheduler {
         if (sources.isEmpty()) {
             return SOON;
         }
-        if (!context.level().has(MergeContext.FORMAT_LEVEL)) {
-            backOffs.put(partition, new BackOff(0, context.deadline(LATER)));
-            return LATER;
-        }
         return takeTurn(partition, sources) ? mergeOrSetAside(partition, sources, failureCount) : SOON;
     }
 

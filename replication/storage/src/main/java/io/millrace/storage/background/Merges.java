@@ -1,7 +1,5 @@
 package io.millrace.storage.background;
 
-import io.millrace.coordination.codec.FormatLevel;
-import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.storage.merge.MergeRecipe;
@@ -33,11 +31,9 @@ public final class Merges implements AutoCloseable {
     /** @param memory where background merges take their memory from */
     public Merges(ReplicaContext replicas, MergeLimits limits, MemoryBudget memory) {
         this.context = new MergeContext(replicas, limits, memory,
-                new ClusterLevel(replicas.znodes(), replicas.members()),
                 new MergeAgenda(replicas.ticker(), replicas.threads().newBell()), new MergeHistory(),
                 new InsertLoad(replicas.ticker().nanoTime()), new Semaphore(Math.max(1, limits.threadCount() - 1)),
                 new MergeMemory(limits));
-        replicas.store().allowTransformsWhen(() -> context.level().has(FormatLevel.FOURTH));
         threads.add(replicas.store().deletion().start(replicas.threads(), replicas.faults()));
         for (int i = 0; i < limits.threadCount(); i++) {
             threads.add(replicas.threads().start("merge-" + i, this::run));

@@ -2,14 +2,12 @@ package io.millrace.storage.background;
 
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.merge.MergeRule;
 import io.millrace.storage.replica.TableReplica;
 import io.millrace.storage.table.TableStorage;
 import io.millrace.values.allowance.Allowance;
-import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.time.Duration;
 import java.util.List;
@@ -22,8 +20,8 @@ import java.util.function.Supplier;
 /**
  * Merges and drops of one table on this node. For any thread; a call does its work on the caller's thread.
  *
- * <p>Calls that change parts throw {@link UserException} (ABORTED if merges are stopped or the table closes, SUPPORT_IS_DISABLED
- * during an upgrade, TIMEOUT_EXCEEDED, and what the allowance throws), {@link RetriableException} if the change was not made, and
+ * <p>Calls that change parts throw {@link UserException} (ABORTED if merges are stopped or the table closes, TIMEOUT_EXCEEDED,
+ * and what the allowance throws), {@link RetriableException} if the change was not made, and
  * {@link UnknownOutcomeException} if it may have been.
  */
 public final class TableMerges implements AutoCloseable {
@@ -61,7 +59,6 @@ public final class TableMerges implements AutoCloseable {
      * @return whether there was anything to merge
      */
     public boolean optimize(OptimizeRequest request, Allowance allowance) {
-        requireLevel();
         return new Optimization(context, replica, recipe, claims, runner, request, allowance).run();
     }
 
@@ -71,7 +68,6 @@ public final class TableMerges implements AutoCloseable {
      * @return false if that is not possible now: a part is being merged, is gone, or is not on this and another live replica yet
      */
     public boolean merge(List<PartId> sources, MergeRule extraRule, Allowance allowance) {
-        requireLevel();
         return runner.run(RunningMerge.Reason.REQUESTED, sources, extraRule,
                 allowance) == MergeRunner.Outcome.COMMITTED;
     }
@@ -90,7 +86,6 @@ public final class TableMerges implements AutoCloseable {
 
     /** @param confirmation as {@link MergeRecipe#confirm} */
     public List<PartFact> drop(Predicate<PartFact> which, Runnable confirmation, String reason, Duration timeout) {
-        requireLevel();
         return publisher(timeout).drop(which, confirmation, reason);
     }
 
@@ -118,7 +113,6 @@ public final class TableMerges implements AutoCloseable {
 
     /** As {@link #merge} for one part, by a recipe of the caller's. */
     public boolean rewrite(PartId part, MergeRecipe by, Allowance allowance) {
-        requireLevel();
         return runner.run(RunningMerge.Reason.REQUESTED, List.of(part), by, allowance) == MergeRunner.Outcome.COMMITTED;
     }
 
@@ -135,19 +129,6 @@ public final class TableMerges implements AutoCloseable {
 
     private MergePublisher publisher(Duration timeout) {
         return new MergePublisher(context, replica, timeout, () -> { claims.requireOpen(); Allowance.checkCurrent(); });
-    }
-
-    private void requireLevel() {
-        if (!context.level().has(MergeContext.FORMAT_LEVEL)) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                    "Parts cannot be merged or dropped until these nodes are upgraded: "
-                            + String.join(", ",
-                                    context.level()
-                                            .behind(MergeContext.FORMAT_LEVEL)
-                                            .stream()
-                                            .map(NodeBehind::node)
-                                            .toList()));
-        }
     }
 
     /** Whether this replica is the first choice for background work in the table partition. May ask ZooKeeper. */

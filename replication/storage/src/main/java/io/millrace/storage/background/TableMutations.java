@@ -1,11 +1,9 @@
 package io.millrace.storage.background;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.Mutation;
 import io.millrace.coordination.log.MutationCommand;
 import io.millrace.coordination.log.MutationEvent;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.coordination.time.Retry;
 import io.millrace.storage.replica.TableReplica;
@@ -42,16 +40,6 @@ public final class TableMutations {
 
     /** Step 1. Returns the mutation's id. */
     public long submit(MutationCommand command, Duration timeout) {
-        if (!context.level().has(FormatLevel.FOURTH)) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                    "Mutations cannot be used until these nodes are upgraded: "
-                            + String.join(", ",
-                                    context.level()
-                                            .behind(FormatLevel.FOURTH)
-                                            .stream()
-                                            .map(NodeBehind::node)
-                                            .toList()));
-        }
         if (command.sizeBytes() > MAX_COMMAND_BYTES) {
             throw new UserException(ErrorCode.TOO_BIG_AST,
                     "The mutation has " + command.sizeBytes()

@@ -27,7 +27,7 @@
  * <h2>Steps of a mutation</h2>
  * A mutation's id is its log index. It is <i>pending</i> for a part whose blocks and <i>data version</i> are all lower. Every merge and
  * repair applies to each part that it reads the pending mutations, and gives the result their data version. So a row has each mutation
- * once. Each replica stores the list of mutations with its part set. Mutations need format level 4.
+ * once. Each replica stores the list of mutations with its part set.
  * <ol>
  * <li>Log the mutation.</li>
  * <li>The executor of a table partition searches each part for rows to change.</li>
@@ -42,7 +42,6 @@
  * A part leaves the set once: of two merges or drops that want it, one commits. Only the structure version ensures this; the choice of
  * the executor just saves work. A replica deletes a source only when it has the result, so rows stay on every disk that showed them.
  * A merge first waits, for a limited time, until another live replica has all sources and so could repair the result.
- * Nothing is merged or dropped before all nodes have format level 3.
  *
  * <h2>After a crash</h2>
  * Unfinished files are deleted at startup. The log decides about a prepared result, as about the parts of an insert; also when the

@@ -10,7 +10,7 @@ public record ColumnCodec(Transform transform, Compression compression, int leve
     public static final ColumnCodec LZ4 = new ColumnCodec(Transform.NONE, Compression.LZ4, 0);
     public static final ColumnCodec ZSTD = new ColumnCodec(Transform.NONE, Compression.ZSTD, 1);
 
-    /** What is tried on numbers before they are compressed. Needs format level 4. */
+    /** What is tried on numbers before they are compressed. */
     public enum Transform {
         NONE, TRANSPOSE, DELTA, DOUBLE_DELTA, XOR
     }

@@ -1,13 +1,10 @@
 package io.millrace.storage.partition;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.commit.JointCommit;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.LogEntry;
 import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.storage.detached.Backups;
 import io.millrace.storage.detached.DetachedParts;
 import io.millrace.storage.detached.PartFolder;
@@ -41,19 +38,16 @@ public final class PartitionChanges {
 
     private final CommandContext command;
     private final PartitionTable table;
-    private final ClusterLevel level;
     private final DetachedParts detached;
     private final Set<PartId> verified = new HashSet<>();
 
-    PartitionChanges(CommandContext command, PartitionTable table, ClusterLevel level) {
+    PartitionChanges(CommandContext command, PartitionTable table) {
         this.command = command;
         this.table = table;
-        this.level = level;
         this.detached = command.detachedOf(table);
     }
 
     public void detach(PartChoice choice) {
-        requireLevel();
         long start = command.sync(table);
         List<PartFact> gone = new ArrayList<>();
         List<PartFact> some;
@@ -103,7 +97,6 @@ public final class PartitionChanges {
     }
 
     public void attach(PartChoice choice) {
-        requireLevel();
         command.sync(table);
         for (List<CheckedFolder> batch : batches(CheckedFolder.check(folders(choice), table, origin()))) {
             Handover handover = new Handover(command, table);
@@ -132,7 +125,6 @@ public final class PartitionChanges {
     }
 
     public void attachFrom(PartitionTable source, PartChoice choice) {
-        requireLevel();
         try (PartSnapshot held = command.hold(source, choice)) {
             for (List<VisiblePart> batch : batches(held.parts())) {
                 Handover handover = new Handover(command, table);
@@ -154,7 +146,6 @@ public final class PartitionChanges {
 
     /** @return false if the source has no rows in the table partition; nothing is changed then */
     public boolean replaceFrom(PartitionTable source, String partition) {
-        requireLevel();
         PartChoice choice = PartChoice.in(Optional.of(partition));
         Handover handover = new Handover(command, table);
         try (PartSnapshot held = command.hold(source, choice); HandoverCopies copies = handover.copiesFor(table)) {
@@ -178,7 +169,6 @@ public final class PartitionChanges {
     }
 
     public void moveTo(PartitionTable target, String partition) {
-        requireLevel();
         if (target.replica().tableId().equals(table.replica().tableId())) {
             return;
         }
@@ -271,14 +261,5 @@ public final class PartitionChanges {
 
     private static <T> List<List<T>> batches(List<T> parts) {
         return parts.stream().gather(Gatherers.windowFixed(MAX_PARTS)).toList();
-    }
-
-    private void requireLevel() {
-        if (!level.has(FormatLevel.FOURTH)) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                    "Parts cannot be detached, attached, moved or replaced until these nodes are upgraded: "
-                            + String.join(", ",
-                                    level.behind(FormatLevel.FOURTH).stream().map(NodeBehind::node).toList()));
-        }
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.storage.partition;
 
 import io.millrace.coordination.failure.RetriableException;
-import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.values.allowance.Allowance;
 import java.time.Duration;
@@ -13,12 +12,10 @@ import java.util.function.Consumer;
 /** Gives out the {@link PartitionChanges} of a node's tables, to one statement at a time for each table. For any thread. */
 public final class Partitions {
     private final ReplicaContext context;
-    private final ClusterLevel level;
     private final Set<UUID> busy = ConcurrentHashMap.newKeySet();
 
     public Partitions(ReplicaContext context) {
         this.context = context;
-        this.level = new ClusterLevel(context.znodes(), context.members());
     }
 
     /** Waits for the table's turn, settles what an earlier command left, and runs the command. */
@@ -36,7 +33,7 @@ public final class Partitions {
                 command.detachedOf(table)
                         .settle(token -> command.jointCommit(table, token).settle(command.deadline()));
             }
-            work.accept(new PartitionChanges(command, table, level));
+            work.accept(new PartitionChanges(command, table));
         } finally {
             busy.remove(tableId);
         }

@@ -36,7 +36,7 @@ public final class StagedParts implements AutoCloseable {
         this.token = context.partIds().get().toString();
     }
 
-    /** The staged rows replace all rows of this table, even if there are none. Needs format level 6. */
+    /** The staged rows replace all rows of this table, even if there are none. */
     public void swap(TableReplica table) {
         swapped.add(table);
         added.putIfAbsent(table, new ArrayList<>());

@@ -1,12 +1,9 @@
 package io.millrace.storage.quorum;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.ledger.LedgerKey;
-import io.millrace.coordination.member.ClusterLevel;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.coordination.replica.QuorumMarks;
 import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.coordination.time.Deadline;
@@ -30,7 +27,6 @@ public final class TableQuorum {
     private final TableReplica replica;
     private final boolean isStrict;
     private final ReplicaContext context;
-    private final ClusterLevel level;
     private final QuorumMarks marks;
     private final Copies copies;
     private final Turns turns;
@@ -43,7 +39,6 @@ public final class TableQuorum {
         this.replica = replica;
         this.isStrict = isStrict;
         this.context = replica.changes().context();
-        this.level = new ClusterLevel(context.znodes(), context.members());
         this.marks = new QuorumMarks(context.znodes(), replica.path());
         this.copies = new Copies(replica, context);
         this.turns = new Turns(replica, marks, copies, context.ticker());
@@ -100,12 +95,6 @@ public final class TableQuorum {
         if (wanted < 2) {
             return wanted;
         }
-        if (!level.has(FormatLevel.FOURTH)) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
-                    "insert_quorum cannot be used until these nodes are upgraded: "
-                            + String.join(", ",
-                                    level.behind(FormatLevel.FOURTH).stream().map(NodeBehind::node).toList()));
-        }
         long liveCount = all.stream()
                 .filter(each -> each.isAlive() || each.replica().equals(replica.replica()))
                 .count();
@@ -137,7 +126,7 @@ public final class TableQuorum {
         }
     }
 
-    /** Throws unless two replicas hold these blocks, or no other one is alive. Both bounds are included. Format level 4. */
+    /** Throws unless two replicas hold these blocks, or no other one is alive. Both bounds are included. */
     public void requireSecondCopy(long firstBlock, long lastBlock) {
         if (!replica.changes().livePeers().isEmpty()
                 && copies.holders(new BlockSpan(firstBlock, lastBlock), 2).size() < 2) {

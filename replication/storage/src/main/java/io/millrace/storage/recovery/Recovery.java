@@ -1,12 +1,10 @@
 package io.millrace.storage.recovery;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.ConflictException;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
 import io.millrace.coordination.log.PartFact;
-import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
@@ -40,7 +38,6 @@ public final class Recovery implements AutoCloseable {
     private final RecoveryContext context;
     private final Replicas replicas;
     private final Merges merges;
-    private final ClusterLevel level;
     private final Map<Fetch, PartRecovery> recoveries = new HashMap<>();
     private final Map<Fetch, Deadline> pauses = new HashMap<>();
     private final PeriodicTask task;
@@ -53,7 +50,6 @@ public final class Recovery implements AutoCloseable {
                         "Parts that this node has read from Kafka again, because no replica had them."));
         this.replicas = replicas;
         this.merges = merges;
-        this.level = new ClusterLevel(node.znodes(), node.members());
         this.task = new PeriodicTask(node, "recovery", "recovering parts", INTERVAL, this::doRound);
     }
 
@@ -95,10 +91,6 @@ public final class Recovery implements AutoCloseable {
     }
 
     private void recover(Fetch fetch, TableMerges table, Map<TableReplica, PartHistory> histories) {
-        if (!level.has(FormatLevel.FOURTH)) {
-            fetch.markBeyondRecovery();
-            throw new RetriableException("recovery begins when all nodes are upgraded");
-        }
         PartRecovery recovery = recoveries.computeIfAbsent(fetch, _ -> {
             PartHistory history = histories.computeIfAbsent(fetch.table(), _ -> new PartHistory());
             history.read(fetch.table().log());

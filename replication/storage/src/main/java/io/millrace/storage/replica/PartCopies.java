@@ -80,7 +80,7 @@ public final class PartCopies {
                 && !(replica.storage().damaged().contains(part) && context.store().quarantine().has(part));
     }
 
-    /** Asks all replicas. Needs format level 4. */
+    /** Asks all replicas. */
     public Census census() {
         List<ReplicaStatus> registered = context.fence().readSettled(replica.registry()::list);
         Map<String, List<PartRecord>> holdings = new HashMap<>();

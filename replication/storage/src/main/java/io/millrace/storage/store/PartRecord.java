@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
 public record PartRecord(UUID tableId, PartFact fact, PartState state, String token, String origin, long changedAtMs,
         long lineage) {
     private static final int MAGIC = 0x5252504D; // "MPRR"
-    /** Written whenever it can hold the record, because older releases read no other. */
+    /** The shortest form, written whenever it can hold the record. */
     private static final int FIRST_VERSION = 1;
     /** Adds the lineage and the state STAND_IN. */
     private static final int SECOND_VERSION = 2;

@@ -25,7 +25,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +50,6 @@ public final class PartStore implements AutoCloseable {
     private final OperationGate gate = new OperationGate();
     private final Map<PartId, StoredPart> stored = new ConcurrentHashMap<>();
     private final Queue<Preparation.Scratch> scratches = new ConcurrentLinkedQueue<>();
-    private volatile BooleanSupplier allowsTransforms = () -> false;
 
     private PartStore(Medium medium, Failpoints failpoints, InstantSource clock) {
         this.medium = medium;
@@ -123,15 +121,6 @@ public final class PartStore implements AutoCloseable {
     public Preparation begin(String token) {
         Preparation.Scratch scratch = scratches.poll();
         return new Preparation(this, token, scratch == null ? new Preparation.Scratch() : scratch);
-    }
-
-    /** Streamed parts use the transforms of codecs only when all nodes can read them. The question may throw, which fails the part. */
-    public void allowTransformsWhen(BooleanSupplier isClusterReady) {
-        allowsTransforms = isClusterReady;
-    }
-
-    boolean allowsTransforms() {
-        return allowsTransforms.getAsBoolean();
     }
 
     void giveBack(Preparation.Scratch scratch) {

@@ -3,8 +3,6 @@ package io.millrace.storage.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.JointCommit;
 import io.millrace.coordination.failure.RetriableException;
@@ -15,7 +13,6 @@ import io.millrace.coordination.memory.MultiFault;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.background.Merges;
 import io.millrace.storage.background.OptimizeRequest;
@@ -333,13 +330,9 @@ final class HandoversIT {
     }
 
     @Test
-    void onlyBackupsWorkWhileANodeHasAnOlderRelease() throws IOException {
+    void aBackupWithoutANameIsNumbered() throws IOException {
         try (Node a = new Node("a")) {
-            String writer = new ValueFormat("writer", 1)
-                    .encode(new Fields().with("installation", "old").with("instance", "old"));
-            a.node.znodes.multi(List.of(new ZnodeOp.Create("/writers/old", writer, ZnodeOp.CreateMode.PERSISTENT)));
             a.insert(a.table, 1);
-            assertFails(ErrorCode.SUPPORT_IS_DISABLED, () -> a.run(changes -> changes.replaceFrom(a.table, "all")));
             a.run(changes -> changes.freeze(PartChoice.ALL, "", ""));
             assertThat(dir.resolve("a/shadow/1/" + TestNode.TABLE + "/all_0_0_0/data.sst")).exists();
         }

@@ -3,8 +3,6 @@ package io.millrace.storage.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.coordination.codec.Fields;
-import io.millrace.coordination.codec.ValueFormat;
 import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.PartFact;
@@ -12,7 +10,6 @@ import io.millrace.coordination.log.PartId;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
-import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.storage.background.MergeFailpoints;
 import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.background.Merges;
@@ -307,19 +304,6 @@ final class ReplicaMergesIT {
             a.settings = EAGER;
             a.table.reconsider();
             await(() -> a.shown().equals(List.of("all_0_1_1", "all_2_2_0")));
-        }
-    }
-
-    @Test
-    void nothingChangesWhileANodeHasAnOlderRelease() throws IOException {
-        try (Node a = new Node("a")) {
-            String writer = new ValueFormat("writer", 1)
-                    .encode(new Fields().with("installation", "old").with("instance", "old"));
-            a.node.znodes.multi(List.of(new ZnodeOp.Create("/writers/old", writer, ZnodeOp.CreateMode.PERSISTENT)));
-            a.insert(2);
-            assertFails(ErrorCode.SUPPORT_IS_DISABLED, () -> a.optimize(MergeRule.KEEP_ALL));
-            assertFails(ErrorCode.SUPPORT_IS_DISABLED, () -> a.table.drop(_ -> true, "test", PATIENCE));
-            assertThat(a.shown()).hasSize(2);
         }
     }
 

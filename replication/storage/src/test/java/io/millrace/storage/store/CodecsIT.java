@@ -82,16 +82,13 @@ class CodecsIT {
     }
 
     @Test
-    void aTransformIsUsedOnlyWhenAllNodesReadIt() {
+    void aTransformMakesACounterSmaller() {
         long plainBytes = storedBytes(ColumnCodec.ZSTD, counter(), 4);
-        assertThat(storedBytes(DELTA, counter(), 4)).isCloseTo(plainBytes, within(100L));
-        store.allowTransformsWhen(() -> true);
         assertThat(storedBytes(DELTA, counter(), 4)).isLessThan(plainBytes * 2 / 3);
     }
 
     @Test
     void aTransformThatDoesNotHelpIsNotUsed() {
-        store.allowTransformsWhen(() -> true);
         long[] noise = new Random(1).longs(ROWS, 0, 1024).toArray();
         assertThat(storedBytes(DELTA, noise, 4)).isCloseTo(storedBytes(ColumnCodec.ZSTD, noise, 4), within(100L));
     }

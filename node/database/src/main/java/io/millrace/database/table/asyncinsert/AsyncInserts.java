@@ -1,6 +1,5 @@
 package io.millrace.database.table.asyncinsert;
 
-import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Deadline;
@@ -27,7 +26,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -44,7 +42,6 @@ public final class AsyncInserts implements AutoCloseable {
     private static final Duration IDLE_LIFE = Duration.ofSeconds(30);
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(10);
 
-    private final BooleanSupplier isClusterReady;
     private final AsyncInsertLog log;
     private final Counter queuedCount;
     private final Counter failedCount;
@@ -64,9 +61,7 @@ public final class AsyncInserts implements AutoCloseable {
     /** What the inserts of a queue have in common. */
     record Key(UUID table, String user, TableWriter.Options options, BatchLimits limits) {}
 
-    /** @param isClusterReady whether all nodes have format level 6; may ask ZooKeeper */
-    public AsyncInserts(BooleanSupplier isClusterReady, MemoryBudget budget, AsyncInsertLog log, Meters meters) {
-        this.isClusterReady = isClusterReady;
+    public AsyncInserts(MemoryBudget budget, AsyncInsertLog log, Meters meters) {
         this.log = log;
         this.memory = new Allowance(budget, budget.limitBytes() / 4, 0, false);
         this.queuedCount = meters.counter("ClickHouseProfileEvents_AsyncInsertQuery", "Inserts that joined a batch.");
@@ -87,9 +82,6 @@ public final class AsyncInserts implements AutoCloseable {
      */
     Optional<QueuedInsert> offer(Key key, long plannedAt, SmallInsert rows, AsyncInsertLog.Sent sent,
             boolean wantsToWait) {
-        if (!isClusterReady()) {
-            return Optional.empty();
-        }
         long heldBytes = heldBytes(rows);
         return locked(() -> {
             boolean hasRoom = waiterCount < MAX_WAITERS && (flushers.size() < MAX_QUEUES || flushers.containsKey(key));
@@ -99,14 +91,6 @@ public final class AsyncInserts implements AutoCloseable {
             return Optional.of(flushers.computeIfAbsent(key, _ -> new Flusher(key).start(sent.table()))
                     .add(rows, sent, wantsToWait));
         });
-    }
-
-    private boolean isClusterReady() {
-        try {
-            return isClusterReady.getAsBoolean();
-        } catch (RetriableException e) {
-            return false; // a normal INSERT waits for ZooKeeper, and reports it
-        }
     }
 
     /** A flush makes a joined and a sorted copy. */

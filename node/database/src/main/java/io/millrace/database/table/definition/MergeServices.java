@@ -1,35 +1,30 @@
 package io.millrace.database.table.definition;
 
-import io.millrace.coordination.codec.FormatLevel;
-import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.background.Merges;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 
 /**
  * What tables need of the node to be merged.
  *
- * @param isClusterReady whether all nodes understand merges; may ask ZooKeeper
- * @param tableDefaults  merge settings for tables that do not have their own
+ * @param tableDefaults merge settings for tables that do not have their own
  */
-public record MergeServices(Merges merges, MergeLimits limits, BooleanSupplier isClusterReady, Counter delayedInserts,
+public record MergeServices(Merges merges, MergeLimits limits, Counter delayedInserts,
         Counter rejectedInserts, Map<String, String> tableDefaults) {
-    private static final int FORMAT_LEVEL = FormatLevel.THIRD;
 
-    public MergeServices(Merges merges, MergeLimits limits, BooleanSupplier isClusterReady, Counter delayedInserts,
+    public MergeServices(Merges merges, MergeLimits limits, Counter delayedInserts,
             Counter rejectedInserts) {
-        this(merges, limits, isClusterReady, delayedInserts, rejectedInserts, Map.of());
+        this(merges, limits, delayedInserts, rejectedInserts, Map.of());
     }
 
     public MergeServices withDefaults(Map<String, String> settings) {
-        return new MergeServices(merges, limits, isClusterReady, delayedInserts, rejectedInserts, Map.copyOf(settings));
+        return new MergeServices(merges, limits, delayedInserts, rejectedInserts, Map.copyOf(settings));
     }
 
-    public static MergeServices of(Merges merges, MergeLimits limits, ClusterLevel level, Meters meters) {
-        return new MergeServices(merges, limits, () -> level.has(FORMAT_LEVEL),
+    public static MergeServices of(Merges merges, MergeLimits limits, Meters meters) {
+        return new MergeServices(merges, limits,
                 meters.counter("ClickHouseProfileEvents_DelayedInserts",
                         "Blocks that were delayed because a partition has too many parts."),
                 meters.counter("ClickHouseProfileEvents_RejectedInserts",

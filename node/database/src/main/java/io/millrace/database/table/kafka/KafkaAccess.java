@@ -3,7 +3,6 @@ package io.millrace.database.table.kafka;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
-import io.millrace.coordination.member.NodeBehind;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.outbox.OutboxTopic;
@@ -163,11 +162,6 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
 
     /** Moves the group's positions, whichever node consumes them. */
     public List<TableSeek.Moved> seek(SeekOrder order) {
-        List<NodeBehind> behind = askZooKeeper(services.ledgers()::nodesThatMissMoves);
-        if (!behind.isEmpty()) {
-            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, "This seek needs format level 4. Upgrade " + behind
-                    + ", or seek to an offset with 'millrace admin seek --all'");
-        }
         String client = "millrace-seek-" + table;
         try (KafkaConnection brokers = new KafkaConnection(config, settings.group(), client, client, 1, 1,
                 ANSWER_TIMEOUT); LogProbe probe = brokers.newProbe().orElseThrow()) {

@@ -26,7 +26,7 @@ public final class BackPressure {
     private final MergeSettings settings;
     private final MergeServices merging;
     private final Ticker ticker;
-    private final PartBacklog backlog;
+    private final PartBacklog backlog = new PartBacklog();
 
     public BackPressure(String table, PartIndex parts, MergeSettings settings, MergeServices merging, Ticker ticker) {
         this.table = table;
@@ -34,7 +34,6 @@ public final class BackPressure {
         this.settings = settings;
         this.merging = merging;
         this.ticker = ticker;
-        this.backlog = new PartBacklog(merging.isClusterReady(), ticker);
     }
 
     /**

@@ -6,7 +6,6 @@ import io.millrace.database.catalog.MergeVariant;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.database.table.definition.ExpressionTraits;
-import io.millrace.sql.analysis.scope.CompositeSyntax;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.syntax.AlterAction;
@@ -149,7 +148,7 @@ public final class MutationPlanner {
     /** Refuses a program that some replica could not run. */
     @FunctionalInterface
     public interface ReplicaCheck {
-        void require(List<Expression> expressions, List<TypeName> constantTypes, Set<CompositeSyntax> syntax);
+        void require(List<Expression> expressions, List<TypeName> constantTypes);
     }
 
     /** The program of the commands so far. */
@@ -165,10 +164,8 @@ public final class MutationPlanner {
         String text = new MutationProgram(checked.usedColumns(), steps, constants, context.serverZone(),
                 context.settings())
                 .encode();
-        Set<CompositeSyntax> syntax = CompositeSyntax.usedDuring(() -> {
-            var _ = new CompiledMutation(MutationProgram.decode(text), table.schemaVersion()); // as every replica will
-        });
-        replicas.require(steps.stream().flatMap(MutationProgram.Step::expressions).toList(), constants.types(), syntax);
+        var _ = new CompiledMutation(MutationProgram.decode(text), table.schemaVersion()); // as every replica will
+        replicas.require(steps.stream().flatMap(MutationProgram.Step::expressions).toList(), constants.types());
         return text;
     }
 

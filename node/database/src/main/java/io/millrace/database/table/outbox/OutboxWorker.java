@@ -1,10 +1,8 @@
 package io.millrace.database.table.outbox;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.coordination.fence.SupersededException;
-import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
@@ -38,7 +36,6 @@ final class OutboxWorker {
     private final Outbox outbox;
     private final TableServices services;
     private final ReplicaContext node;
-    private final ClusterLevel level;
     private final Bell changes;
     private final Bell stops;
     private final AtomicReference<@Nullable CompletableFuture<Optional<String>>> question = new AtomicReference<>();
@@ -54,7 +51,6 @@ final class OutboxWorker {
         this.outbox = outbox;
         this.services = services;
         this.node = services.inserter().context();
-        this.level = new ClusterLevel(node.znodes(), node.members());
         this.changes = node.threads().newBell();
         this.stops = node.threads().newBell();
     }
@@ -140,17 +136,15 @@ final class OutboxWorker {
 
     private Optional<String> tryToCreate() {
         OutboxTopic topic = outbox.topic();
-        boolean hasLevel = level.has(FormatLevel.FOURTH);
-        Optional<String> reason = hasLevel
-                ? topic.probeTransactions(OutboxTable.ID_PREFIX + "test-" + outbox.id() + "-" + services.node())
-                : Optional.of("not all nodes are upgraded to format level 4");
+        Optional<String> reason = topic
+                .probeTransactions(OutboxTable.ID_PREFIX + "test-" + outbox.id() + "-" + services.node());
         if (reason.isEmpty()) {
             outbox.open();
         } else if (obstacle == null) {
             LOG.warn("Views cannot write to {} exactly once: {}", topic.table(), reason.get());
         }
         obstacle = reason.map(
-                text -> new Obstacle(text, topic, Deadline.after(services.ticker(), hasLevel ? PROBE_INTERVAL : IDLE)))
+                text -> new Obstacle(text, topic, Deadline.after(services.ticker(), PROBE_INTERVAL)))
                 .orElse(null);
         return reason;
     }

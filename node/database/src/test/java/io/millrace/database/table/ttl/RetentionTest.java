@@ -3,7 +3,6 @@ package io.millrace.database.table.ttl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.coordination.codec.FormatLevel;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.LoggedStatement;
@@ -13,9 +12,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.log.MutationCommand;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.Members;
-import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.meter.Meters;
@@ -68,7 +65,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -110,7 +106,7 @@ final class RetentionTest {
             new TableServices("n1", "process", Path.of("user_files"), replicas, new BlockInserter(context, TIMEOUT),
                     new Macros(Map.of("shard", "01", "replica", "n1")), null, null, () -> KafkaSection.EMPTY, null, 100,
                     TableFixture.ZONE, TableFixture.CONTEXTS, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
-                    MergeServices.of(merges, limits, new ClusterLevel(znodes, members), Meters.NONE), retention));
+                    MergeServices.of(merges, limits, Meters.NONE), retention));
 
     @AfterEach
     void close() {
@@ -229,7 +225,7 @@ final class RetentionTest {
         atStep.put(MutationFailpoints.AFTER_SEARCH, () -> roundAt(2 * DAY));
         TableMutations mutations = tableMerges().mutations();
         mutations.await(mutations.submit(new MutationCommand(List.of("UPDATE"), List.of(), table().schemaVersion(),
-                false, planner.program((_, _, _) -> {})), TIMEOUT), 1);
+                false, planner.program((_, _) -> {})), TIMEOUT), 1);
         assertThat(roundAt(2 * DAY)).isEqualTo(1);
         assertThat(roundAt(11 * DAY)).isZero();
     }
@@ -382,17 +378,5 @@ final class RetentionTest {
         assertThat(levels()).hasSize(1100);
         tableMerges().drops().dropPartition(Optional.empty(), "TRUNCATE", TIMEOUT);
         assertThat(levels()).isEmpty();
-    }
-
-    @Test
-    void nothingIsDeletedWhileAnOlderNodeRuns() {
-        try (var _ = members.register(new NodeInfo("old", "other", "run", "0.1.0", FormatLevel.SECOND, 0,
-                new TreeMap<>(), new TreeMap<>()))) {
-            create("", "TTL d", "");
-            insertAt(10);
-            assertThatThrownBy(() -> tableMerges().drops().dropPartition(Optional.empty(), "TRUNCATE", TIMEOUT))
-                    .hasMessageContaining("upgraded");
-            assertThat(roundAt(20)).isEqualTo(1);
-        }
     }
 }

@@ -3,7 +3,6 @@ package io.millrace.sql.analysis.binding;
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.registry.AggregateRegistry;
 import io.millrace.sql.analysis.scope.Analyzer;
-import io.millrace.sql.analysis.scope.CompositeSyntax;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.function.Argument;
@@ -159,7 +158,6 @@ public final class CallBinder {
             throw new UserException(ErrorCode.CANNOT_PARSE_TEXT,
                     "The length of an interval must be an integer, not '" + count.value() + "'");
         }
-        CompositeSyntax.QUOTED_INTERVAL.note();
         return FunctionCall.of(interval.name(), Literal.IntegerLiteral.of(Long.parseLong(count.value())));
     }
 
@@ -196,7 +194,6 @@ public final class CallBinder {
         if (TupleComparison.isOne(definition.name(), arguments)) {
             return new TupleComparison(this).bind(definition.name(), arguments.get(0), arguments.get(1));
         }
-        CompositeSyntax.noteCall(definition.name(), arguments);
         if (definition.has(Trait.PER_QUERY)) {
             analyzer.notePerQuery();
         }
@@ -211,7 +208,6 @@ public final class CallBinder {
         } catch (UserException e) {
             throw inScope(e);
         }
-        CompositeSyntax.noteResult(resolved.type());
         boolean constant = arguments.stream().allMatch(a -> a instanceof Bound.Constant);
         if (constant && !definition.has(Trait.VOLATILE)) {
             Column[] columns = arguments.stream().map(a -> ((Bound.Constant) a).value()).toArray(Column[]::new);

@@ -1,6 +1,5 @@
 package io.millrace.sql.analysis.binding;
 
-import io.millrace.sql.analysis.scope.CompositeSyntax;
 import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.syntax.Expression;
@@ -84,7 +83,6 @@ final class CallRewriter {
             Function<Expression, @Nullable List<Expression>> tuples) {
         List<Expression> several = tuples.apply(call.arguments().get(1));
         if (several != null && !several.isEmpty() && several.stream().allMatch(e -> intervals.apply(e) != null)) {
-            CompositeSyntax.INTERVAL_TUPLE.note();
             return several.stream()
                     .reduce(call.arguments().getFirst(), (time, by) -> FunctionCall.of(call.name(), time, by));
         }

@@ -1,7 +1,6 @@
 package io.millrace.sql.analysis.binding;
 
 import io.millrace.sql.analysis.scope.Analyzer;
-import io.millrace.sql.analysis.scope.CompositeSyntax;
 import io.millrace.sql.analysis.scope.PlannedQuery;
 import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.analysis.scope.SelectScope;
@@ -152,7 +151,6 @@ public final class ExpressionBinder {
         List<Bound> values = bindAll(elements);
         List<DataType> types = values.stream().map(Bound::type).toList();
         DataType element = mayMixTypes ? CastSettings.commonOrVariant(types, analyzer.context()) : Supertype.of(types);
-        CompositeSyntax.noteResult(element);
         if (values.stream().allMatch(v -> v instanceof Bound.Constant)) {
             var builder = element.newBuilder(values.size());
             for (Bound v : values) {
@@ -208,7 +206,6 @@ public final class ExpressionBinder {
         PlannedQuery planned = analyzer.plan(s.query(), scope);
         Column[] columns = analyzer.run(planned, 1);
         if (columns.length > 1) {
-            CompositeSyntax.ROW_SUBQUERY.note();
             return row(planned, columns);
         }
         DataType type = TypeTraits.asNullable(planned.outputs().getFirst().type());

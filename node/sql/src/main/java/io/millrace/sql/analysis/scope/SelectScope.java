@@ -219,9 +219,6 @@ public final class SelectScope {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Expression in arrayJoin cannot depend on lambda argument. In scope " + line());
         }
-        if (Parts.any(array, b -> b instanceof Bound.Parameter)) {
-            CompositeSyntax.UNFOLDED_LAMBDA.note();
-        }
         return unfoldings.computeIfAbsent(array, a -> new Unfolding(a, analyzer.newSlot(element, "arrayJoin"))).slot();
     }
 

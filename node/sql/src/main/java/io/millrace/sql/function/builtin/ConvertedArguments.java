@@ -15,8 +15,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Arguments that a function takes only after a conversion: an Enum that is searched as text, and a float that moves a time. A stored
- * definition with one needs format level 6.
+ * Arguments that a function takes only after a conversion: an Enum that is searched as text, and a float that moves a time.
  */
 public final class ConvertedArguments implements FunctionFamily {
     private static final List<String> SEARCHES = List.of("like", "notLike", "ilike", "notILike", "match", "position",
@@ -24,7 +23,7 @@ public final class ConvertedArguments implements FunctionFamily {
     private static final List<String> MOVES = List.of("plus", "minus");
 
     /** Whether a call with these argument types converts one. */
-    public static boolean has(String function, List<DataType> types) {
+    private static boolean has(String function, List<DataType> types) {
         if (types.size() < 2) {
             return false;
         }

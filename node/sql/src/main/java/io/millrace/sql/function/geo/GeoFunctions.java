@@ -193,12 +193,6 @@ public final class GeoFunctions implements FunctionFamily {
         }
     }
 
-    /** Whether the arguments of pointInPolygon have several polygons, which format level 5 lacks. */
-    public static boolean hasMultiPolygon(List<DataType> types) {
-        return types.size() > 1 && types.get(1) instanceof ArrayType shape && shape.element() instanceof ArrayType inner
-                && (types.size() > 2 || inner.element() instanceof ArrayType);
-    }
-
     /** The second argument is a polygon, or an array of them. */
     private static Resolved inPolygon(List<Argument> a) {
         DataType inner = a.getLast().type().innerTypes().getFirst().innerTypes().getFirst();

@@ -96,7 +96,7 @@ public final class HashFunctions implements FunctionFamily {
     }
 
     /** Whether the call hashes several values with a function whose kernel takes one. */
-    public static boolean isChain(String function, List<DataType> types) {
+    private static boolean isChain(String function, List<DataType> types) {
         return CHAINED.contains(function) && (types.size() > 1
                 || types.stream().anyMatch(type -> type instanceof TupleType tuple && !tuple.elements().isEmpty()));
     }

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A path such as {@code $.a."b c"['d'][0][*][1 to 3, 5]}. Immutable. */
-public final class JsonPath {
+final class JsonPath {
     private static final String PLAIN_STEP = "\\.\"([^\"]*+)\"|\\.([^\"*.\\[][^.\\[]*+)|\\[(\\d{1,9})]";
     private static final Pattern STEP = Pattern.compile(PLAIN_STEP + "|\\[\"([^\"]*+)\"]|\\['([^']*+)']|\\[([^]]*+)]");
     private static final int INDEX_GROUP = 3;
@@ -34,10 +34,9 @@ public final class JsonPath {
     private record Range(int from, int endExclusive) {}
 
     private final List<Step> steps = new ArrayList<>();
-    private final boolean isPlain;
 
     /** @throws UserException BAD_ARGUMENTS (36) */
-    public JsonPath(String function, String path) {
+    JsonPath(String function, String path) {
         Supplier<UserException> wrong = () -> new UserException(ErrorCode.BAD_ARGUMENTS,
                 "Unable to parse JSONPath " + path + " of function " + function
                         + ": it may have member names, array indexes and ranges, such as $.a.b[0], $[*] or $[1 to 3]");
@@ -45,7 +44,6 @@ public final class JsonPath {
             throw wrong.get();
         }
         Matcher step = STEP.matcher(path);
-        int highestGroup = 0;
         for (int at = 1; at < path.length(); at = step.end()) {
             if (!step.region(at, path.length()).lookingAt()) {
                 throw wrong.get();
@@ -54,7 +52,6 @@ public final class JsonPath {
                     .filter(g -> step.group(g) != null)
                     .findFirst()
                     .orElseThrow();
-            highestGroup = Math.max(highestGroup, group);
             steps.add(
                     group == INDEX_GROUP || group == RANGES_GROUP
                             ? new Elements(Stream.of(step.group(group).split(",", -1))
@@ -62,7 +59,6 @@ public final class JsonPath {
                                     .toList())
                             : new Member(step.group(group).getBytes(StandardCharsets.UTF_8)));
         }
-        isPlain = highestGroup <= INDEX_GROUP;
     }
 
     private static Optional<Range> range(String text) {
@@ -73,11 +69,6 @@ public final class JsonPath {
         int from = Integer.parseInt(range.group(1));
         int end = range.group(2) == null ? from + 1 : Integer.parseInt(range.group(2));
         return from < end ? Optional.of(new Range(from, end)) : Optional.empty();
-    }
-
-    /** Whether it has only names after dots and single indexes. */
-    public boolean isPlain() {
-        return isPlain;
     }
 
     /** Puts the cursor on each value that the path leads to, until {@code isEnough} says so. Returns whether it did. */

@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** Optional arguments that are built from the short forms of their functions. A stored definition with one needs format level 5. */
-public final class LongerForms implements FunctionFamily {
+/** Optional arguments that are built from the short forms of their functions. */
+public final class OptionalArguments implements FunctionFamily {
     private record Form(String name, Predicate<List<DataType>> applies, ScalarFunction function) {}
 
     private static final List<Form> FORMS = List.of(
@@ -42,19 +42,14 @@ public final class LongerForms implements FunctionFamily {
             new Form("port", types -> types.size() == 2 && INTEGER.test(types.getLast()), Composition.of(
                     f -> f.call("firstNonDefault", f.call("port", f.argument(0)), f.call("toUInt16", f.argument(1))))),
             new Form("toStartOfInterval", types -> types.size() == 4 && TIME.test(types.getLast()),
-                    LongerForms::fromOrigin));
-
-    /** Whether a call with these argument types is one of the forms. */
-    public static boolean has(String function, List<DataType> types) {
-        return FORMS.stream()
-                .anyMatch(form -> form.name().equals(function)
-                        && form.applies().test(types.stream().map(TypeTraits::plain).toList()));
-    }
+                    OptionalArguments::fromOrigin));
 
     @Override
     public void register(FunctionRegistry.Registration r) {
         for (Form form : FORMS) {
-            r.overload(form.name(), a -> has(form.name(), a.stream().map(Argument::type).toList()), form.function());
+            r.overload(form.name(),
+                    a -> form.applies().test(a.stream().map(Argument::type).map(TypeTraits::plain).toList()),
+                    form.function());
         }
     }
 

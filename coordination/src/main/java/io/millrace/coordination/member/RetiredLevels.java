@@ -1,0 +1,74 @@
+package io.millrace.coordination.member;
+
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.KnownWriter;
+import io.millrace.coordination.znode.ZnodeConflictException;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps nodes below {@link FormatLevel#PREVIOUS} away from this release, which writes what they would misread. The steps are told in the
+ * package's documentation.
+ */
+public final class RetiredLevels {
+    private static final Logger LOG = LoggerFactory.getLogger(RetiredLevels.class);
+    private static final String WAYS = "Either stop all nodes, wait until their ZooKeeper sessions have ended, and start them all"
+            + " with this version; or upgrade all nodes to the release c662c2a9 first, and then to this version, node by node";
+
+    private RetiredLevels() {}
+
+    /**
+     * Called at the start, before the node raises its fence: until then the fence tells the level that the node had. Harmless to repeat.
+     *
+     * @param installationId of this node, whose last run may still be listed
+     * @throws CorruptionException this node must not start; nothing was written
+     * @throws RetriableException  perhaps not done
+     */
+    public static void lockOut(Znodes znodes, String installationId) {
+        // step 1
+        List<KnownWriter> retired = KnownWriter.list(znodes)
+                .stream()
+                .filter(known -> known.formatLevel() < FormatLevel.PREVIOUS)
+                .toList();
+        List<NodeInfo> others = Members.live(znodes)
+                .stream()
+                .filter(node -> !node.installationId().equals(installationId))
+                .toList();
+        List<NodeBehind> running = below(FormatLevel.PREVIOUS, others);
+        if (!running.isEmpty()) {
+            throw new CorruptionException("this version cannot run beside " + NodeBehind.text(running) + ". " + WAYS);
+        }
+        Optional<ZnodeOp> closing = retired.isEmpty() ? Optional.empty() : Members.closeToOlderReleases(znodes);
+        if (closing.isEmpty()) {
+            return;
+        }
+        // step 2
+        String stopped = NodeBehind.text(retired.stream().map(NodeBehind::stopped).toList());
+        List<NodeBehind> previous = below(FormatLevel.CURRENT, others);
+        if (!previous.isEmpty()) {
+            throw new CorruptionException("this version must lock out " + stopped + ", and that would also lock out "
+                    + NodeBehind.text(previous) + ". " + WAYS
+                    + ". Remove a node that will not return with SYSTEM DROP REPLICA");
+        }
+        // step 3
+        try {
+            znodes.multi(Stream.concat(closing.stream(), retired.stream().map(KnownWriter::superseding)).toList());
+        } catch (ZnodeConflictException | UnknownOutcomeException e) {
+            throw new RetriableException("older releases may not be locked out yet", e);
+        }
+        LOG.info("From now on no older release can start in this cluster. Start these nodes with this version: {}",
+                stopped);
+    }
+
+    private static List<NodeBehind> below(int formatLevel, List<NodeInfo> nodes) {
+        return nodes.stream().filter(node -> node.formatLevel() < formatLevel).map(NodeBehind::running).toList();
+    }
+}

@@ -1,0 +1,61 @@
+package io.millrace.database.ddl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.database.catalog.Catalogs;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class PreviousReleaseTest {
+    /** A name is made new by taking it off the list. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            exchange      | EXCHANGE TABLES a AND b                                           | EXCHANGE
+            dropcolumn    | ALTER TABLE t DROP COLUMN a                                       | DROP COLUMN
+            tinylog       | CREATE TABLE t (a UInt8) ENGINE = TinyLog                         | the engine TinyLog
+            minmax        | ALTER TABLE t ADD INDEX i a TYPE minmax                           | the index type minmax
+            ipv4          | CREATE TABLE t (a Map(String, Array(IPv4))) ENGINE = Null         | the type IPv4
+            ipv4          | CREATE VIEW v AS SELECT CAST(1, 'Nullable(IPv4)')                 | the type IPv4
+            ipv4          | CREATE VIEW v AS SELECT 1::IPv4                                   | the type IPv4
+            ipv4          | CREATE VIEW v AS SELECT * FROM values('a IPv4', 1)                | the type IPv4
+            cbrt          | ALTER TABLE t ADD COLUMN b Float64 DEFAULT 1 + cbrt(a)            | the function cbrt
+            cbrt          | CREATE FUNCTION f AS x -> cbrt(x)                                 | the function cbrt
+            entropy       | CREATE VIEW v AS SELECT entropyIfState(a, b) FROM t               | the function entropyIfState
+            entropy       | CREATE VIEW v AS SELECT arrayReduce('entropy', [1])               | the function entropy
+            entropy       | CREATE TABLE t (a AggregateFunction(entropy, UInt8)) ENGINE = Log | the function entropy
+            foreach       | CREATE VIEW v AS SELECT sumForEach(a) FROM t                      | the function sumForEach
+            zeros_mt      | CREATE VIEW v AS SELECT * FROM zeros_mt(1)                        | the table function zeros_mt
+            part_log      | CREATE VIEW v AS SELECT * FROM system.part_log                    | the system table part_log
+            orc           | CREATE TABLE t (a UInt8) ENGINE = Kafka('b', 't', 'g', ORC)       | the format ORC
+            orc           | CREATE TABLE t (a UInt8) ENGINE = Kafka(c, kafka_format = 'ORC')  | the format ORC
+            orc           | CREATE NAMED COLLECTION c AS kafka_format = 'ORC'                 | the format ORC
+            kafka_schema  | ALTER TABLE t MODIFY SETTING kafka_schema = 'a'                   | the setting kafka_schema
+            format_regexp | CREATE TABLE t (a UInt8) ENGINE = Kafka SETTINGS format_regexp = 'a' | the setting format_regexp
+            """)
+    void aNameThatIsNotListedIsLacking(String name, String statement, String feature) {
+        assertThat(PreviousRelease.C662C2A9.lacks(Catalogs.parse(statement))).isEmpty();
+        PreviousRelease without = new PreviousRelease(PreviousRelease.list().replaceAll("\\b" + name + "\\b", ""));
+        assertThat(without.lacks(Catalogs.parse(statement))).hasValue(feature);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            ALTER TABLE t MODIFY SETTING kafka_sasl_mechanism = 'aws_msk_iam'                | aws_msk_iam
+            CREATE TABLE t (a UInt8) ENGINE = Kafka(c, kafka_sasl_mechanism = AWS_MSK_IAM)   | AWS_MSK_IAM
+            ALTER NAMED COLLECTION c SET kafka_sasl_mechanism = 'AWS_MSK_IAM'                | AWS_MSK_IAM
+            CREATE VIEW v AS SELECT o.last_restamped != '' AS a FROM system.kafka_outboxes o | last_restamped
+            """)
+    void newValuesAndColumnsAreLacking(String statement, String feature) {
+        assertThat(PreviousRelease.C662C2A9.lacks(Catalogs.parse(statement)).orElseThrow()).contains(feature);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"CREATE VIEW v AS WITH (x -> x) AS mine SELECT mine(1), 'AWS_MSK_IAM' AS last_restamped",
+        "CREATE VIEW v AS SELECT * FROM db.with_parameters(a = 1), system.kafka_outboxes",
+        "CREATE TABLE t (a DOUBLE PRECISION CODEC(Gorilla, ZSTD(3)), b JSON(max_dynamic_paths = 1)) ENGINE = Log",
+        "CREATE TABLE t (a UInt8) ENGINE = Kafka SETTINGS kafka_sasl_mechanism = 'PLAIN', without_effect = 1"})
+    void whatOnlyLooksNewIsNot(String statement) {
+        assertThat(PreviousRelease.C662C2A9.lacks(Catalogs.parse(statement))).isEmpty();
+    }
+}
