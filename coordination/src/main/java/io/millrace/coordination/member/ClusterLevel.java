@@ -22,6 +22,10 @@ public final class ClusterLevel {
         this.znodes = znodes;
     }
 
+    public ClusterLevel(Znodes znodes, Members unused) {
+        this(znodes);
+    }
+
     /**
      * The nodes that may not be able to read {@link FormatLevel#CURRENT}, by name.
      *
