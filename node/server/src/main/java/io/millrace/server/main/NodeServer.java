@@ -14,10 +14,15 @@ import io.millrace.server.config.ZooKeeperSection;
 import io.millrace.server.failpoint.ArmedFailpoints;
 import io.millrace.server.failpoint.FailpointRule;
 import io.millrace.server.formatschema.NodeSchemas;
+import io.millrace.server.health.AwaitedQueries;
+import io.millrace.server.health.ProcessEnd;
+import io.millrace.server.health.Readiness;
+import io.millrace.server.health.StoreWatch;
 import io.millrace.server.http.FormatEncodings;
 import io.millrace.server.http.HttpServer;
 import io.millrace.server.http.HttpServerOptions;
 import io.millrace.server.http.MeterServer;
+import io.millrace.server.identity.Installation;
 import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.login.UsersWithoutPassword;
@@ -30,13 +35,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,20 +56,17 @@ final class NodeServer implements AutoCloseable {
     private final Readiness readiness;
     private final HttpServer http;
     private final TcpServer tcp;
-    /** In the order of starting; closed in reverse. Guarded by itself. */
-    private final Deque<AutoCloseable> started = new ArrayDeque<>();
+    private final StartedPieces started;
     private final Thread startup;
-    private volatile boolean stopping;
 
     private NodeServer(ConfigInForce inForce, Readiness readiness, HttpServer http, TcpServer tcp,
-            Deque<AutoCloseable> started,
-            Runnable startup) {
+            StartedPieces started, Thread startup) {
         this.inForce = inForce;
         this.readiness = readiness;
         this.http = http;
         this.tcp = tcp;
-        this.started.addAll(started);
-        this.startup = Thread.ofPlatform().daemon().name("startup").unstarted(startup);
+        this.started = started;
+        this.startup = startup;
     }
 
     /** Without statements for the first start. */
@@ -83,39 +82,39 @@ final class NodeServer implements AutoCloseable {
         NodeConfig config = inForce.get();
         LOG.info("Starting with {}", config);
         UsersWithoutPassword.tell(config.users());
-        Deque<AutoCloseable> started = new ArrayDeque<>();
+        StartedPieces started = new StartedPieces();
         try {
             Path path = config.path();
             String installationId = Installation.id(path);
             Optional<ArmedFailpoints> armed = armed(config.test());
             RocksMedium medium = RocksMedium.open(path.resolve("store"),
                     new StoreOptions(config.blockCacheBytes(), 4L << 20, 512, config.test().storeQuotaBytes()));
-            PartStore store = PartStore.open(medium,
-                    armed.<Failpoints> map(f -> f).orElse(Failpoints.NONE), InstantSource.system());
-            started.push(store);
+            Failpoints failpoints = armed.<Failpoints> map(f -> f).orElse(Failpoints.NONE);
+            PartStore store = PartStore.open(medium, failpoints, InstantSource.system());
+            started.keep(store);
             store.room().keepFree(config.keepFreeBytes());
             MeterList meters = new MeterList();
             Authentication authentication = new Authentication(inForce::users, Ticker.SYSTEM, meters);
             ProcessGauges.showIn(meters, path);
             store.showIn(meters);
-            AwaitedQueries queries = new AwaitedQueries(STATEMENT_PATIENCE, new Readiness(Ticker.SYSTEM,
-                    () -> inForce.get().availability().toleratedParts()));
+            Readiness readiness = new Readiness(Ticker.SYSTEM, () -> inForce.get().availability().toleratedParts());
+            AwaitedQueries queries = new AwaitedQueries(STATEMENT_PATIENCE, readiness);
             NodeCertificates certificates = NodeCertificates.load(inForce, Threads.PLATFORM, meters);
-            started.push(certificates);
+            started.keep(certificates);
             NodeSchemas schemas = new NodeSchemas(inForce);
             HttpServer http = HttpServer.start(HttpServerOptions.of(inForce, authentication), queries,
-                    new FormatEncodings(config.zone(), schemas), queries.readiness(), meters,
+                    new FormatEncodings(config.zone(), schemas), readiness, meters,
                     certificates.https(config));
-            started.push(() -> http.close(Duration.ZERO));
+            started.keep(() -> http.close(Duration.ZERO));
             meters.gauge("millrace_ready",
                     "1 while queries on this node see all committed rows; otherwise /ready lists what is missing.",
-                    () -> queries.readiness().missing().isEmpty() ? 1 : 0);
+                    () -> readiness.missing().isEmpty() ? 1 : 0);
             ZooKeeperSection configured = config.zooKeeper();
             String servers;
             BooleanSupplier hasZooKeeperFailed = () -> false;
             if (configured == null) {
                 EmbeddedZooKeeper embedded = embeddedZooKeeper(path);
-                started.push(embedded);
+                started.keep(embedded);
                 servers = embedded.connectString();
                 hasZooKeeperFailed = () -> !embedded.isRunning();
             } else {
@@ -123,25 +122,24 @@ final class NodeServer implements AutoCloseable {
             }
             StoreWatch watch = new StoreWatch(medium::checkWriteStop, hasZooKeeperFailed, medium::hasRoom,
                     Ticker.SYSTEM, end);
-            queries.readiness().followWriteStop(() -> watch.describe(medium.writeStop()));
-            started.push(watch.start());
+            readiness.followWriteStop(() -> watch.describe(medium.writeStop()));
+            started.keep(watch.start());
             config.prometheus()
-                    .ifPresent(section -> started.push(MeterServer.start(config.listenHost(), section, meters)));
+                    .ifPresent(section -> started.keep(MeterServer.start(config.listenHost(), section, meters)));
             TcpServer tcp = TcpServer.start(new TcpServices(inForce, authentication, http.admission(), queries),
                     certificates.server(), meters);
-            started.push(tcp);
+            started.keep(tcp);
             Map<String, Integer> sqlPorts = new HashMap<>(http.ports());
             sqlPorts.putAll(tcp.ports());
-            NodeServer[] self = new NodeServer[1];
-            NodeParts parts = new NodeParts(inForce, authentication, certificates, store, installationId,
-                    UUID.randomUUID().toString(), servers, sqlPorts,
-                    queries, end, armed, meters, schemas);
-            self[0] = new NodeServer(inForce, queries.readiness(), http, tcp, started,
-                    () -> parts.start(initial, () -> self[0].stopping, self[0]::keep));
-            self[0].startup.start();
-            return self[0];
+            NodeParts parts = new NodeParts(
+                    new Startup(inForce, config, store, certificates, meters, failpoints, readiness, end, started),
+                    new NodeParts.Doors(authentication, sqlPorts, queries, armed), schemas);
+            return new NodeServer(inForce, readiness, http, tcp, started, Thread.ofPlatform()
+                    .daemon()
+                    .name("startup")
+                    .start(() -> parts.start(servers, installationId, initial)));
         } catch (RuntimeException | Error e) {
-            closeAll(started);
+            started.closeAll();
             throw e;
         }
     }
@@ -168,17 +166,6 @@ final class NodeServer implements AutoCloseable {
         } catch (IOException e) {
             throw new ConfigException("The embedded ZooKeeper cannot start: " + e.getMessage(), e);
         }
-    }
-
-    /** Takes over what startup has started; closes it at once when the node is stopping already. */
-    private void keep(AutoCloseable resource) {
-        synchronized (started) {
-            if (!stopping) {
-                started.push(resource);
-                return;
-            }
-        }
-        close(resource);
     }
 
     /** See {@link TcpServer#ports}. */
@@ -224,7 +211,7 @@ final class NodeServer implements AutoCloseable {
     public void close() {
         LOG.info("Stopping");
         readiness.stopping();
-        stopping = true;
+        started.beginStop();
         startup.interrupt();
         try {
             startup.join(Duration.ofSeconds(10));
@@ -235,25 +222,8 @@ final class NodeServer implements AutoCloseable {
         tcp.stopAccepting(unfinished);
         http.close(unfinished);
         tcp.close();
-        synchronized (started) {
-            closeAll(started);
-        }
+        started.closeAll();
         LOG.info("Stopped");
     }
 
-    private static void closeAll(Deque<AutoCloseable> resources) {
-        while (!resources.isEmpty()) {
-            close(resources.pop());
-        }
-    }
-
-    private static void close(AutoCloseable resource) {
-        try {
-            resource.close();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (Exception e) {
-            LOG.warn("Closing {} failed; shutdown continues", resource.getClass().getSimpleName(), e);
-        }
-    }
 }

@@ -10,6 +10,7 @@ import io.millrace.server.config.ConfigInForce;
 import io.millrace.server.config.ConfigKeys;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.SecurePorts;
+import io.millrace.server.health.ProcessEnd;
 import io.millrace.server.initial.InitialFiles;
 import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.logging.Logging;

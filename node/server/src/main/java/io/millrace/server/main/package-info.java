@@ -11,6 +11,8 @@
  * 5. Open the tables of the stored catalog; follow the DDL log. The node is ready.
  * </pre>
  *
+ * {@code NodeServer} does steps 1 and 2, and {@code NodeParts} the others: it joins the cluster ({@code ClusterParts}), starts storage
+ * and replication ({@code StorageParts}), opens the catalog and the tables ({@code TableParts}), and serves statements.
  * The broker is never waited for. Stop goes the other way round.
  *
  * <h2>Failpoints</h2> {@link io.millrace.server.failpoint.StartFailpoints}. Steps 1 and 2 write nothing that others see; 2 has nothing

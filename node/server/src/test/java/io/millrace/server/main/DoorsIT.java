@@ -17,6 +17,7 @@ import io.millrace.coordination.tls.TlsSettings.Names;
 import io.millrace.coordination.zookeeper.CuratorZnodes;
 import io.millrace.coordination.zookeeper.ZooKeeperConfig;
 import io.millrace.server.config.ConfigInForce;
+import io.millrace.server.health.ProcessEnd;
 import io.millrace.server.tcp.WireClient;
 import io.millrace.storage.transfer.ClientGuard;
 import io.millrace.storage.transfer.ClusterSecret;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.config.PathProblem;
+import io.millrace.server.identity.Installation;
 import io.millrace.server.logging.Logging;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;

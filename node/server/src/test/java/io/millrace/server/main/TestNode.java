@@ -7,6 +7,7 @@ import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.server.config.ConfigInForce;
+import io.millrace.server.health.ProcessEnd;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

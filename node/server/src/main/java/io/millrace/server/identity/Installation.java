@@ -1,4 +1,4 @@
-package io.millrace.server.main;
+package io.millrace.server.identity;
 
 import io.millrace.api.configfile.ConfigException;
 import io.millrace.server.config.PathProblem;
@@ -10,10 +10,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 
 /** The random id of a data directory, made at its first start. */
-final class Installation {
+public final class Installation {
     private Installation() {}
 
-    static String id(Path directory) {
+    public static String id(Path directory) {
         Path file = directory.resolve("installation_id");
         try {
             Files.createDirectories(directory);

@@ -1,4 +1,4 @@
-package io.millrace.server.main;
+package io.millrace.server.health;
 
 import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.QueryResult;
@@ -12,26 +12,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Statements while the node starts: each waits a while for it to be ready, then is told what it waits for. Any thread. */
-final class AwaitedQueries implements QueryService {
+public final class AwaitedQueries implements QueryService {
     private final Duration patience;
     private final CountDownLatch ready = new CountDownLatch(1);
     private volatile @Nullable QueryService service;
     private final Readiness readiness;
 
-    AwaitedQueries(Duration patience, Readiness readiness) {
+    public AwaitedQueries(Duration patience, Readiness readiness) {
         this.patience = patience;
         this.readiness = readiness;
     }
 
-    void waitingFor(String what) {
-        readiness.waitingFor(what);
-    }
-
-    Readiness readiness() {
-        return readiness;
-    }
-
-    void ready(QueryService queries) {
+    public void ready(QueryService queries) {
         service = queries;
         ready.countDown();
     }

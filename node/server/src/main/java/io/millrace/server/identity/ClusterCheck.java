@@ -1,4 +1,4 @@
-package io.millrace.server.main;
+package io.millrace.server.identity;
 
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.failure.CorruptionException;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Whether ZooKeeper is the one that this node's disk was written by, and not older: step 1 of {@code coordination.rescue}. Runs on
  * whichever thread first uses a new connection.
  */
-final class ClusterCheck implements Runnable {
+public final class ClusterCheck implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterCheck.class);
 
     private final Znodes znodes;
@@ -38,7 +38,7 @@ final class ClusterCheck implements Runnable {
     private volatile Supplier<Collection<TableReplica>> replicas = List::of;
 
     /** @param zooKeeper its servers and root, for messages */
-    ClusterCheck(Znodes znodes, WriterFence fence, ClusterMemory memory, Catalog onDisk, Macros macros,
+    public ClusterCheck(Znodes znodes, WriterFence fence, ClusterMemory memory, Catalog onDisk, Macros macros,
             String zooKeeper) {
         this.znodes = znodes;
         this.fence = fence;
@@ -50,7 +50,7 @@ final class ClusterCheck implements Runnable {
     }
 
     /** Returns the id of the cluster, which is founded if there is none. From now on no other will do. */
-    String join(Members members) {
+    public String join(Members members) {
         String clusterId = members.clusterId(UUID.randomUUID().toString());
         joinedId = clusterId;
         memory.remember(clusterId);
@@ -62,7 +62,7 @@ final class ClusterCheck implements Runnable {
     }
 
     /** Call it before a statement is applied or a replica is opened. */
-    void follow(Supplier<Catalog> applied, Supplier<Collection<TableReplica>> open) {
+    public void follow(Supplier<Catalog> applied, Supplier<Collection<TableReplica>> open) {
         catalog = applied;
         replicas = open;
     }
@@ -79,7 +79,7 @@ final class ClusterCheck implements Runnable {
      * Enters rescue mode if a table has found another log in place of its own. While statements are left to apply, that may be the log of
      * a table that was dropped and created again; until they have told, the table takes no rows.
      */
-    void judgeTables() {
+    public void judgeTables() {
         fence.rescue()
                 .enterIfFound(znodes, () -> replicas.get()
                         .stream()

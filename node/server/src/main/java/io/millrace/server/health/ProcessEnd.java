@@ -1,4 +1,4 @@
-package io.millrace.server.main;
+package io.millrace.server.health;
 
 import io.millrace.coordination.failure.FaultHandler;
 import io.millrace.coordination.fence.SupersededException;
@@ -12,24 +12,24 @@ import org.slf4j.LoggerFactory;
  * How the process of a node ends: as asked, or by the first fault. For any thread; nobody who tells of an end waits for it,
  * since the thread that ends the node waits for theirs.
  */
-final class ProcessEnd implements FaultHandler {
+public final class ProcessEnd implements FaultHandler {
     /** Stopped as asked. */
-    static final int STOPPED = 0;
+    public static final int STOPPED = 0;
     /** Cannot run here as it is configured. */
-    static final int CANNOT_RUN = 1;
+    public static final int CANNOT_RUN = 1;
     /** Another process is this node now. A restart would take it over in turn. */
     static final int SUPERSEDED = 3;
     /** A bug. */
     static final int FAULT = 4;
     /** The disk has failed a write, or is too full to start on. A restart mends it once the disk works. */
-    static final int DISK_FAILED = 5;
+    public static final int DISK_FAILED = 5;
 
     private static final Logger LOG = LoggerFactory.getLogger(ProcessEnd.class);
 
     private final CompletableFuture<Integer> status = new CompletableFuture<>();
 
     /** Ends the process as asked, unless it ends already. */
-    void stop() {
+    public void stop() {
         status.complete(STOPPED);
     }
 
@@ -38,7 +38,7 @@ final class ProcessEnd implements FaultHandler {
      *
      * @param why a sentence that says what to do
      */
-    void cannotRun(String why) {
+    public void cannotRun(String why) {
         if (status.complete(CANNOT_RUN)) {
             LOG.error("The node cannot start: {}", why);
             System.err.println("millrace: " + why);
@@ -60,7 +60,7 @@ final class ProcessEnd implements FaultHandler {
     }
 
     /** What no thread has handled. A node whose heap is full is no node any more, whichever thread met it. */
-    void uncaught(Thread thread, Throwable failure) {
+    public void uncaught(Thread thread, Throwable failure) {
         if (failure instanceof OutOfMemoryError) {
             fault("running thread " + thread.getName(), failure);
         } else {
@@ -98,7 +98,7 @@ final class ProcessEnd implements FaultHandler {
     }
 
     /** Waits for the end. @return the process's exit status */
-    int await() throws InterruptedException {
+    public int await() throws InterruptedException {
         try {
             return status.get();
         } catch (java.util.concurrent.ExecutionException e) {

@@ -1,4 +1,4 @@
-package io.millrace.server.main;
+package io.millrace.server.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

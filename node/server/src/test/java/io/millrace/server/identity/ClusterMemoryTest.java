@@ -1,9 +1,9 @@
-package io.millrace.server.main;
+package io.millrace.server.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.failpoint.Failpoints;
-import io.millrace.server.main.ClusterMemory.KnownStatement;
+import io.millrace.server.identity.ClusterMemory.KnownStatement;
 import io.millrace.storage.memory.MemoryDisk;
 import io.millrace.storage.store.MetaSpace;
 import io.millrace.storage.store.PartStore;

@@ -1,4 +1,4 @@
-package io.millrace.server.main;
+package io.millrace.server.health;
 
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * that was reported as failed may be in its log after all, and only a start compares the store with what the node believes. Owned by
  * the thread {@code store-watch}.
  */
-final class StoreWatch {
+public final class StoreWatch {
     /** RocksDB looks for room every five seconds. */
     static final Duration RECOVERY_PATIENCE = Duration.ofMinutes(1);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -34,7 +34,7 @@ final class StoreWatch {
     private @Nullable Deadline recovery;
 
     /** @param hasZooKeeperFailed of the embedded one, which stops for good at its first failed write */
-    StoreWatch(Supplier<Optional<RuntimeException>> writeStop, BooleanSupplier hasZooKeeperFailed,
+    public StoreWatch(Supplier<Optional<RuntimeException>> writeStop, BooleanSupplier hasZooKeeperFailed,
             BooleanSupplier hasRoom,
             Ticker ticker, ProcessEnd end) {
         this.hasZooKeeperFailed = hasZooKeeperFailed;
@@ -45,7 +45,7 @@ final class StoreWatch {
     }
 
     /** Close the result before the store. */
-    AutoCloseable start() {
+    public AutoCloseable start() {
         Thread thread = Thread.ofPlatform().daemon().name("store-watch").start(() -> {
             try {
                 while (true) {
@@ -63,7 +63,7 @@ final class StoreWatch {
     }
 
     /** Why the node cannot write, given what is known of the store. For any thread; does not block. */
-    Optional<String> describe(Optional<RuntimeException> stop) {
+    public Optional<String> describe(Optional<RuntimeException> stop) {
         return stop.map(why -> "the store takes no writes: " + why.getMessage())
                 .or(() -> hasZooKeeperFailed.getAsBoolean() ? Optional.of(ZOOKEEPER_FAILED) : Optional.empty());
     }

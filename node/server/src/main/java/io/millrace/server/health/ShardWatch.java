@@ -1,4 +1,4 @@
-package io.millrace.server.main;
+package io.millrace.server.health;
 
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.thread.Threads;
@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs each warning about shards when it begins to hold. It looks on the thread {@code shards}; any thread may wake it. */
-final class ShardWatch implements AutoCloseable {
+public final class ShardWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardWatch.class);
 
     private final Supplier<List<String>> warnings;
@@ -19,12 +19,12 @@ final class ShardWatch implements AutoCloseable {
     private final AtomicBoolean isDue = new AtomicBoolean();
     private volatile List<String> logged = List.of();
 
-    ShardWatch(Supplier<List<String>> warnings) {
+    public ShardWatch(Supplier<List<String>> warnings) {
         this.warnings = warnings;
     }
 
     /** Tables or nodes have changed. Does not block. */
-    void wake() {
+    public void wake() {
         try {
             if (!isDue.getAndSet(true)) {
                 worker.execute(this::look);

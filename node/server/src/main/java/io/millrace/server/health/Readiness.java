@@ -1,4 +1,4 @@
-package io.millrace.server.main;
+package io.millrace.server.health;
 
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.failure.ConflictException;
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * that the logs name at the start is applied. From then on a part counts as missing when it was known of then, or for longer than
  * a part is usually on its way. Parts that no replica has do not count: waiting brings none of them. Any thread may ask.
  */
-final class Readiness implements NodeHealth {
+public final class Readiness implements NodeHealth {
     /** Blocks come all the time, and each is here a moment after it was committed elsewhere. */
     private static final long USUAL_NS = TimeUnit.SECONDS.toNanos(10);
     private static final Duration PAUSE = Duration.ofMillis(20);
@@ -59,33 +59,33 @@ final class Readiness implements NodeHealth {
     private record Known(CatalogHolder catalog, Replicas replicas, long learnedAtNs) {}
 
     /** @param toleratedParts with how many missing ones the node counts as ready */
-    Readiness(Ticker ticker, IntSupplier toleratedParts) {
+    public Readiness(Ticker ticker, IntSupplier toleratedParts) {
         this.ticker = ticker;
         this.toleratedParts = toleratedParts;
         this.unopenedFor = Deadline.after(ticker, TABLE_PATIENCE);
     }
 
     /** Until the node has joined: why it has not. */
-    void waitingFor(String what) {
+    public void waitingFor(String what) {
         waitingFor = what;
     }
 
-    String waitingFor() {
+    public String waitingFor() {
         return waitingFor;
     }
 
     /** A node that cannot write falls behind the cluster. The question must not block. */
-    void followWriteStop(Supplier<Optional<String>> why) {
+    public void followWriteStop(Supplier<Optional<String>> why) {
         writeStop = why;
     }
 
     /** For good. The message says what was found, and the way out. */
-    void inRescueMode(String message) {
+    public void inRescueMode(String message) {
         rescue = Optional.of(message);
     }
 
     /** From now on clients are to go to other nodes. */
-    void stopping() {
+    public void stopping() {
         isStopping = true;
     }
 
@@ -94,7 +94,8 @@ final class Readiness implements NodeHealth {
      *
      * @return false when the deadline came first, or nothing is left but tables that cannot go on; to be called again then
      */
-    boolean learn(DdlLog ddl, CatalogHolder catalog, Replicas replicas, Deadline deadline, BooleanSupplier isStopping) {
+    public boolean learn(DdlLog ddl, CatalogHolder catalog, Replicas replicas, Deadline deadline,
+            BooleanSupplier isStopping) {
         unopenedFor = Deadline.after(ticker, TABLE_PATIENCE);
         while (!isLearned(ddl, catalog, replicas)) {
             if (isStuck || isStopping.getAsBoolean() || deadline.isPassed() || !deadline.sleep(PAUSE)) {

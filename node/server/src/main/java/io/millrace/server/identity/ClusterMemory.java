@@ -1,4 +1,4 @@
-package io.millrace.server.main;
+package io.millrace.server.identity;
 
 import io.millrace.coordination.codec.Fields;
 import io.millrace.coordination.codec.ValueFormat;
@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
  * What the data directory remembers of its cluster, to know it again. A directory of an earlier release has nothing here, and such a
  * release ignores it. Any thread.
  */
-final class ClusterMemory {
-    static final String SPACE = "cluster";
+public final class ClusterMemory {
+    public static final String SPACE = "cluster";
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMemory.class);
     private static final String ID_KEY = "id";
     private static final String STATEMENT_KEY = "statement";
@@ -24,28 +24,28 @@ final class ClusterMemory {
     private final MetaSpace space;
 
     /** A statement that was seen in the DDL log. */
-    record KnownStatement(long index, String token) {}
+    public record KnownStatement(long index, String token) {}
 
-    ClusterMemory(MetaSpace space) {
+    public ClusterMemory(MetaSpace space) {
         this.space = space;
     }
 
-    Optional<String> clusterId() {
+    public Optional<String> clusterId() {
         return read(ID_KEY, ID).map(fields -> fields.string("id"));
     }
 
-    Optional<KnownStatement> statement() {
+    public Optional<KnownStatement> statement() {
         return read(STATEMENT_KEY, STATEMENT)
                 .map(fields -> new KnownStatement(fields.longValue("index"), fields.string("token")));
     }
 
-    void remember(String clusterId) {
+    public void remember(String clusterId) {
         if (!clusterId().equals(Optional.of(clusterId))) {
             write(ID_KEY, ID.encode(new Fields().with("id", clusterId)));
         }
     }
 
-    void remember(KnownStatement statement) {
+    public void remember(KnownStatement statement) {
         if (!statement().equals(Optional.of(statement))) {
             write(STATEMENT_KEY,
                     STATEMENT.encode(new Fields().with("index", statement.index()).with("token", statement.token())));

@@ -1,0 +1,5 @@
+/** Which node and which cluster a data directory belongs to, and the check that ZooKeeper still has that cluster, not an older copy. */
+@NullMarked
+package io.millrace.server.identity;
+
+import org.jspecify.annotations.NullMarked;

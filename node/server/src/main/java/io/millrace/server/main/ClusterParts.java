@@ -1,0 +1,88 @@
+package io.millrace.server.main;
+
+import io.millrace.coordination.ephemeral.Ephemerals;
+import io.millrace.coordination.fence.WriterFence;
+import io.millrace.coordination.member.Members;
+import io.millrace.coordination.member.RetiredLevels;
+import io.millrace.coordination.rescue.RescueMode;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.znode.MeasuredZnodes;
+import io.millrace.coordination.znode.Znodes;
+import io.millrace.coordination.zookeeper.CuratorZnodes;
+import io.millrace.coordination.zookeeper.ZooKeeperConfig;
+import io.millrace.coordination.zookeeper.ZooKeeperInspector;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.table.definition.Macros;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.failpoint.StartFailpoints;
+import io.millrace.server.identity.ClusterCheck;
+import io.millrace.server.identity.ClusterMemory;
+import io.millrace.values.allowance.Allowance;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/** Step 3 of the start: the node connects to ZooKeeper, raises its fence and joins the cluster. Used by the thread {@code startup}. */
+final class ClusterParts {
+    static final Duration OPERATION_TIMEOUT = Duration.ofSeconds(10);
+
+    final RescueMode rescue = new RescueMode();
+    final Znodes znodes;
+    final ZooKeeperInspector inspector;
+    final WriterFence fence;
+    final Ephemerals ephemerals;
+    final Members members;
+
+    final StoredCatalog stored;
+    final Catalog onDisk;
+    final ClusterMemory known;
+    final ClusterCheck check;
+    final String clusterId;
+    private final PatientStart patient;
+    private final String servers;
+
+    /** Waits for ZooKeeper as long as it takes. */
+    ClusterParts(Startup start, String servers, String installationId) {
+        this.patient = start.patiently();
+        this.servers = servers;
+        NodeConfig config = start.config();
+        start.readiness().waitingFor("there is no connection to ZooKeeper at " + servers + " yet");
+        rescue.whenEntered(() -> rescue.message().ifPresent(start.readiness()::inRescueMode));
+        ZooKeeperConfig connection = ZooKeeperConnection.of(config, servers, OPERATION_TIMEOUT);
+        CuratorZnodes session = CuratorZnodes.connect(connection, Ticker.SYSTEM,
+                () -> start.isStopping() || Allowance.isCurrentOver(), rescue);
+        inspector = new ZooKeeperInspector(session, servers, InstantSource.system());
+        znodes = start.keep(new MeasuredZnodes(session, Ticker.SYSTEM, InstantSource.system(), start.meters()));
+        fence = new WriterFence(znodes, Ticker.SYSTEM, config.nodeName(), installationId, UUID.randomUUID().toString(),
+                start.failpoints(), rescue);
+        ephemerals = new Ephemerals(znodes, Duration.ofSeconds(1), Threads.PLATFORM);
+        members = new Members(znodes, ephemerals);
+
+        stored = new StoredCatalog(start.store().space("catalog"));
+        onDisk = stored.load().orElse(Catalog.EMPTY);
+        known = new ClusterMemory(start.store().space(ClusterMemory.SPACE));
+        check = new ClusterCheck(znodes, fence, known, onDisk, new Macros(config.macros()),
+                (config.zooKeeper() == null ? "the embedded ZooKeeper" : "ZooKeeper at " + servers)
+                        + " (root " + connection.basePath() + ")");
+        session.checkConnectionsWith(check);
+        start.failpoints().reach(StartFailpoints.BEFORE_FENCE);
+        var _ = unlessRescued(() -> {
+            RetiredLevels.lockOut(znodes, installationId);
+            fence.raise(OPERATION_TIMEOUT);
+            return fence;
+        });
+        start.failpoints().reach(StartFailpoints.AFTER_FENCE);
+        ephemerals.start();
+        start.keep(ephemerals);
+        // In rescue mode the node belongs to no cluster, and exchanges parts with nobody.
+        clusterId = unlessRescued(() -> check.join(members)).orElseGet(() -> UUID.randomUUID().toString());
+    }
+
+    /** Tries a step that needs ZooKeeper until it is done. Empty if the node is in rescue mode, or enters it meanwhile. */
+    <T> Optional<T> unlessRescued(Supplier<T> step) {
+        return patient.unlessRescued(rescue, "ZooKeeper at " + servers + " cannot be used yet", step);
+    }
+}

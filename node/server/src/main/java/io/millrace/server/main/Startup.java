@@ -1,0 +1,33 @@
+package io.millrace.server.main;
+
+import io.millrace.coordination.failpoint.Failpoints;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.meter.MeterList;
+import io.millrace.server.config.ConfigInForce;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.health.ProcessEnd;
+import io.millrace.server.health.Readiness;
+import io.millrace.storage.store.PartStore;
+
+/**
+ * What all steps of a node's start share.
+ *
+ * @param config as it was when the start began
+ */
+record Startup(ConfigInForce inForce, NodeConfig config, PartStore store, NodeCertificates certificates,
+        MeterList meters, Failpoints failpoints, Readiness readiness, ProcessEnd end, StartedPieces started) {
+
+    /** The piece is closed when the node stops, before those that were kept earlier. */
+    <T extends AutoCloseable> T keep(T piece) {
+        started.keep(piece);
+        return piece;
+    }
+
+    boolean isStopping() {
+        return started.isStopping();
+    }
+
+    PatientStart patiently() {
+        return new PatientStart(Ticker.SYSTEM, this::isStopping, readiness::waitingFor);
+    }
+}

@@ -1,0 +1,48 @@
+package io.millrace.server.main;
+
+import io.millrace.coordination.commit.Committer;
+import io.millrace.coordination.thread.Threads;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.gauge.MergeMeters;
+import io.millrace.ingest.budget.IngestBudget;
+import io.millrace.storage.background.MergeLimits;
+import io.millrace.storage.background.Merges;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.replica.ReplicaMeters;
+import io.millrace.storage.replica.Replicas;
+import io.millrace.storage.table.TableStorage;
+import io.millrace.storage.transfer.TransferClient;
+import io.millrace.values.allowance.MemoryBudget;
+import java.time.Duration;
+import java.time.InstantSource;
+
+/**
+ * Storage and replication, from step 4 of the start on: the replicas, the ports that others fetch parts from, and merges.
+ *
+ * @param memory the node's, which merges, consumers and statements share
+ */
+record StorageParts(ReplicaContext context, Replicas replicas, TransferPorts transfer, MemoryBudget memory,
+        IngestBudget ingestMemory, MergeLimits mergeLimits, Merges merges) {
+    private static final Duration STALL_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+    static StorageParts open(Startup start, ClusterParts cluster) {
+        TransferClient client = new TransferClient(cluster.clusterId, CONNECT_TIMEOUT, STALL_TIMEOUT,
+                TransferPorts.guard(start.inForce(), start.certificates()));
+        Committer committer = new Committer(cluster.znodes, cluster.fence, ClusterParts.OPERATION_TIMEOUT,
+                start.failpoints());
+        ReplicaContext context = new ReplicaContext(start.store(), cluster.znodes, cluster.fence, committer,
+                cluster.ephemerals, cluster.members, client, Ticker.SYSTEM, Threads.PLATFORM, InstantSource.system(),
+                TableStorage.randomPartIds(), start.failpoints(), start.end(), new ReplicaMeters(start.meters()));
+        Replicas replicas = start.keep(new Replicas(context));
+        TransferPorts transfer = start
+                .keep(TransferPorts.open(start.inForce(), start.certificates(), cluster.clusterId, replicas.source()));
+        transfer.showIn(start.meters());
+        MemoryBudget memory = MemoryBudget.ofHeap();
+        IngestBudget ingestMemory = IngestBudget.ofHeap(memory).shownIn(start.meters());
+        MergeLimits mergeLimits = start.config().merges().limits();
+        Merges merges = start.keep(new Merges(context, mergeLimits, memory));
+        MergeMeters.showIn(start.meters(), merges);
+        return new StorageParts(context, replicas, transfer, memory, ingestMemory, mergeLimits, merges);
+    }
+}

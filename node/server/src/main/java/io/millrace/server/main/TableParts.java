@@ -1,0 +1,213 @@
+package io.millrace.server.main;
+
+import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.ddl.DdlProgress;
+import io.millrace.coordination.ddl.DdlSnapshots;
+import io.millrace.coordination.ddl.DdlTruncation;
+import io.millrace.coordination.lease.Leases;
+import io.millrace.coordination.ledger.Ledgers;
+import io.millrace.coordination.member.ClusterLevel;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.activity.Activity;
+import io.millrace.database.activity.MeterHistory;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.database.ddl.CatalogSnapshot;
+import io.millrace.database.ddl.CurrentCatalog;
+import io.millrace.database.ddl.DdlApplier;
+import io.millrace.database.ddl.DdlService;
+import io.millrace.database.ddl.FirstCatalog;
+import io.millrace.database.gauge.KafkaGauges;
+import io.millrace.database.gauge.TableGauges;
+import io.millrace.database.meter.MeterList;
+import io.millrace.database.refresh.Refreshes;
+import io.millrace.database.system.ShardWarnings;
+import io.millrace.database.system.StorageFacts;
+import io.millrace.database.system.SystemTables;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.asyncinsert.AsyncInserts;
+import io.millrace.database.table.definition.Macros;
+import io.millrace.database.table.definition.MergeServices;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.distributed.ShardCheck;
+import io.millrace.database.table.ttl.Retention;
+import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.server.config.NodeConfig;
+import io.millrace.server.formatschema.NodeSchemas;
+import io.millrace.server.health.ShardWatch;
+import io.millrace.server.identity.ClusterMemory;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.SizeLimit;
+import io.millrace.storage.recovery.Recovery;
+import io.millrace.storage.replica.BlockInserter;
+import io.millrace.storage.replica.Chores;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.replica.Replicas;
+import io.millrace.storage.replica.Scrub;
+import io.millrace.storage.replica.ScrubLimits;
+import io.millrace.values.text.FormatSettings;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/** The catalog and the tables: made in step 4 of the start, opened in step 5. Used by the thread {@code startup}. */
+final class TableParts {
+    private static final Duration VISIBLE_TIMEOUT = Duration.ofSeconds(10);
+
+    final DdlLog log;
+    final CatalogHolder catalog;
+    final Retention retention;
+    final LiveTables live;
+    final Refreshes refreshes;
+    final RunningNode running;
+    final Activity activity;
+    private final Startup start;
+    private final NodeConfig config;
+    private final ClusterParts cluster;
+    private final StorageParts storage;
+    private final DdlProgress progress;
+    private final ShardWatch shards;
+    private final MeterHistory history;
+    /** Of the default profile, for what belongs to no session. Follows the configuration. */
+    private volatile SettingValues serverSettings;
+
+    /** What statements need, and what exists only when the tables are open. */
+    record Opened(DdlService ddl, AsyncInserts asyncInserts) {}
+
+    /** Loads the catalog, and opens no table yet. */
+    TableParts(Startup start, ClusterParts cluster, StorageParts storage, NodeSchemas schemas) {
+        this.start = start;
+        this.config = start.config();
+        this.cluster = cluster;
+        this.storage = storage;
+        MeterList meters = start.meters();
+        serverSettings = serverSettings(config);
+        log = new DdlLog(cluster.znodes, cluster.fence);
+        progress = new DdlProgress(cluster.znodes, cluster.fence);
+        catalog = new CatalogHolder(cluster.unlessRescued(
+                () -> FirstCatalog.load(cluster.stored, log, new DdlSnapshots(cluster.znodes, cluster.fence), progress))
+                .orElse(cluster.onDisk));
+        cluster.check.follow(catalog::catalog, storage.replicas()::all);
+        CurrentCatalog current = new CurrentCatalog(log, cluster.fence, catalog::catalog);
+        retention = new Retention(storage.context(), storage.merges(), current);
+        live = new LiveTables(services(schemas));
+        refreshes = new Refreshes(live, current, storage.memory());
+        shards = new ShardWatch(
+                () -> ShardWarnings.of(catalog.catalog(), ShardCheck.shardsOf(live.shards().currentNodes())));
+        live.onChange(changed -> {
+            refreshes.follow(changed);
+            shards.wake();
+        });
+        running = new RunningNode(start.inForce(), catalog, live, storage.replicas(), cluster.members, refreshes);
+        activity = Activity.of(() -> start.inForce().get().database());
+        history = new MeterHistory(meters);
+        live.systemTables(new SystemTables(running, meters,
+                new StorageFacts(start.store(), storage.merges().history(), cluster.inspector,
+                        live.services().contexts()),
+                Ticker.SYSTEM, live::collections, activity, history));
+        KafkaGauges.showIn(meters, running, InstantSource.system());
+        TableGauges.showIn(meters, running, Ticker.SYSTEM);
+    }
+
+    private TableServices services(NodeSchemas schemas) {
+        MergeServices merging = MergeServices.of(storage.merges(), storage.mergeLimits(), start.meters())
+                .withDefaults(config.merges().tableDefaults());
+        Ledgers ledgers = new Ledgers(cluster.znodes, Ticker.SYSTEM, ClusterParts.OPERATION_TIMEOUT,
+                () -> UUID.randomUUID().toString());
+        return new TableServices(config.nodeName(), cluster.fence.instanceId(), config.userFilesPath(),
+                storage.replicas(),
+                new BlockInserter(storage.context(), VISIBLE_TIMEOUT), new Macros(config.macros()), ledgers,
+                FormatSettings.defaults(config.zone()).withSchemas(schemas),
+                new NodeKafkaSetup(start.inForce(), catalog::catalog, storage.ingestMemory()), kafkaDefaults(),
+                config.profile().get(QuerySettings.MAX_PARTITIONS_PER_INSERT_BLOCK), config.zone(), serverContexts(),
+                Ticker.SYSTEM, start.failpoints(), start.meters(), merging, retention);
+    }
+
+    /** Opens the tables of the catalog, follows the DDL log, and starts the work in the background. */
+    Opened open() {
+        start.readiness().waitingFor("the tables are being opened");
+        start.keep(live);
+        start.keep(refreshes);
+        start.keep(shards);
+        DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, cluster.stored, live,
+                start.end(), start.failpoints());
+        AsyncInserts asyncInserts = new AsyncInserts(storage.memory(),
+                activity.asyncInserts(), start.meters());
+        applier.runChangesIn(asyncInserts::change);
+        applier.afterEachBatch(last -> cluster.known
+                .remember(new ClusterMemory.KnownStatement(last.index(), last.statement().token())));
+        applier.atEndOfLog(cluster.check::judgeTables);
+        cluster.rescue.whenEntered(applier::configurationChanged); // stops the consumers
+        cluster.znodes.addSessionListener(applier::sessionChanged);
+        live.consumption().holdBlocksUnless(applier::hasCaughtUp);
+        // The disk may be full, and opening puts right what the last run has left.
+        start.patiently().untilDone("the tables cannot be opened yet", () -> {
+            live.start(catalog.catalog());
+            return live;
+        });
+
+        Thread thread = Thread.ofPlatform().daemon().name("ddl").start(applier);
+        start.inForce().follow(_ -> applier::configurationChanged);
+        start.keep(() -> {
+            applier.stop();
+            thread.join(Duration.ofSeconds(15));
+        });
+        cluster.unlessRescued(() -> log.watch(applier::wake)).ifPresent(start::keep);
+        cluster.unlessRescued(() -> cluster.members.watch(shards::wake)).ifPresent(start::keep);
+        DdlService ddl = new DdlService(config.nodeName(), log, cluster.members, new ClusterLevel(cluster.znodes),
+                catalog, live, applier,
+                Ticker.SYSTEM, start.end(), start.failpoints());
+        startMaintenance(ddl);
+        start.keep(asyncInserts);
+        return new Opened(ddl, asyncInserts);
+    }
+
+    private void startMaintenance(DdlService ddl) {
+        Replicas replicas = storage.replicas();
+        ReplicaContext context = storage.context();
+        DdlTruncation truncation = new DdlTruncation(cluster.znodes, cluster.fence,
+                config.test().chores().keptEntries());
+        cluster.unlessRescued(() -> new Chores(replicas, context, new Leases(cluster.znodes, cluster.ephemerals),
+                config.macros().getOrDefault("shard", ""), config.test().chores(), () -> {
+                    ddl.freeExpired(Instant.now());
+                    truncation.run(() -> CatalogSnapshot.of(catalog.catalog()));
+                    refreshes.sweep();
+                })).ifPresent(start::keep);
+        start.keep(new Scrub(replicas, context, ScrubLimits.DEFAULT));
+        start.keep(new Recovery(context, replicas, storage.merges(), live.replay(), storage.mergeLimits().repairAfter(),
+                start.meters()));
+        start.keep(retention).start();
+        start.keep(history.start());
+    }
+
+    private KafkaTableSettings.SessionDefaults kafkaDefaults() {
+        SettingValues profile = config.profile();
+        return new KafkaTableSettings.SessionDefaults(profile.get(QuerySettings.KAFKA_DISABLE_NUM_CONSUMERS_LIMIT),
+                profile.get(QuerySettings.STREAM_FLUSH_INTERVAL_MS), profile.get(QuerySettings.STREAM_POLL_TIMEOUT_MS),
+                profile.get(QuerySettings.MAX_INSERT_BLOCK_SIZE), profile.get(QuerySettings.MAX_BLOCK_SIZE).intValue());
+    }
+
+    /** Surroundings of views, defaults and keys, which belong to no session. */
+    private Supplier<QueryContext> serverContexts() {
+        start.inForce().follow(next -> () -> serverSettings = serverSettings(next));
+        Instant startedAt = Instant.now();
+        return () -> QueryContext.builder()
+                .now(Instant.now())
+                .serverZone(config.zone())
+                .currentDatabase(Catalog.DEFAULT_DATABASE)
+                .hostName(config.nodeName())
+                .uptimeSeconds(Duration.between(startedAt, Instant.now()).toSeconds())
+                .settings(serverSettings)
+                .macros(config.macros())
+                .build();
+    }
+
+    private static SettingValues serverSettings(NodeConfig config) {
+        // Limits are for statements: nothing of a block from Kafka may be left out, or keep it from being inserted.
+        return config.profile().without(SizeLimit::isSetting);
+    }
+}
