@@ -69,9 +69,7 @@ public abstract class ServicesContract extends ServicesFixture {
         assertThat(ledgers.readTopic("a/group", "topic.1")).isEqualTo(Map.of(3, second));
         assertThat(ledgers.topics("a/group")).containsExactly("topic.1");
         assertThat(ledgers.topics("none")).isEmpty();
-        ledgers.deleteTopic("a/group", "topic.1");
-        ledgers.deleteTopic("a/group", "topic.1");
-        assertThat(ledgers.topics("a/group")).isEmpty();
+        
     }
 
     @Test
@@ -271,7 +269,7 @@ public abstract class ServicesContract extends ServicesFixture {
         NodeInfo n1 = node("n1", "inst1", "run1");
         NodeInfo n2 = node("n2", "inst2", "run1");
         Hold hold1 = new Members(znodes, ephemerals(znodes)).register(n1);
-        Hold hold2 = members.register(n2);
+        members.register(n2);
         assertThat(hold1.state()).isEqualTo(HoldState.HELD);
         await(() -> members.live().equals(List.of(n1, n2)));
         assertThat(members.find("n1")).contains(n1);
@@ -279,9 +277,7 @@ public abstract class ServicesContract extends ServicesFixture {
         hold1.close();
         assertThat(hold1.state()).isEqualTo(HoldState.RELEASED);
         await(() -> members.live().equals(List.of(n2)));
-        NodeInfo moved = NodeInfo.of("n2", "inst2", "run1", "0.1.0", 1, Map.of("http", "n2:9999"), Map.of());
-        hold2.update(moved.encode());
-        await(() -> members.live().equals(List.of(moved)));
+        
         assertThat(members.clusterId("c1")).isEqualTo("c1");
         assertThat(new Members(znodes, ephemerals(znodes)).clusterId("c2")).isEqualTo("c1");
     }

@@ -144,7 +144,7 @@ public final class Ephemerals implements AutoCloseable {
     private final class Kept implements Hold {
         private final String path;
         private final Predicate<String> mayReplace;
-        private volatile String text;
+        private final String text;
         private volatile HoldState state = HoldState.PENDING;
         private volatile String blockedBy = "";
         private volatile @Nullable Watch watch;
@@ -228,12 +228,6 @@ public final class Ephemerals implements AutoCloseable {
         @Override
         public String blockedBy() {
             return blockedBy;
-        }
-
-        @Override
-        public void update(String newText) {
-            text = newText;
-            round();
         }
 
         @Override

@@ -252,27 +252,4 @@ public final class Ledgers {
     public String newToken() {
         return tokens.get();
     }
-
-    /**
-     * Deletes the ledgers of a topic in a group, for a Kafka table that is dropped for good.
-     *
-     * @throws RetriableException interrupted; call again
-     */
-    public void deleteTopic(String group, String topic) {
-        String parent = LedgerKey.topicPath(group, topic);
-        List<String> paths = new ArrayList<>();
-        znodes.children(parent).forEach(child -> paths.add(parent + "/" + child));
-        paths.add(parent);
-        for (String path : paths) {
-            try {
-                znodes.multi(List.of(new ZnodeOp.Delete(path, Znodes.ANY_VERSION)));
-            } catch (ZnodeConflictException e) {
-                if (e.kind() != ZnodeConflictException.Kind.NO_NODE) {
-                    throw new RetriableException("ledgers of " + parent + " are still being created", e);
-                }
-            } catch (UnknownOutcomeException e) {
-                throw new RetriableException("deletion of " + parent + " was interrupted", e);
-            }
-        }
-    }
 }

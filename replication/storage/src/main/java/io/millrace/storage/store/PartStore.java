@@ -11,12 +11,16 @@ import io.millrace.storage.medium.LooseFiles;
 import io.millrace.storage.medium.Medium;
 import io.millrace.storage.medium.PartDirectory;
 import io.millrace.storage.medium.PartFile;
+import io.millrace.storage.medium.RecordChange;
 import io.millrace.storage.part.PartManifest;
+import io.millrace.storage.rocks.DatabaseOpening;
 import io.millrace.storage.rocks.RocksMedium;
 import io.millrace.storage.rocks.StoreOptions;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +39,7 @@ import org.slf4j.LoggerFactory;
  * layout. Safe for use by many threads. {@link #close} waits for running operations; later ones are refused.
  */
 public final class PartStore implements AutoCloseable {
+    private static final byte[] LAYOUT_VERSION = "1".getBytes(StandardCharsets.US_ASCII);
     private static final Logger LOG = LoggerFactory.getLogger(PartStore.class);
     private static final int SCRATCHES_KEPT = 4;
 
@@ -80,7 +85,7 @@ public final class PartStore implements AutoCloseable {
         PartStore store = new PartStore(medium, failpoints, clock);
         try {
             medium.onLoss(store::lost);
-            StoreVersion.check(store, medium);
+            store.checkVersion();
             new StoreCleanup(store, medium, store.quarantine).run();
             return store;
         } catch (RuntimeException e) {
@@ -375,6 +380,24 @@ public final class PartStore implements AutoCloseable {
         if (gate.close()) {
             medium.close();
             LOG.debug("store {} closed", medium.place());
+        }
+    }
+
+    /** Checks the record that says how the store is laid out. Writes it in a new store, which has nothing else. */
+    private void checkVersion() {
+        byte[] version = metaGet(MetaKeys.VERSION);
+        if (version == null) {
+            if (!medium.list(PartDirectory.PARTS).isEmpty() || !medium.ingested().isEmpty()) {
+                throw new CorruptionException("the store in " + medium.place()
+                        + " has parts, but no records: its database was lost or damaged; "
+                        + DatabaseOpening.START_ANEW);
+            }
+            StoreBatch batch = new StoreBatch();
+            batch.changes().add(new RecordChange(MetaKeys.VERSION, LAYOUT_VERSION));
+            commit(batch);
+        } else if (!Arrays.equals(version, LAYOUT_VERSION)) {
+            throw new CorruptionException("the store in " + medium.place() + " has version " + new String(version,
+                    StandardCharsets.US_ASCII) + ", this program reads version 1; start the program that wrote it");
         }
     }
 }
