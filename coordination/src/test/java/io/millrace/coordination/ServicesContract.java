@@ -69,7 +69,7 @@ public abstract class ServicesContract extends ServicesFixture {
         assertThat(ledgers.readTopic("a/group", "topic.1")).isEqualTo(Map.of(3, second));
         assertThat(ledgers.topics("a/group")).containsExactly("topic.1");
         assertThat(ledgers.topics("none")).isEmpty();
-        
+
     }
 
     @Test
@@ -277,7 +277,7 @@ public abstract class ServicesContract extends ServicesFixture {
         hold1.close();
         assertThat(hold1.state()).isEqualTo(HoldState.RELEASED);
         await(() -> members.live().equals(List.of(n2)));
-        
+
         assertThat(members.clusterId("c1")).isEqualTo("c1");
         assertThat(new Members(znodes, ephemerals(znodes)).clusterId("c2")).isEqualTo("c1");
     }

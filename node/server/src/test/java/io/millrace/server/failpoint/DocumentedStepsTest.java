@@ -37,7 +37,8 @@ final class DocumentedStepsTest {
             new Protocol("follow", "replication/storage/src/main/java/io/millrace/storage/replica",
                     "Steps of following"),
             new Protocol("clone", "replication/storage/src/main/java/io/millrace/storage/replica", "Steps of cloning"),
-            new Protocol("merge", "replication/storage/src/main/java/io/millrace/storage/background", "Steps of a merge"),
+            new Protocol("merge", "replication/storage/src/main/java/io/millrace/storage/background",
+                    "Steps of a merge"),
             new Protocol("drop", "replication/storage/src/main/java/io/millrace/storage/background", "Steps of a drop"),
             new Protocol("mutate", "replication/storage/src/main/java/io/millrace/storage/background",
                     "Steps of a mutation"),
@@ -68,7 +69,8 @@ final class DocumentedStepsTest {
      * {@code insert.3} enclose its step 4.
      */
     private static final Map<String, String> SAME = Map.of("commit.1", "insert.1", "commit.2", "produce.1", "commit.4",
-            "insert.3", "commit.5", "consume.8", "insert.2", "produce.1", "insert.3", "commit.3", "consume.6", "insert.1",
+            "insert.3", "commit.5", "consume.8", "insert.2", "produce.1", "insert.3", "commit.3", "consume.6",
+            "insert.1",
             "consume.7", "commit.3", "fence.1", "start.3", "fence.2", "commit.3");
 
     /** Steps that leave no trace outside the process's memory, or none that others see, with the reason. */
@@ -150,13 +152,15 @@ final class DocumentedStepsTest {
                 }
             }
         }
-        assertThat(steps).containsExactly("0", "1", "3", "4", "5"); // 2 has no name of its own
+        assertThat(steps).containsExactly("0", "1", "2", "3", "4", "5");
     }
 
     @Test
     void theListInTheDocumentsIsTheListInTheCode() {
         Set<String> told = new TreeSet<>();
-        for (String line : read(ROOT.resolve("docs/internals/failpoints.md")).lines().filter(l -> l.startsWith("| `")).toList()) {
+        for (String line : read(ROOT.resolve("docs/internals/failpoints.md")).lines()
+                .filter(l -> l.startsWith("| `"))
+                .toList()) {
             Matcher name = QUOTED.matcher(line);
             assertThat(name.find()).as(line).isTrue();
             assertThat(told.add(name.group(1))).as("told twice: %s", name.group(1)).isTrue();
@@ -168,7 +172,8 @@ final class DocumentedStepsTest {
     void everyProtocolIsHere() throws IOException {
         List<String> known = PROTOCOLS.stream().map(Protocol::packageInfo).toList();
         List<String> forgotten = new ArrayList<>();
-        for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/database", "node/server")) {
+        for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/database",
+                "node/server")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
                 for (Path file : files.filter(f -> f.endsWith("package-info.java")).toList()) {
                     String text = read(file);
@@ -190,7 +195,8 @@ final class DocumentedStepsTest {
     @Test
     void everyClassOfNamesIsListed() throws IOException {
         Set<String> found = new TreeSet<>();
-        for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/database", "node/server")) {
+        for (String module : List.of("coordination", "replication/storage", "kafka-ingest/ingest", "node/database",
+                "node/server")) {
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve("src/main/java"))) {
                 files.filter(f -> f.getFileName().toString().matches("\\w+Failpoints\\.java"))
                         .filter(f -> !f.endsWith("ArmedFailpoints.java") && !f.endsWith("DeclaredFailpoints.java"))
