@@ -1,5 +1,6 @@
 package io.millrace.jmh.stage;
 
+import io.millrace.database.table.TableLifecycle;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogMachine;
 import io.millrace.database.catalog.Completion;
@@ -83,7 +84,7 @@ public class QueryBenchmark {
         DdlStatement create = new Completion(Catalog.EMPTY, Catalog.DEFAULT_DATABASE, UUID::randomUUID, _ -> List.of())
                 .complete((DdlStatement) SqlParser.parse(workload.createTarget("events")).statement());
         Catalog catalog = CatalogMachine.apply(Catalog.EMPTY, create).next();
-        node.tables().start(catalog);
+        new TableLifecycle(node.tables()).start(catalog);
         TableWriter writer = node.tables()
                 .writer(catalog.require(QualifiedName.of(Catalog.DEFAULT_DATABASE, "events")),
                         new TableWriter.Options(false, "", 0, true, TIMEOUT));

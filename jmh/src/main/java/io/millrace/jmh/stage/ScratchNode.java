@@ -1,5 +1,6 @@
 package io.millrace.jmh.stage;
 
+import io.millrace.database.table.TableLifecycle;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ephemeral.Ephemerals;
@@ -74,14 +75,15 @@ final class ScratchNode implements AutoCloseable {
         MergeLimits limits = MergeLimits.ofMachine();
         Merges merges = new Merges(context, limits, MemoryBudget.ofHeap());
         merges.close(); // a microbenchmark measures one thread, on parts that do not change
-        tables = teardown.add(new LiveTables(new TableServices(NAME, "instance", Path.of("user_files"), replicas,
+        tables = new LiveTables(new TableServices(NAME, "instance", Path.of("user_files"), replicas,
                 new BlockInserter(context, TIMEOUT), new Macros(Map.of("replica", NAME)),
                 new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()),
                 FormatSettings.defaults(ZoneOffset.UTC), () -> KafkaSection.EMPTY,
                 KafkaTableSettings.SessionDefaults.CLICKHOUSE, 0, ZoneOffset.UTC,
                 () -> QueryContext.builder().build(), Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
                 new MergeServices(merges, limits, () -> false, new Counter(), new Counter()), new Retention(context,
-                        merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY)))));
+                        merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY))));
+        teardown.add(new TableLifecycle(tables));
     }
 
     PartStore store() {

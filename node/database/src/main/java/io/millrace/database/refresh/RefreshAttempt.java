@@ -81,7 +81,7 @@ final class RefreshAttempt {
     private boolean refresh(Commit commit) {
         Failpoints failpoints = shared.services().failpoints();
         failpoints.reach(RefreshFailpoints.AFTER_CLAIM);
-        InsertPlan plan = shared.tables().planner().planRefresh(view);
+        InsertPlan plan = shared.tables().inserts().planner().planRefresh(view);
         TableEntry target = plan.table().entry();
         boolean isSwap = !view.refresh().orElseThrow().isAppend();
         Optional<TableMerges> merges = shared.services().merging().merges().find(target.uuid());

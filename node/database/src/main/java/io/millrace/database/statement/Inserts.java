@@ -112,7 +112,7 @@ final class Inserts {
     }
 
     private TableWriter writer(TableEntry table, TableWriter.Options options, SettingValues settings) {
-        TableWriter writer = tables.writer(table, options);
+        TableWriter writer = tables.inserts().writer(table, options);
         writer.setBeforeCommit(queues::flushAnswered); // of two rows with one key, the later insert must win
         writer.setIgnoresViewErrors(settings.get(QuerySettings.MATERIALIZED_VIEWS_IGNORE_ERRORS));
         writer.setKeeperMapStrict(settings.get(QuerySettings.KEEPER_MAP_STRICT_MODE));
@@ -122,7 +122,7 @@ final class Inserts {
     /** The rows of CREATE TABLE … AS SELECT. */
     void fill(QualifiedName name, Query query, QueryContext context) {
         TableEntry table = catalog.catalog().require(name);
-        fill(tables.writer(table, options(new Statement.InsertSource.FromQuery(query), context.settings())), query,
+        fill(tables.inserts().writer(table, options(new Statement.InsertSource.FromQuery(query), context.settings())), query,
                 context);
     }
 

@@ -60,7 +60,7 @@ record Population(CatalogHolder catalog, LiveTables tables, QueryContext context
 
     private void fill(TableEntry view, @Nullable Block first, SelectResult rest) {
         Query query = view.query().orElseThrow();
-        TableWriter writer = tables.writer(view,
+        TableWriter writer = tables.inserts().writer(view,
                 Inserts.options(new Statement.InsertSource.FromQuery(query), context.settings()));
         BlockGatherer gathered = new BlockGatherer(SelectExecutor.describe(query, context, tables),
                 context.allowance());

@@ -1,5 +1,6 @@
 package io.millrace.database.statement;
 
+import io.millrace.database.table.TableLifecycle;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogMachine;
 import io.millrace.database.catalog.CatalogStep;
@@ -151,7 +152,7 @@ record TemporaryStatements(Catalog catalog, LiveTables tables, Inserts inserts, 
                 context.settings()).flatten(plain);
         CatalogStep step = CatalogMachine.propose(Catalog.EMPTY,
                 new Completion(catalog, session.database(), UUID::randomUUID, types()).complete(flat));
-        tables.check(Catalog.EMPTY, step);
+        new TableLifecycle(tables).check(Catalog.EMPTY, step);
         return step.next().require(name);
     }
 
@@ -164,7 +165,7 @@ record TemporaryStatements(Catalog catalog, LiveTables tables, Inserts inserts, 
 
             @Override
             public TypeName ofExpression(Expression expression, List<DdlStatement.ColumnDefinition> columns) {
-                return tables.typeOf(expression, columns);
+                return new TableLifecycle(tables).typeOf(expression, columns);
             }
         };
     }

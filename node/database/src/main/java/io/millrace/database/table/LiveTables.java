@@ -2,75 +2,51 @@ package io.millrace.database.table;
 
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogStep;
-import io.millrace.database.catalog.CatalogStep.Effect;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
-import io.millrace.database.ddl.TableHost;
 import io.millrace.database.namedcollection.NamedCollection;
-import io.millrace.database.system.StorageNames;
 import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
 import io.millrace.database.table.distributed.ShardCheck;
-import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
-import io.millrace.database.table.insert.InsertPlan;
-import io.millrace.database.table.insert.InsertPlanner;
-import io.millrace.database.table.insert.TableWriter;
-import io.millrace.ingest.consume.ConsumerStatus;
-import io.millrace.ingest.source.Departure;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
-import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
-import io.millrace.sql.syntax.TypeName;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
-import io.millrace.storage.recovery.BlockReplay;
 import io.millrace.storage.store.DiskRoom;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The tables that run on this node. The thread {@code ddl} changes it, and the start before that thread is there; everybody
- * reads. Nothing here is durable: it is made of the catalog.
+ * The tables that run on this node. {@link TableLifecycle} changes it; everybody reads. Nothing here is durable: it is made of the
+ * catalog.
  */
-public final class LiveTables implements TableHost, TableResolver, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(LiveTables.class);
-
+public final class LiveTables implements TableResolver {
     private final TableServices services;
     private final Map<UUID, TableEngine> tables = new ConcurrentHashMap<>();
     /** Why attached tables do not run. */
     private final Map<UUID, UserException> failures = new ConcurrentHashMap<>();
+    private final InsertPlans inserts;
     private final Consumption consumption;
     private final ShardCheck shards;
     private volatile Catalog catalog = Catalog.EMPTY;
-    private volatile Consumer<Catalog> listener = _ -> {};
     private volatile @Nullable SystemTables systemTables;
-    /** Plans of the present catalog, made when first wanted. */
-    private volatile Map<UUID, InsertPlan> plans = new ConcurrentHashMap<>();
 
     public LiveTables(TableServices services) {
         this.services = services;
         this.shards = new ShardCheck(services, () -> catalog);
-        this.consumption = new Consumption(services, this::planOf);
-    }
-
-    /** Sets the one listener that gets each catalog once its tables are open. It must not block. */
-    public void onChange(Consumer<Catalog> catalogListener) {
-        listener = catalogListener;
+        this.inserts = new InsertPlans(this, services);
+        this.consumption = new Consumption(services, inserts::planOf);
     }
 
     public TableServices services() {
@@ -82,167 +58,30 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         this.systemTables = system;
     }
 
-    /**
-     * Opens everything that the catalog has; the node starts with this. A table that cannot run says so in the log.
-     *
-     * @throws io.millrace.coordination.failure.RetriableException a table cannot be opened now, as when the disk is full; called
-     *                                                             again, it goes on with that one
-     */
-    public void start(Catalog initial) {
-        catalog = initial;
-        initial.tables().filter(t -> !t.isDetached() && !tables.containsKey(t.uuid())).forEach(table -> {
-            try {
-                open(table);
-                table.ignoredPromise()
-                        .ifPresent(what -> LOG.warn("Table {} runs without a part of its definition: {}", table.name(),
-                                what));
-            } catch (UserException e) {
-                LOG.error("Table {} cannot be opened: {}", table.name(), e.describe());
-            } catch (IllegalArgumentException | IllegalStateException | NullPointerException | IndexOutOfBoundsException
-                    | ClassCastException | ArithmeticException | UnsupportedOperationException e) {
-                // A bug, but one that this table alone has to bear.
-                failures.put(table.uuid(),
-                        new UserException(ErrorCode.LOGICAL_ERROR, String.valueOf(e.getMessage()), e));
-                LOG.error("Table {} cannot be opened", table.name(), e);
-            }
-        });
-        KafkaEngine.startOutboxes(catalog, tables);
-        consumption.follow(initial, tables);
-        listener.accept(initial);
+    Map<UUID, TableEngine> engines() {
+        return tables;
     }
 
-    @Override
-    public void check(Catalog before, CatalogStep step) {
-        new StepCheck(services.under(step.next()), this).run(before, step);
+    Map<UUID, UserException> failures() {
+        return failures;
     }
 
-    @Override
-    public boolean needsDeadLetters(CatalogStep step) {
-        return new StepCheck(services.under(step.next()), this).needsDeadLetters(step);
+    void follow(Catalog next) {
+        catalog = next;
+        inserts.forget();
     }
 
-    @Override
-    public boolean sharePlace(TableEntry one, TableEntry other) {
-        return new StepCheck(services, this).sharePlace(one, other);
+    /** The catalog whose tables are open. */
+    Catalog catalog() {
+        return catalog;
     }
 
-    /** A new engine, not open. */
-    private TableEngine engineOf(TableEntry entry) {
-        return TableEngine.of(entry, services, this);
+    public InsertPlans inserts() {
+        return inserts;
     }
-
-    @Override
-    public TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> columns) {
-        return new StepCheck(services, this).typeOf(expression, columns);
-    }
-
-    @Override
-    public void follow(CatalogStep step) {
-        UserException failure = null;
-        for (Effect effect : step.effects()) {
-            try {
-                follow(effect);
-            } catch (UserException e) {
-                failure = e;
-            }
-        }
-        catalog = step.next();
-        plans = new ConcurrentHashMap<>();
-        KafkaEngine.startOutboxes(catalog, tables);
-        consumption.follow(catalog, tables);
-        listener.accept(catalog);
-        for (Effect effect : step.effects()) { // last, because it may fail without ZooKeeper
-            if (effect instanceof Effect.Dropped dropped) {
-                engineOf(dropped.table()).dropShared(catalog);
-            }
-        }
-        if (failure != null) {
-            throw failure;
-        }
-    }
-
-    @Override
-    public void followConfiguration() {
-        for (TableEngine table : List.copyOf(tables.values())) {
-            if (table instanceof KafkaEngine kafka) {
-                try {
-                    if (kafka.isOutdated()) {
-                        KafkaEngine next = kafka.checkedCopy();
-                        consumption.stop(kafka.entry().uuid(), Departure.RETURN);
-                        next.takeOutboxOf(kafka);
-                        tables.put(kafka.entry().uuid(), next);
-                        plans = new ConcurrentHashMap<>();
-                        kafka.close();
-                        LOG.info("{} reconnects to Kafka with the new configuration", kafka.entry().name());
-                    }
-                } catch (UserException e) {
-                    LOG.error("{} keeps its Kafka connection, because the new configuration cannot be used: {}",
-                            kafka.entry().name(), e.describe());
-                }
-            }
-        }
-        consumption.follow(catalog, tables);
-    }
-
-    private void follow(Effect effect) {
-        switch (effect) {
-            case Effect.Appeared e -> open(e.table());
-            case Effect.Detached e -> detach(e.table());
-            case Effect.Dropped e -> drop(e.table());
-            case Effect.Altered e -> alter(e.after());
-            case Effect.Renamed e -> alter(e.after());
-        }
-    }
-
-    private void open(TableEntry entry) {
-        failures.remove(entry.uuid());
-        try {
-            TableEngine table = engineOf(entry);
-            table.open(null);
-            if (table instanceof KafkaEngine kafka) {
-                kafka.outbox().resume();
-            }
-            tables.put(entry.uuid(), table);
-            new StorageNames(entry).warning().ifPresent(LOG::warn);
-        } catch (UserException e) {
-            failures.put(entry.uuid(), e);
-            throw e;
-        }
-    }
-
-    private void detach(TableEntry entry) {
-        consumption.stop(entry.uuid());
-        TableEngine table = tables.remove(entry.uuid());
-        if (table != null) {
-            table.detach();
-        }
-    }
-
-    private void drop(TableEntry entry) {
-        consumption.stop(entry.uuid());
-        TableEngine table = tables.remove(entry.uuid());
-        failures.remove(entry.uuid());
-        Objects.requireNonNullElseGet(table, () -> engineOf(entry)).drop();
-    }
-
-    private void alter(TableEntry after) {
-        TableEngine before = tables.get(after.uuid());
-        if (before != null) {
-            TableEngine table = engineOf(after);
-            table.open(before);
-            if (before instanceof KafkaEngine old && table instanceof KafkaEngine next) {
-                consumption.stopForChange(old, next);
-            }
-            tables.put(after.uuid(), table);
-            new StorageNames(after).warning().ifPresent(LOG::warn);
-            before.close();
-        }
-    }
-
-    // ------------------------------------------------------------------------------------------------ what others ask
 
     /** The table behind an attached entry. @throws UserException why it cannot run here */
-    private TableEngine liveOf(TableEntry entry) {
+    TableEngine liveOf(TableEntry entry) {
         TableEngine table = tables.get(entry.uuid());
         if (table == null) {
             entry.requireReadable();
@@ -253,16 +92,6 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         return table;
     }
 
-    /** The same for rows that go into it, which must not miss a view. */
-    private TableEngine writable(TableEntry entry) {
-        catalog.unreadableViewOf(entry.name()).ifPresent(view -> {
-            throw new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + entry.name()
-                    + " rejects inserts on this node, because " + view.name() + " may depend on them. "
-                    + reason(view).orElse(""));
-        });
-        return liveOf(entry);
-    }
-
     /** Why an attached table cannot be used now; empty when it can. */
     public Optional<String> reason(TableEntry entry) {
         try {
@@ -271,28 +100,6 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         } catch (UserException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
-    }
-
-    private InsertPlan planOf(TableEntry entry) {
-        Map<UUID, InsertPlan> now = plans;
-        InsertPlan known = now.get(entry.uuid());
-        if (known == null) {
-            // The caller's entry may have another name than this catalog knows, and views are found by name.
-            Catalog current = catalog;
-            known = new InsertPlanner(current, this::writable, this, services.zone(), services.contexts())
-                    .plan(current.tables().filter(t -> t.uuid().equals(entry.uuid())).findFirst().orElse(entry));
-            now.put(entry.uuid(), known);
-        }
-        return known;
-    }
-
-    public InsertPlanner planner() {
-        return new InsertPlanner(catalog, this::writable, this, services.zone(), services.contexts());
-    }
-
-    /** Starts an INSERT. @throws UserException when the table or one of its views cannot take rows */
-    public TableWriter writer(TableEntry entry, TableWriter.Options options) {
-        return new TableWriter(planOf(entry), services.inserter(), options, services.ticker());
     }
 
     /** The columns that an INSERT without a list, or with one, may name, and those that it fills by default. */
@@ -339,16 +146,6 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         return Optional.ofNullable(tables.get(table)).map(TableEngine::rows);
     }
 
-    public List<ConsumerStatus> consumers() {
-        return consumption.status();
-    }
-
-    /** For parts that no replica has. */
-    public BlockReplay replay() {
-        return (table, ranges, committedAt, taker) -> new ViewReplay(catalog, this::writable, this, services, table)
-                .run(ranges, committedAt, taker);
-    }
-
     public Consumption consumption() {
         return consumption;
     }
@@ -391,13 +188,7 @@ public final class LiveTables implements TableHost, TableResolver, AutoCloseable
         return names().databaseExists(database);
     }
 
-    @Override
-    public void close() {
-        consumption.close();
-        tables.values().forEach(TableEngine::close);
-    }
-
-    @Override
+    /** From SQL and from the configuration, by name. */
     public Map<String, NamedCollection> collections() {
         return services.kafka().collections();
     }

@@ -1,5 +1,6 @@
 package io.millrace.database.refresh;
 
+import io.millrace.database.table.TableLifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.commit.Committer;
@@ -100,13 +101,14 @@ final class RefreshNode implements AutoCloseable {
                 this::reach, Meters.NONE,
                 MergeServices.of(merges, limits, new ClusterLevel(znodes, members), Meters.NONE),
                 new Retention(context, merges, current)));
-        pieces = List.of(tables, merges, replicas, ephemerals, znodes, store);
+        TableLifecycle lifecycle = new TableLifecycle(tables);
+        pieces = List.of(lifecycle, merges, replicas, ephemerals, znodes, store);
         shared = RefreshServices.of(tables, current, MemoryBudget.ofHeap());
         task = new RefreshTask(shared, Catalogs.table(catalog, "v"), catalog);
         peers.put(name, this);
         members.register(
                 NodeInfo.of(name, name, fence.instanceId(), "test", 0, Map.of("transfer", name + ":1"), Map.of()));
-        tables.start(catalog);
+        lifecycle.start(catalog);
     }
 
     private void reach(String step) {

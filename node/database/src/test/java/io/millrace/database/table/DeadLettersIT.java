@@ -131,6 +131,7 @@ final class DeadLettersIT {
             MergeServices.of(merges, limits, Meters.NONE),
             new Retention(context, merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> catalog)));
     private final LiveTables tables = new LiveTables(services);
+    private final TableLifecycle lifecycle = new TableLifecycle(tables);
     private long nextOffset;
 
     DeadLettersIT() throws IOException {}
@@ -138,7 +139,7 @@ final class DeadLettersIT {
     @AfterEach
     void close() throws IOException {
         broker.close();
-        tables.close();
+        lifecycle.close();
         merges.close();
         replicas.close();
         ephemerals.close();
@@ -152,7 +153,7 @@ final class DeadLettersIT {
                         + broker.getLocalPort() + "', 'events', 'g', 'CSV')"
                         + " SETTINGS kafka_handle_error_mode = 'dead_letter_queue', kafka_poll_timeout_ms = 10"),
                 statements);
-        tables.start(catalog);
+        lifecycle.start(catalog);
         awaitRegistered();
     }
 
@@ -167,9 +168,9 @@ final class DeadLettersIT {
 
     private void apply(String statement) {
         CatalogStep step = CatalogMachine.apply(catalog, Catalogs.parse(statement));
-        tables.check(catalog, step);
+        lifecycle.check(catalog, step);
         catalog = step.next();
-        tables.follow(step);
+        lifecycle.follow(step);
         awaitRegistered();
     }
 
@@ -342,7 +343,7 @@ final class DeadLettersIT {
                         + LETTERS);
         atStep.put("insert.1.before", () -> { throw new UserException(ErrorCode.MEMORY_LIMIT_EXCEEDED, "no room"); });
         assertThatThrownBy(() -> commit(block(false, "1,1"))).isInstanceOf(UserException.class).hasMessage("no room");
-        tables.writer(Catalogs.table(catalog, "other"), new TableWriter.Options(false, "", 0, true, TIMEOUT))
+        tables.inserts().writer(Catalogs.table(catalog, "other"), new TableWriter.Options(false, "", 0, true, TIMEOUT))
                 .write(select("SELECT 'x' AS id"), null);
         assertThatThrownBy(() -> commit(block(true, "1,1", "2,2"))).isInstanceOf(UserException.class)
                 .hasMessageContaining("view default.v");

@@ -108,6 +108,7 @@ final class LiveTablesTest {
         private final Merges merges;
         private final BlockInserter inserter;
         private final LiveTables tables;
+        private final TableLifecycle lifecycle;
 
         Run() {
             this(TableFixture.CONTEXTS);
@@ -134,11 +135,12 @@ final class LiveTablesTest {
                     TableFixture.ZONE, contexts, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
                     MergeServices.of(merges, limits, new ClusterLevel(znodes), Meters.NONE), new Retention(context,
                             merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY))));
+            lifecycle = new TableLifecycle(tables);
         }
 
         @Override
         public void close() {
-            tables.close();
+            lifecycle.close();
             merges.close();
             replicas.close();
             ephemerals.close();
@@ -173,8 +175,8 @@ final class LiveTablesTest {
         Catalog catalog = Catalogs.after("CREATE TABLE default.a (x UInt64) ENGINE = MergeTree ORDER BY x");
         TableEntry entry = Catalogs.table(catalog, "a");
         try (Run run = new Run()) {
-            run.tables.start(catalog);
-            TableWriter writer = run.tables.writer(entry, new TableWriter.Options(false, "", 0, false, TIMEOUT));
+            run.lifecycle.start(catalog);
+            TableWriter writer = run.tables.inserts().writer(entry, new TableWriter.Options(false, "", 0, false, TIMEOUT));
             writer.write(TableFixture.row(Map.of("x", 1L)), null);
             writer.write(TableFixture.row(Map.of("x", 2L)), null);
             BackPressure pressure = new BackPressure("default.a",
@@ -193,7 +195,7 @@ final class LiveTablesTest {
         Catalog catalog = Catalogs.after("CREATE TABLE default.a (x UInt64) ENGINE = ReplicatedMergeTree ORDER BY x");
         TableEntry entry = Catalogs.table(catalog, "a");
         try (Run run = new Run()) {
-            run.tables.start(catalog);
+            run.lifecycle.start(catalog);
             Consumer<String> insert = quorum -> run.tables
                     .writer(entry, new TableWriter.Options(false, "", 0, false, TIMEOUT, true,
                             InsertLimits
@@ -218,7 +220,7 @@ final class LiveTablesTest {
         TableEntry b = Catalogs.table(catalog, "b");
         PartId part;
         try (Run run = new Run()) {
-            run.tables.start(catalog);
+            run.lifecycle.start(catalog);
             TableReplica table = run.replicas.find(b.uuid()).orElseThrow();
             await(() -> table.view().appliedIndex() >= -1 && table.view().lastError().isEmpty()
                     && table.view().phase() == ReplicaPhase.FOLLOWING);
@@ -235,9 +237,9 @@ final class LiveTablesTest {
         disk.lose(part); // to be noted by the next start, which takes room
         try (Run run = new Run()) {
             disk.setFull(true);
-            assertThatThrownBy(() -> run.tables.start(catalog)).isInstanceOf(RetriableException.class);
+            assertThatThrownBy(() -> run.lifecycle.start(catalog)).isInstanceOf(RetriableException.class);
             disk.setFull(false);
-            run.tables.start(catalog);
+            run.lifecycle.start(catalog);
             assertThat(run.replicas.all()).extracting(TableReplica::tableId)
                     .containsExactlyInAnyOrder(b.uuid(), Catalogs.table(catalog, "a").uuid());
         }
@@ -248,14 +250,14 @@ final class LiveTablesTest {
         Catalog catalog = Catalogs.after("CREATE TABLE default.a (x UInt64) ENGINE = MergeTree ORDER BY x");
         TableEntry table = Catalogs.table(catalog, "a");
         try (Run run = new Run()) {
-            run.tables.start(catalog);
-            run.tables.writer(table, new TableWriter.Options(false, "", 0, false, TIMEOUT))
+            run.lifecycle.start(catalog);
+            run.tables.inserts().writer(table, new TableWriter.Options(false, "", 0, false, TIMEOUT))
                     .write(TableFixture.row(Map.of("x", 1L)), null);
             CatalogStep kept = DroppedTables.keep(CatalogMachine.apply(catalog, Catalogs.parse("DROP TABLE default.a")),
                     0);
-            run.tables.follow(kept);
+            run.lifecycle.follow(kept);
             assertThat(run.store.records(table.uuid())).hasSize(1);
-            run.tables.follow(DroppedTables.free(kept.next(), _ -> true));
+            run.lifecycle.follow(DroppedTables.free(kept.next(), _ -> true));
             assertThat(run.store.records(table.uuid())).isEmpty();
         }
     }
@@ -269,10 +271,10 @@ final class LiveTablesTest {
         Catalog whole = Catalogs.after("CREATE TABLE default.b (x UInt64) ENGINE = Memory",
                 "CREATE VIEW default.a AS SELECT x FROM default.b");
         try (Run run = new Run()) {
-            run.tables.start(whole); // the view comes first
+            run.lifecycle.start(whole); // the view comes first
             assertThat(reason(run, whole, "a")).isEmpty();
             CatalogStep drop = CatalogMachine.apply(whole, Catalogs.parse("DROP TABLE default.b"));
-            run.tables.follow(drop);
+            run.lifecycle.follow(drop);
             assertThat(reason(run, drop.next(), "a")).contains("default.b");
         }
     }
@@ -283,11 +285,11 @@ final class LiveTablesTest {
                 + "ReplicatedMergeTree('/t/{gone}', '{replica}') ORDER BY x",
                 "CREATE TABLE default.b (x UInt64) ENGINE = Memory");
         try (Run run = new Run()) {
-            run.tables.start(catalog);
+            run.lifecycle.start(catalog);
             assertThat(reason(run, catalog, "a")).contains("No macro 'gone'");
             assertThat(reason(run, catalog, "b")).isEmpty();
             CatalogStep drop = CatalogMachine.apply(catalog, Catalogs.parse("DROP TABLE default.a"));
-            run.tables.follow(drop);
+            run.lifecycle.follow(drop);
             assertThat(run.tables.table("default", "a")).isEmpty();
         }
     }
@@ -300,7 +302,7 @@ final class LiveTablesTest {
         try (Run run = new Run(() -> {
             throw new IndexOutOfBoundsException("a bug");
         })) {
-            run.tables.start(catalog);
+            run.lifecycle.start(catalog);
             assertThat(reason(run, catalog, "a")).contains("a bug");
             assertThat(reason(run, catalog, "b")).isEmpty();
         }
@@ -309,12 +311,12 @@ final class LiveTablesTest {
     @Test
     void aTableThatNoNodeCouldOpenIsRefusedBeforeItIsLogged() {
         try (Run run = new Run()) {
-            run.tables.start(Catalog.EMPTY);
+            run.lifecycle.start(Catalog.EMPTY);
             CatalogStep create = CatalogMachine.apply(Catalog.EMPTY,
                     Catalogs.parse("CREATE TABLE default.a UUID '00000000-0000-0000-0000-000000000001' (x UInt8, "
                             + "y UInt8 DEFAULT throwIf(rand() >= 0)) "
                             + "ENGINE = MergeTree ORDER BY x"));
-            assertThatThrownBy(() -> run.tables.check(Catalog.EMPTY, create)).isInstanceOf(UserException.class);
+            assertThatThrownBy(() -> run.lifecycle.check(Catalog.EMPTY, create)).isInstanceOf(UserException.class);
         }
     }
 
@@ -326,11 +328,11 @@ final class LiveTablesTest {
             columns.append(", a%d UInt64 ALIAS a%d + a%d".formatted(i, i - 1, i - 1));
         }
         try (Run run = new Run()) {
-            run.tables.start(Catalog.EMPTY);
+            run.lifecycle.start(Catalog.EMPTY);
             CatalogStep create = CatalogMachine.apply(Catalog.EMPTY,
                     Catalogs.parse("CREATE TABLE default.a UUID '00000000-0000-0000-0000-000000000001' (" + columns
                             + ") ENGINE = MergeTree ORDER BY x"));
-            assertThatThrownBy(() -> run.tables.check(Catalog.EMPTY, create)).isInstanceOf(UserException.class)
+            assertThatThrownBy(() -> run.lifecycle.check(Catalog.EMPTY, create)).isInstanceOf(UserException.class)
                     .hasMessageContaining("has more than 50000 elements");
         }
     }
@@ -340,7 +342,7 @@ final class LiveTablesTest {
         Catalog catalog = Catalogs.after("CREATE TABLE default.a (e String EPHEMERAL, s String DEFAULT upper(e)) "
                 + "ENGINE = MergeTree ORDER BY s");
         try (Run run = new Run()) {
-            run.tables.start(catalog);
+            run.lifecycle.start(catalog);
             assertThat(reason(run, catalog, "a")).isEmpty();
         }
     }
@@ -353,22 +355,22 @@ final class LiveTablesTest {
                 "CREATE MATERIALIZED VIEW default.v TO default.b AS SELECT x FROM default.queue");
         TableEntry queue = Catalogs.table(catalog, "queue");
         try (Run run = new Run()) {
-            run.tables.start(catalog);
+            run.lifecycle.start(catalog);
             KafkaTableConsumer first = run.tables.consumption().require(queue);
 
-            run.tables.followConfiguration();
+            run.lifecycle.followConfiguration();
             assertThat(run.tables.consumption().require(queue)).as("nothing has changed").isSameAs(first);
 
             kafka = section(Map.of("security_protocol", "sasl_plaintext", "sasl_mechanism", "PLAIN", "sasl_username",
                     "ann", "sasl_password", "new"));
-            run.tables.followConfiguration();
+            run.lifecycle.followConfiguration();
             KafkaTableConsumer second = run.tables.consumption().require(queue);
             assertThat(second).isNotSameAs(first);
 
             for (Map<String, String> useless : List.of(Map.of("no_such_setting", "1"), Map.of("auto_offset_reset", "x"),
                     Map.of("ssl_ca_location", "/no/such/file"))) {
                 kafka = section(useless);
-                run.tables.followConfiguration();
+                run.lifecycle.followConfiguration();
                 assertThat(run.tables.consumption().require(queue)).as("%s cannot be used", useless).isSameAs(second);
             }
         }
@@ -382,7 +384,7 @@ final class LiveTablesTest {
                 "CREATE MATERIALIZED VIEW default.v TO default.b AS SELECT x FROM default.queue");
         kafka = section(Map.of("ssl_ca_location", "/no/such/file"));
         try (Run run = new Run()) {
-            run.tables.start(catalog);
+            run.lifecycle.start(catalog);
             assertThat(reason(run, catalog, "b")).isEmpty();
             // tries until the file is there
             assertThat(run.tables.consumption().require(Catalogs.table(catalog, "queue"))).isNotNull();
@@ -397,7 +399,7 @@ final class LiveTablesTest {
                     .mapToObj(i -> "CREATE TABLE default.t" + i + " (x UInt64) ENGINE = MergeTree ORDER BY x")
                     .toArray(String[]::new));
             try (Run run = new Run()) {
-                run.tables.start(catalog);
+                run.lifecycle.start(catalog);
                 AtomicInteger asked = new AtomicInteger();
                 NodeFacts node = (NodeFacts) Proxy.newProxyInstance(NodeFacts.class.getClassLoader(),
                         new Class<?>[] {NodeFacts.class}, (_, method, arguments) -> switch (method.getName()) {
@@ -424,7 +426,7 @@ final class LiveTablesTest {
         Catalog catalog = Catalogs.after("CREATE TABLE default.a (x UInt64) ENGINE = MergeTree ORDER BY x",
                 "CREATE TABLE default.b (x UInt64) ENGINE = MergeTree ORDER BY x");
         try (Run run = new Run()) {
-            run.tables.start(catalog);
+            run.lifecycle.start(catalog);
             Map<UUID, TableReplica> replicas = run.replicas.all()
                     .stream()
                     .collect(Collectors.toMap(TableReplica::tableId, Function.identity()));

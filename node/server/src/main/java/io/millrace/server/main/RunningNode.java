@@ -116,7 +116,7 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
 
     @Override
     public List<ConsumerStatus> consumers() {
-        return tables.consumers();
+        return tables.consumption().status();
     }
 
     @Override

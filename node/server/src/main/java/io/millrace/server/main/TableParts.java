@@ -1,5 +1,6 @@
 package io.millrace.server.main;
 
+import io.millrace.database.table.TableLifecycle;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlProgress;
 import io.millrace.coordination.ddl.DdlSnapshots;
@@ -62,6 +63,7 @@ final class TableParts {
     final CatalogHolder catalog;
     final Retention retention;
     final LiveTables live;
+    final TableLifecycle lifecycle;
     final Refreshes refreshes;
     final RunningNode running;
     final Activity activity;
@@ -98,7 +100,7 @@ final class TableParts {
         refreshes = new Refreshes(live, current, storage.memory());
         shards = new ShardWatch(
                 () -> ShardWarnings.of(catalog.catalog(), ShardCheck.shardsOf(live.shards().currentNodes())));
-        live.onChange(changed -> {
+        lifecycle = new TableLifecycle(live, changed -> {
             refreshes.follow(changed);
             shards.wake();
         });
@@ -130,10 +132,10 @@ final class TableParts {
     /** Opens the tables of the catalog, follows the DDL log, and starts the work in the background. */
     Opened open() {
         start.readiness().waitingFor("the tables are being opened");
-        start.keep(live);
+        start.keep(lifecycle);
         start.keep(refreshes);
         start.keep(shards);
-        DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, cluster.stored, live,
+        DdlApplier applier = new DdlApplier(config.nodeName(), log, progress, catalog, cluster.stored, lifecycle,
                 start.end(), start.failpoints());
         AsyncInserts asyncInserts = new AsyncInserts(storage.memory(),
                 activity.asyncInserts(), start.meters());
@@ -146,7 +148,7 @@ final class TableParts {
         live.consumption().holdBlocksUnless(applier::hasCaughtUp);
         // The disk may be full, and opening puts right what the last run has left.
         start.patiently().untilDone("the tables cannot be opened yet", () -> {
-            live.start(catalog.catalog());
+            lifecycle.start(catalog.catalog());
             return live;
         });
 
@@ -159,7 +161,7 @@ final class TableParts {
         cluster.unlessRescued(() -> log.watch(applier::wake)).ifPresent(start::keep);
         cluster.unlessRescued(() -> cluster.members.watch(shards::wake)).ifPresent(start::keep);
         DdlService ddl = new DdlService(config.nodeName(), log, cluster.members, new ClusterLevel(cluster.znodes),
-                catalog, live, applier,
+                catalog, lifecycle, applier,
                 Ticker.SYSTEM, start.end(), start.failpoints());
         startMaintenance(ddl);
         start.keep(asyncInserts);
@@ -178,7 +180,7 @@ final class TableParts {
                     refreshes.sweep();
                 })).ifPresent(start::keep);
         start.keep(new Scrub(replicas, context, ScrubLimits.DEFAULT));
-        start.keep(new Recovery(context, replicas, storage.merges(), live.replay(), storage.mergeLimits().repairAfter(),
+        start.keep(new Recovery(context, replicas, storage.merges(), live.inserts().replay(), storage.mergeLimits().repairAfter(),
                 start.meters()));
         start.keep(retention).start();
         start.keep(history.start());

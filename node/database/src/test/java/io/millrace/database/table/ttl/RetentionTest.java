@@ -1,5 +1,6 @@
 package io.millrace.database.table.ttl;
 
+import io.millrace.database.table.TableLifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -107,10 +108,11 @@ final class RetentionTest {
                     new Macros(Map.of("shard", "01", "replica", "n1")), null, null, () -> KafkaSection.EMPTY, null, 100,
                     TableFixture.ZONE, TableFixture.CONTEXTS, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
                     MergeServices.of(merges, limits, Meters.NONE), retention));
+    private final TableLifecycle lifecycle = new TableLifecycle(tables);
 
     @AfterEach
     void close() {
-        tables.close();
+        lifecycle.close();
         merges.close();
         replicas.close();
         ephemerals.close();
@@ -122,7 +124,7 @@ final class RetentionTest {
     private void create(String columns, String ttl, String settings) {
         catalog = Catalogs.after("CREATE TABLE t (k UInt64, d DateTime" + columns + ") ENGINE = MergeTree ORDER BY k "
                 + ttl + " SETTINGS max_bytes_to_merge_at_max_space_in_pool = 0" + settings).at(DdlLog.START);
-        tables.start(catalog);
+        lifecycle.start(catalog);
     }
 
     private TableEntry table() {
@@ -142,7 +144,7 @@ final class RetentionTest {
     }
 
     private void insert(String query) {
-        tables.writer(table(), new TableWriter.Options(false, "", 100, true, TIMEOUT)).write(select(query), null);
+        tables.inserts().writer(table(), new TableWriter.Options(false, "", 100, true, TIMEOUT)).write(select(query), null);
     }
 
     private void insertAt(long... seconds) {
@@ -178,14 +180,14 @@ final class RetentionTest {
     private void apply(String statement, long index) {
         CatalogStep step = CatalogMachine.apply(catalog.at(index), Catalogs.parse(statement));
         catalog = step.next();
-        tables.follow(step);
+        lifecycle.follow(step);
     }
 
     @Test
     void expiredKeysOfEmbeddedRocksDbAreHiddenAndThenDeleted() {
         catalog = Catalogs.after("CREATE TABLE t (k UInt64, d DateTime) ENGINE = EmbeddedRocksDB(100) PRIMARY KEY k")
                 .at(DdlLog.START);
-        tables.start(catalog);
+        lifecycle.start(catalog);
         insertAt(1); // in 1970, while queries have the real time
         assertThat(roundAt(101)).isZero();
         assertThat(levels()).hasSize(1);
@@ -198,7 +200,7 @@ final class RetentionTest {
         catalog = Catalogs.after("CREATE TABLE t (k UInt64, d DateTime) ENGINE = Log",
                 "CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(TABLE t WHERE 'NOT throwIf(k = 3)')) LIFETIME(MIN 100 MAX 100) LAYOUT(HASHED())")
                 .at(DdlLog.START);
-        tables.start(catalog);
+        lifecycle.start(catalog);
         String known = "sum(dictHas('default.d', k))";
         insertAt(1);
         assertThat(value(known)).isEqualTo("1");

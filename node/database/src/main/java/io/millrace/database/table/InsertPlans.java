@@ -1,0 +1,71 @@
+package io.millrace.database.table;
+
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogStep;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.engine.TableEngine;
+import io.millrace.database.table.insert.InsertPlan;
+import io.millrace.database.table.insert.InsertPlanner;
+import io.millrace.database.table.insert.TableWriter;
+import io.millrace.storage.recovery.BlockReplay;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** The ways that rows take into the tables of this node and through their views. Any thread. */
+public final class InsertPlans {
+    private final LiveTables tables;
+    private final TableServices services;
+    /** Of the present catalog, made when first wanted. */
+    private volatile Map<UUID, InsertPlan> plans = new ConcurrentHashMap<>();
+
+    InsertPlans(LiveTables tables, TableServices services) {
+        this.tables = tables;
+        this.services = services;
+    }
+
+    void forget() {
+        plans = new ConcurrentHashMap<>();
+    }
+
+    /** The table for rows that go into it, which must not miss a view. */
+    private TableEngine writable(TableEntry entry) {
+        tables.catalog().unreadableViewOf(entry.name()).ifPresent(view -> {
+            throw new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + entry.name()
+                    + " rejects inserts on this node, because " + view.name() + " may depend on them. "
+                    + tables.reason(view).orElse(""));
+        });
+        return tables.liveOf(entry);
+    }
+
+    InsertPlan planOf(TableEntry entry) {
+        Map<UUID, InsertPlan> now = plans;
+        InsertPlan known = now.get(entry.uuid());
+        if (known == null) {
+            // The caller's entry may have another name than this catalog knows, and views are found by name.
+            Catalog current = tables.catalog();
+            known = new InsertPlanner(current, this::writable, tables, services.zone(), services.contexts())
+                    .plan(current.tables().filter(t -> t.uuid().equals(entry.uuid())).findFirst().orElse(entry));
+            now.put(entry.uuid(), known);
+        }
+        return known;
+    }
+
+    public InsertPlanner planner() {
+        return new InsertPlanner(tables.catalog(), this::writable, tables, services.zone(), services.contexts());
+    }
+
+    /** Starts an INSERT. @throws UserException when the table or one of its views cannot take rows */
+    public TableWriter writer(TableEntry entry, TableWriter.Options options) {
+        return new TableWriter(planOf(entry), services.inserter(), options, services.ticker());
+    }
+
+    /** For parts that no replica has. */
+    public BlockReplay replay() {
+        return (table, ranges, committedAt, taker) -> new ViewReplay(tables.catalog(), this::writable, tables, services, table)
+                .run(ranges, committedAt, taker);
+    }
+}

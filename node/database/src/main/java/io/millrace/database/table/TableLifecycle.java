@@ -1,0 +1,219 @@
+package io.millrace.database.table;
+
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogStep;
+import io.millrace.database.catalog.CatalogStep.Effect;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.ddl.TableHost;
+import io.millrace.database.namedcollection.NamedCollection;
+import io.millrace.database.system.StorageNames;
+import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.engine.TableEngine;
+import io.millrace.ingest.source.Departure;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.TypeName;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens, changes and closes the tables of this node as the catalog says, and starts and stops their consumers. Owned by the thread
+ * {@code ddl}, and by the start before that thread is there; checks run on any thread.
+ */
+public final class TableLifecycle implements TableHost, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TableLifecycle.class);
+
+    private final LiveTables tables;
+    private final TableServices services;
+    private final Map<UUID, TableEngine> engines;
+    private final Consumption consumption;
+    private final Consumer<Catalog> listener;
+
+    public TableLifecycle(LiveTables tables) {
+        this(tables, _ -> {});
+    }
+
+    /** @param listener gets each catalog once its tables are open. It must not block */
+    public TableLifecycle(LiveTables tables, Consumer<Catalog> listener) {
+        this.tables = tables;
+        this.services = tables.services();
+        this.engines = tables.engines();
+        this.consumption = tables.consumption();
+        this.listener = listener;
+    }
+
+    /**
+     * Opens everything that the catalog has; the node starts with this. A table that cannot run says so in the log.
+     *
+     * @throws io.millrace.coordination.failure.RetriableException a table cannot be opened now, as when the disk is full; called
+     *                                                             again, it goes on with that one
+     */
+    public void start(Catalog initial) {
+        tables.follow(initial);
+        initial.tables().filter(t -> !t.isDetached() && !engines.containsKey(t.uuid())).forEach(table -> {
+            try {
+                open(table);
+                table.ignoredPromise()
+                        .ifPresent(what -> LOG.warn("Table {} runs without a part of its definition: {}", table.name(),
+                                what));
+            } catch (UserException e) {
+                LOG.error("Table {} cannot be opened: {}", table.name(), e.describe());
+            } catch (IllegalArgumentException | IllegalStateException | NullPointerException | IndexOutOfBoundsException
+                    | ClassCastException | ArithmeticException | UnsupportedOperationException e) {
+                // A bug, but one that this table alone has to bear.
+                tables.failures().put(table.uuid(),
+                        new UserException(ErrorCode.LOGICAL_ERROR, String.valueOf(e.getMessage()), e));
+                LOG.error("Table {} cannot be opened", table.name(), e);
+            }
+        });
+        KafkaEngine.startOutboxes(tables.catalog(), engines);
+        consumption.follow(initial, engines);
+        listener.accept(initial);
+    }
+
+    @Override
+    public void check(Catalog before, CatalogStep step) {
+        new StepCheck(services.under(step.next()), tables).run(before, step);
+    }
+
+    @Override
+    public boolean needsDeadLetters(CatalogStep step) {
+        return new StepCheck(services.under(step.next()), tables).needsDeadLetters(step);
+    }
+
+    @Override
+    public boolean sharePlace(TableEntry one, TableEntry other) {
+        return new StepCheck(services, tables).sharePlace(one, other);
+    }
+
+    /** A new engine, not open. */
+    private TableEngine engineOf(TableEntry entry) {
+        return TableEngine.of(entry, services, tables);
+    }
+
+    @Override
+    public TypeName typeOf(Expression expression, List<DdlStatement.ColumnDefinition> columns) {
+        return new StepCheck(services, tables).typeOf(expression, columns);
+    }
+
+    @Override
+    public void follow(CatalogStep step) {
+        UserException failure = null;
+        for (Effect effect : step.effects()) {
+            try {
+                follow(effect);
+            } catch (UserException e) {
+                failure = e;
+            }
+        }
+        tables.follow(step.next());
+        KafkaEngine.startOutboxes(tables.catalog(), engines);
+        consumption.follow(tables.catalog(), engines);
+        listener.accept(step.next());
+        for (Effect effect : step.effects()) { // last, because it may fail without ZooKeeper
+            if (effect instanceof Effect.Dropped dropped) {
+                engineOf(dropped.table()).dropShared(step.next());
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    @Override
+    public void followConfiguration() {
+        for (TableEngine table : List.copyOf(engines.values())) {
+            if (table instanceof KafkaEngine kafka) {
+                try {
+                    if (kafka.isOutdated()) {
+                        KafkaEngine next = kafka.checkedCopy();
+                        consumption.stop(kafka.entry().uuid(), Departure.RETURN);
+                        next.takeOutboxOf(kafka);
+                        engines.put(kafka.entry().uuid(), next);
+                        tables.inserts().forget();
+                        kafka.close();
+                        LOG.info("{} reconnects to Kafka with the new configuration", kafka.entry().name());
+                    }
+                } catch (UserException e) {
+                    LOG.error("{} keeps its Kafka connection, because the new configuration cannot be used: {}",
+                            kafka.entry().name(), e.describe());
+                }
+            }
+        }
+        consumption.follow(tables.catalog(), engines);
+    }
+
+    private void follow(Effect effect) {
+        switch (effect) {
+            case Effect.Appeared e -> open(e.table());
+            case Effect.Detached e -> detach(e.table());
+            case Effect.Dropped e -> drop(e.table());
+            case Effect.Altered e -> alter(e.after());
+            case Effect.Renamed e -> alter(e.after());
+        }
+    }
+
+    private void open(TableEntry entry) {
+        tables.failures().remove(entry.uuid());
+        try {
+            TableEngine table = engineOf(entry);
+            table.open(null);
+            if (table instanceof KafkaEngine kafka) {
+                kafka.outbox().resume();
+            }
+            engines.put(entry.uuid(), table);
+            new StorageNames(entry).warning().ifPresent(LOG::warn);
+        } catch (UserException e) {
+            tables.failures().put(entry.uuid(), e);
+            throw e;
+        }
+    }
+
+    private void detach(TableEntry entry) {
+        consumption.stop(entry.uuid());
+        TableEngine table = engines.remove(entry.uuid());
+        if (table != null) {
+            table.detach();
+        }
+    }
+
+    private void drop(TableEntry entry) {
+        consumption.stop(entry.uuid());
+        TableEngine table = engines.remove(entry.uuid());
+        tables.failures().remove(entry.uuid());
+        Objects.requireNonNullElseGet(table, () -> engineOf(entry)).drop();
+    }
+
+    private void alter(TableEntry after) {
+        TableEngine before = engines.get(after.uuid());
+        if (before != null) {
+            TableEngine table = engineOf(after);
+            table.open(before);
+            if (before instanceof KafkaEngine old && table instanceof KafkaEngine next) {
+                consumption.stopForChange(old, next);
+            }
+            engines.put(after.uuid(), table);
+            new StorageNames(after).warning().ifPresent(LOG::warn);
+            before.close();
+        }
+    }
+
+    @Override
+    public Map<String, NamedCollection> collections() {
+        return tables.collections();
+    }
+
+    @Override
+    public void close() {
+        consumption.close();
+        engines.values().forEach(TableEngine::close);
+    }
+}
