@@ -1,5 +1,7 @@
 package io.millrace.deploy;
 
+import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableOpener;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -185,6 +187,18 @@ final class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(Password.class));
+    }
+
+    @Test
+    void tablesAreOpenedInOnePlace() {
+        check(noClasses().that()
+                .doNotBelongToAnyOf(TableOpener.class)
+                .and()
+                .doNotImplement(TableResolver.class)
+                .should()
+                .accessTargetWhere(describe("a resolver is asked for a table",
+                        access -> access.getName().equals("table")
+                                && access.getTargetOwner().isAssignableTo(TableResolver.class))));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.millrace.jmh.stage;
 
+import io.millrace.sql.table.Principal;
 import io.millrace.database.table.TableLifecycle;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogMachine;
@@ -110,7 +111,7 @@ public class QueryBenchmark {
 
     private long run(String statement, ToLongFunction<Block> number) {
         Statement.SelectStatement parsed = (Statement.SelectStatement) SqlParser.parse(statement).statement();
-        QueryContext context = QueryContext.builder().build();
+        QueryContext context = QueryContext.builder(Principal.NODE).build();
         long sum = 0;
         try (SelectResult result = SelectExecutor.execute(parsed.query(), context, node.tables())) {
             for (Block block = result.next(); block != null; block = result.next()) {

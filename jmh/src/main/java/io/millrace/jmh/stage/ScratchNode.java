@@ -1,5 +1,6 @@
 package io.millrace.jmh.stage;
 
+import io.millrace.sql.table.Principal;
 import io.millrace.database.table.TableLifecycle;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.ddl.DdlLog;
@@ -80,7 +81,7 @@ final class ScratchNode implements AutoCloseable {
                 new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()),
                 FormatSettings.defaults(ZoneOffset.UTC), () -> KafkaSection.EMPTY,
                 KafkaTableSettings.SessionDefaults.CLICKHOUSE, 0, ZoneOffset.UTC,
-                () -> QueryContext.builder().build(), Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
+                () -> QueryContext.builder(Principal.NODE).build(), Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
                 new MergeServices(merges, limits, () -> false, new Counter(), new Counter()), new Retention(context,
                         merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY))));
         teardown.add(new TableLifecycle(tables));

@@ -66,7 +66,7 @@ public final class TrackedQuery {
         Activity.RunningQuery query = new Activity.RunningQuery(facts(), context);
         if (settings.get(QuerySettings.REPLACE_RUNNING_QUERY)) {
             activity.find(request.queryId())
-                    .filter(older -> older.facts().user().equals(request.user()))
+                    .filter(older -> older.facts().user().equals(request.principal().user()))
                     .ifPresent(older -> replace(older, query));
         }
         activity.add(query);
@@ -153,7 +153,7 @@ public final class TrackedQuery {
                 : parsed.dataOffset();
         LoggedText text = LoggedText.of(sent, dataOffset < 0 ? sent.length : dataOffset,
                 settings.get(QuerySettings.LOG_QUERIES_CUT_TO_LENGTH));
-        return new QueryFacts(request.queryId(), request.user(), request.session().client(),
+        return new QueryFacts(request.queryId(), request.principal().user(), request.session().client(),
                 request.session().database(), startedAt, text,
                 parsed == null ? "" : QueryFacts.kindOf(parsed.statement()), settings.withoutSecrets());
     }

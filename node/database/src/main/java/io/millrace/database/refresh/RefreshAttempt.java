@@ -10,7 +10,7 @@ import io.millrace.coordination.time.Retry;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.statement.BackgroundInsert;
+import io.millrace.database.statement.insert.BackgroundInsert;
 import io.millrace.database.system.RefreshStatus;
 import io.millrace.database.table.insert.InsertPlan;
 import io.millrace.database.table.insert.StagedInsert;

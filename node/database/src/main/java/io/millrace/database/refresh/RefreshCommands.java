@@ -2,8 +2,10 @@ package io.millrace.database.refresh;
 
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
+import io.millrace.database.statement.StatementTask;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.syntax.SystemAction;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -14,6 +16,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The SYSTEM statements for refreshable views. Any thread. */
 public final class RefreshCommands {
@@ -32,9 +36,21 @@ public final class RefreshCommands {
         this.tasks = tasks;
     }
 
+    /** The commands that may mean a view. */
+    public static Set<SystemAction> actions() {
+        return Stream.of(SystemAction.values())
+                .filter(action -> COMMAND.matcher(action.words()).matches())
+                .collect(Collectors.toSet());
+    }
+
+    /** @param others gets a command that is, or is also, for something else than views */
+    public StatementTask<Statement.SystemCommand> task(StatementTask<Statement.SystemCommand> others) {
+        return (command, call) -> run(command, call.context()) ? call.done() : others.run(command, call);
+    }
+
     /** Does what the command means for views. Returns false if it is, or is also, for something else. */
-    public boolean run(Statement.SystemCommand command, QueryContext context) {
-        Matcher words = COMMAND.matcher(command.command());
+    boolean run(Statement.SystemCommand command, QueryContext context) {
+        Matcher words = COMMAND.matcher(command.action().words());
         if (!words.matches()) {
             return false;
         }
@@ -45,7 +61,7 @@ public final class RefreshCommands {
         if (isForAll != (name == null) || command.cluster() != null || command.argument() != null
                 || !command.modifiers().isEmpty()) {
             if (isForViews) {
-                throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: SYSTEM " + command.command()
+                throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: " + command.title()
                         + (isForAll ? " takes nothing more" : " takes the name of a view and nothing else"));
             }
             return false;
@@ -54,7 +70,7 @@ public final class RefreshCommands {
                 .stream()
                 .filter(task -> isForAll || task.entry().name().equals(name))
                 .toList();
-        if (chosen.isEmpty() && isForViews && !isForAll && !LENIENT.contains(command.command())) {
+        if (chosen.isEmpty() && isForViews && !isForAll && !LENIENT.contains(command.action().words())) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Refreshable view " + name + " does not exist");
         }
         for (RefreshTask task : chosen) {

@@ -1,6 +1,8 @@
 package io.millrace.database.session;
 
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.table.Principal;
+import io.millrace.sql.table.TableSource;
 import java.io.InputStream;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,24 +12,30 @@ import java.util.Map;
  *
  * @param queryId unique among running queries
  * @param session current database and settings that SET and USE change; not shared between concurrent requests
- * @param user the authenticated user
+ * @param principal who sends it; read-only if the request is, as a GET request
  * @param text the statement's UTF-8 bytes, and behind an INSERT's head its data; read once, closed by the face
  * @param settings settings of this request alone; they win over the session's
  * @param parameters values for {@code {name:Type}}, as text; the session's are added where these have none
- * @param readOnly refuse everything that changes something (code 164), as a GET request does
  * @param link external tables and blocks of the client
  */
-public record QueryRequest(String queryId, Session session, String user, InputStream text, SettingValues settings,
-        Map<String, String> parameters, boolean readOnly, ClientLink link) {
+public record QueryRequest(String queryId, Session session, Principal principal, InputStream text, SettingValues settings,
+        Map<String, String> parameters, ClientLink link) {
     /** Of a client that sends only the text. */
-    public QueryRequest(String queryId, Session session, String user, InputStream text, SettingValues settings,
-            Map<String, String> parameters, boolean readOnly) {
-        this(queryId, session, user, text, settings, parameters, readOnly, ClientLink.NONE);
+    public QueryRequest(String queryId, Session session, Principal principal, InputStream text, SettingValues settings,
+            Map<String, String> parameters) {
+        this(queryId, session, principal, text, settings, parameters, ClientLink.NONE);
     }
 
     public QueryRequest {
         Map<String, String> all = new HashMap<>(session.parameters());
         all.putAll(parameters);
         parameters = Map.copyOf(all);
+    }
+
+    /** The tables that it sees without a database, by name: the session's, and its own external ones. */
+    public Map<String, TableSource> temporaryTables() {
+        Map<String, TableSource> visible = new HashMap<>(session.tables());
+        link.externalTables().forEach(table -> visible.put(table.definition().name(), table));
+        return visible;
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.database.session;
 
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.ColumnDefinition;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Rows in memory that one session, or one statement, can see. Owned by the request that holds the session. */
 public final class TemporaryTable implements TableSource, AutoCloseable {
@@ -103,5 +105,26 @@ public final class TemporaryTable implements TableSource, AutoCloseable {
     public void close() {
         blocks.clear();
         memory.close();
+    }
+
+    /** Whether the statement names a temporary table. Then it must not reach a hidden table of the same name. */
+    public static boolean isTargetOf(DdlStatement statement, QueryContext context) {
+        return statement instanceof DdlStatement.CreateTable create && create.temporary()
+                || statement instanceof DdlStatement.Drop drop && drop.temporary()
+                || targets(statement).anyMatch(name -> context.temporaryTable(name).isPresent());
+    }
+
+    private static Stream<QualifiedName> targets(DdlStatement statement) {
+        return switch (statement) {
+            case DdlStatement.Drop s when s.kind() == DdlStatement.EntityKind.TABLE -> s.names().stream();
+            case DdlStatement.Detach s when s.kind() == DdlStatement.EntityKind.TABLE -> Stream.of(s.name());
+            case DdlStatement.Truncate s -> Stream.of(s.name());
+            case DdlStatement.AlterTable s -> Stream.of(s.name());
+            case DdlStatement.DeleteFrom s -> Stream.of(s.name());
+            case DdlStatement.Optimize s -> Stream.of(s.name());
+            case DdlStatement.Exchange s -> Stream.of(s.left(), s.right());
+            case DdlStatement.Rename s -> s.pairs().stream().map(DdlStatement.RenamePair::from);
+            default -> Stream.empty();
+        };
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.database.statement;
 
 import io.millrace.coordination.rescue.RescueMode;
+import io.millrace.database.session.TemporaryTable;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.PartitionCommand;
@@ -15,7 +16,7 @@ import java.util.Optional;
  * Refuses writes in rescue mode, at once. Most would fail without ZooKeeper anyway, but only after waiting for it; and an asynchronous
  * insert would be acknowledged first.
  */
-final class RescueRule {
+public final class RescueRule {
     private RescueRule() {}
 
     /** @throws UserException TABLE_IS_READ_ONLY (242), with the way out */
@@ -31,11 +32,11 @@ final class RescueRule {
             return !(insert.target() instanceof Statement.InsertTarget.Table(QualifiedName name)
                     && context.temporaryTable(name).isPresent());
         }
-        return statement instanceof DdlStatement ddl && !onlyFreezes(ddl) && !TemporaryStatements.takes(ddl, context);
+        return statement instanceof DdlStatement ddl && !onlyFreezes(ddl) && !TemporaryTable.isTargetOf(ddl, context);
     }
 
     /** Whether it has only FREEZE and UNFREEZE, which change no table. */
-    static boolean onlyFreezes(DdlStatement statement) {
+    public static boolean onlyFreezes(DdlStatement statement) {
         return statement instanceof DdlStatement.AlterTable alter && alter.actions()
                 .stream()
                 .allMatch(action -> action instanceof AlterAction.OnPartition(PartitionCommand command)

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A statement as it was sent: SQL that is parsed whole, and behind an INSERT its data, which are not held when they are long. Read
  * once, by one thread.
  */
-final class SentStatement {
+public final class SentStatement {
     /** SQL without data is refused above this; {@code max_query_size} usually does it before. */
     private static final int MAX_SQL_BYTES = 64 << 20;
     /** Parsing less than this needs no looking at first. */
@@ -94,33 +94,33 @@ final class SentStatement {
         }
     }
 
-    static UserException unreadable(IOException e) {
+    public static UserException unreadable(IOException e) {
         return new UserException(ErrorCode.CANNOT_READ_ALL_DATA,
                 "The statement could not be read: " + e.getMessage(), e);
     }
 
-    ParsedStatement parsed() {
+    public ParsedStatement parsed() {
         return parsed;
     }
 
     /** Whether the data are in memory, from {@link ParsedStatement#dataOffset} of {@link #bytes} on. */
-    boolean isWhole() {
+    public boolean isWhole() {
         return rest == null;
     }
 
     /** Whether an INSERT has more than white space and a semicolon behind its head. */
-    boolean hasData() {
+    public boolean hasData() {
         return rest != null || IntStream.range(parsed.dataOffset(), head.length)
                 .anyMatch(i -> head[i] != ';' && !Character.isWhitespace(head[i]));
     }
 
     /** All that was read so far. */
-    byte[] bytes() {
+    public byte[] bytes() {
         return head;
     }
 
     /** The data of an INSERT, read as they come; once. */
-    InputStream data() {
+    public InputStream data() {
         InputStream inHead = new ByteArrayInputStream(head, parsed.dataOffset(), head.length - parsed.dataOffset());
         return rest == null ? inHead : new SequenceInputStream(inHead, rest);
     }

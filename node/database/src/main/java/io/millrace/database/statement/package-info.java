@@ -1,6 +1,6 @@
 /**
- * Runs statements: reads the text, merges settings, and hands each kind of statement to whoever does it. Behind {@link
- * io.millrace.database.session.QueryService}.
+ * The way of a statement, from {@link io.millrace.database.session.QueryService} to its task. Start at
+ * {@link io.millrace.database.statement.StatementRunner}. The tasks are in the packages below this one.
  */
 @NullMarked
 package io.millrace.database.statement;

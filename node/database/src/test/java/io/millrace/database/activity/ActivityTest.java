@@ -1,5 +1,6 @@
 package io.millrace.database.activity;
 
+import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.database.session.DatabaseConfig;
@@ -26,10 +27,10 @@ final class ActivityTest {
 
     private void run(String user, String text, Map<String, String> texts, Throwable failure) {
         SettingValues settings = SettingValues.of(texts);
-        TrackedQuery query = activity.track(new QueryRequest("id", new Session("default"), user,
-                InputStream.nullInputStream(), settings, Map.of(), false));
+        TrackedQuery query = activity.track(new QueryRequest("id", new Session("default"), Principal.of(user),
+                InputStream.nullInputStream(), settings, Map.of()));
         query.received(text.getBytes(StandardCharsets.UTF_8), settings);
-        query.begin(QueryContext.builder().build());
+        query.begin(QueryContext.builder(Principal.NODE).build());
         query.end(QueryProgress.NONE, failure);
     }
 
@@ -62,9 +63,9 @@ final class ActivityTest {
                 SettingValues.of(Map.of("readonly", "1")),
                 Map.of("a", SettingValues.DEFAULTS, "b", SettingValues.DEFAULTS));
         Activity ofNode = Activity.of(() -> config);
-        ofNode.track(new QueryRequest("id", new Session("default"), "a", InputStream.nullInputStream(),
+        ofNode.track(new QueryRequest("id", new Session("default"), Principal.of("a"), InputStream.nullInputStream(),
                 SettingValues.DEFAULTS,
-                Map.of(), false))
+                Map.of()))
                 .end(QueryProgress.NONE, null);
         assertThat(ofNode.log("a")).isNotEmpty();
         assertThat(ofNode.log("b")).isEmpty();

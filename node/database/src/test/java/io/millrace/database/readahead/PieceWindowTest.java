@@ -1,5 +1,6 @@
 package io.millrace.database.readahead;
 
+import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -79,7 +80,7 @@ class PieceWindowTest {
     }
 
     private QueryContext context(String maxThreads) {
-        return QueryContext.builder()
+        return QueryContext.builder(Principal.NODE)
                 .settings(SettingValues.DEFAULTS.with(QuerySettings.MAX_THREADS, maxThreads))
                 .readAhead(new SpareThreads(3, memory, task -> {
                     pool.execute(task);

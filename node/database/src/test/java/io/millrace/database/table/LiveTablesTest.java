@@ -1,5 +1,7 @@
 package io.millrace.database.table;
 
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -196,10 +198,9 @@ final class LiveTablesTest {
         TableEntry entry = Catalogs.table(catalog, "a");
         try (Run run = new Run()) {
             run.lifecycle.start(catalog);
-            Consumer<String> insert = quorum -> run.tables
+            Consumer<String> insert = quorum -> run.tables.inserts()
                     .writer(entry, new TableWriter.Options(false, "", 0, false, TIMEOUT, true,
-                            InsertLimits
-                                    .of(name -> name.equals("insert_quorum") ? Optional.of(quorum) : Optional.empty())))
+                            InsertLimits.of(SettingValues.DEFAULTS.with(QuerySettings.INSERT_QUORUM, quorum))))
                     .write(TableFixture.row(Map.of("x", 1L)), null);
             insert.accept("auto");
             assertThatThrownBy(() -> insert.accept("2")).isInstanceOfSatisfying(UserException.class,

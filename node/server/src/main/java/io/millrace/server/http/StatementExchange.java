@@ -9,6 +9,7 @@ import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
 import io.millrace.database.session.TemporaryTable;
 import io.millrace.formats.output.OutputStatistics;
+import io.millrace.ingest.stall.Held;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.login.Verdict;
 import io.millrace.server.wire.Admission;
@@ -18,6 +19,7 @@ import io.millrace.server.wire.NativeFrames;
 import io.millrace.server.wire.RowWindow;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -189,12 +191,12 @@ final class StatementExchange implements ClientLink {
                 () -> parameters.settings()
                         .formats(session.session().settings().formats(FormatSettings.defaults(zone))),
                 queries);
-        boolean readOnly = !exchange.method().equals(HttpMethod.POST) || known.user().isReadOnly();
+        Principal principal = known.principal(exchange.method().equals(HttpMethod.POST));
         try (InputStream text = statementText(parameters.query(), body)) {
             exchange.running(headers.queryId());
             QueryResult opened = queries
-                    .execute(new QueryRequest(headers.queryId(), session.session(), known.name(), text,
-                            parameters.settings(), parameters.parameters(), readOnly, this));
+                    .execute(new QueryRequest(headers.queryId(), session.session(), principal, text,
+                            parameters.settings(), parameters.parameters(), this));
             result = opened;
             switch (opened) {
                 case QueryResult.Done done -> progress = done.progress();

@@ -17,6 +17,7 @@ import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.Principal;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.io.ByteArrayInputStream;
@@ -139,11 +140,11 @@ public final class FirstStart {
 
     private void execute(InitialStatement statement, Session session) {
         byte[] text = statement.text().getBytes(StandardCharsets.UTF_8);
-        QueryRequest request = new QueryRequest(UUID.randomUUID().toString(), session, USER,
+        QueryRequest request = new QueryRequest(UUID.randomUUID().toString(), session, Principal.of(USER),
                 new ByteArrayInputStream(text),
                 SettingValues.DEFAULTS.with(QuerySettings.INSERT_DEDUPLICATION_TOKEN,
                         LEASE + "-" + statement.file() + "-" + statement.number() + "-" + statement.hash()),
-                Map.of(), false);
+                Map.of());
         try (QueryResult result = queries.execute(request)) {
             if (result instanceof QueryResult.Rows rows) {
                 while (rows.next() != null) {

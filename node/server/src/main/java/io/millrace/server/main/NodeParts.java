@@ -8,13 +8,15 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.ddl.CatalogHolder;
 import io.millrace.database.readahead.SpareThreads;
-import io.millrace.database.statement.MergeStatements;
-import io.millrace.database.statement.PartitionStatements;
-import io.millrace.database.statement.ReplicaDrops;
-import io.millrace.database.statement.RetentionStatements;
+import io.millrace.database.session.DatabaseConfig;
 import io.millrace.database.statement.StatementRunner;
+import io.millrace.database.statement.alter.AlterParts;
+import io.millrace.database.statement.alter.PartitionMoves;
+import io.millrace.database.statement.alter.TargetTables;
+import io.millrace.database.statement.define.LoggedDdl;
+import io.millrace.database.statement.define.TemporaryTableDdl;
+import io.millrace.database.statement.insert.Inserts;
 import io.millrace.database.table.LiveTables;
-import io.millrace.database.table.definition.Macros;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.failpoint.ArmedFailpoints;
 import io.millrace.server.failpoint.StartFailpoints;
@@ -25,7 +27,6 @@ import io.millrace.server.initial.InitialStatement;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.rpc.AdminServer;
 import io.millrace.sql.settings.ServerVersion;
-import io.millrace.storage.background.Merges;
 import io.millrace.storage.partition.Partitions;
 import java.time.Duration;
 import java.util.HashMap;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -111,19 +113,19 @@ final class NodeParts {
     private StatementRunner statements(StorageParts storage, TableParts parts, TableParts.Opened opened) {
         CatalogHolder catalog = parts.catalog;
         LiveTables tables = parts.live;
-        Merges merges = storage.merges();
-        MergeStatements mergeStatements = new MergeStatements(catalog, tables, merges);
-        RetentionStatements retentionStatements = new RetentionStatements(tables, merges, parts.retention,
-                new PartitionStatements(tables, merges, new Partitions(storage.context()),
-                        tables.services().contexts()),
-                ticker);
-        ReplicaDrops replicaDrops = new ReplicaDrops(catalog::catalog, storage.replicas(), new Macros(config.macros()),
-                storage.context().znodes());
-        return new StatementRunner(() -> start.inForce().get().database(), catalog, opened.ddl(), tables,
-                new NodeCommands(start.inForce(), schemas, catalog, storage.replicas(), mergeStatements,
-                        retentionStatements, replicaDrops, tables, parts.refreshes.commands(), ticker),
-                mergeStatements, retentionStatements, storage.memory(), SpareThreads.ofMachine(), start.meters(),
-                schemas, parts.activity, opened.asyncInserts());
+        Supplier<DatabaseConfig> inForce = () -> start.inForce().get().database();
+        Inserts inserts = new Inserts(catalog, tables, schemas, opened.asyncInserts());
+        TargetTables targets = new TargetTables(tables, storage.merges(), parts.retention.catalog(), ticker);
+        NodeStatements kinds = new NodeStatements(catalog, tables, ticker);
+        kinds.addQueries(parts.activity);
+        kinds.addChanges(new LoggedDdl(catalog, opened.ddl(), tables, inserts, inForce),
+                new TemporaryTableDdl(catalog, tables, parts.lifecycle, inserts, storage.memory()),
+                new AlterParts(targets, tables, parts.retention,
+                        new PartitionMoves(targets, new Partitions(storage.context()), tables.services().contexts())));
+        kinds.addTableCommands(storage.merges(), parts.retention, opened.asyncInserts(), parts.refreshes.commands());
+        kinds.addNodeCommands(start.inForce(), schemas, storage.replicas(), storage.context().znodes());
+        return new StatementRunner(inForce, kinds.tasks(), catalog, tables, opened.asyncInserts(), storage.memory(),
+                SpareThreads.ofMachine(), parts.activity, start.meters());
     }
 
     private void runInitial(List<InitialStatement> initial, ClusterParts cluster, TableParts tables,

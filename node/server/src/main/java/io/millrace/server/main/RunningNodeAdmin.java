@@ -8,7 +8,7 @@ import io.millrace.coordination.log.PartFact;
 import io.millrace.coordination.replica.ReplicaStatus;
 import io.millrace.coordination.time.Ticker;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.statement.KafkaCommands;
+import io.millrace.database.statement.system.ControlConsumers;
 import io.millrace.database.table.Consumption;
 import io.millrace.ingest.consume.ConsumerCommand;
 import io.millrace.ingest.consume.ConsumerStatus;
@@ -132,7 +132,7 @@ final class RunningNodeAdmin implements AdminSource {
 
     @Override
     public List<TableSeek.Moved> moveLedgers(TableRef table, SeekOrder order) {
-        return new KafkaCommands(node::catalog, node.tables(), ticker).seek(entry(table).name(), order);
+        return new ControlConsumers(node::catalog, node.tables(), ticker).seek(entry(table).name(), order);
     }
 
     @Override

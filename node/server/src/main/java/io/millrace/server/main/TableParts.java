@@ -1,6 +1,5 @@
 package io.millrace.server.main;
 
-import io.millrace.database.table.TableLifecycle;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ddl.DdlProgress;
 import io.millrace.coordination.ddl.DdlSnapshots;
@@ -26,6 +25,7 @@ import io.millrace.database.system.ShardWarnings;
 import io.millrace.database.system.StorageFacts;
 import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.TableLifecycle;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.MergeServices;
@@ -39,6 +39,7 @@ import io.millrace.server.health.ShardWatch;
 import io.millrace.server.identity.ClusterMemory;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.SizeLimit;
 import io.millrace.storage.recovery.Recovery;
@@ -197,7 +198,7 @@ final class TableParts {
     private Supplier<QueryContext> serverContexts() {
         start.inForce().follow(next -> () -> serverSettings = serverSettings(next));
         Instant startedAt = Instant.now();
-        return () -> QueryContext.builder()
+        return () -> QueryContext.builder(Principal.NODE)
                 .now(Instant.now())
                 .serverZone(config.zone())
                 .currentDatabase(Catalog.DEFAULT_DATABASE)

@@ -147,8 +147,8 @@ final class TcpStatement implements ClientLink {
     }
 
     private QueryResult execute(QueryPacket query, byte[] text) {
-        Function<SettingValues, QueryRequest> request = settings -> new QueryRequest(queryId, session, user.name(),
-                new ByteArrayInputStream(text), settings, query.parameters(), user.user().isReadOnly(), this);
+        Function<SettingValues, QueryRequest> request = settings -> new QueryRequest(queryId, session, user.principal(true),
+                new ByteArrayInputStream(text), settings, query.parameters(), this);
         SettingValues checked;
         try {
             checked = SettingValues.of(query.settings());

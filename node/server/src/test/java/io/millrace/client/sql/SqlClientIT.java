@@ -195,7 +195,7 @@ final class SqlClientIT {
         assertThat(run("--user=reader", "--password", "s3cret", "--max_block_size=7", "--param_x=a b", "-f", "CSV",
                 "SELECT {x:String}")).isZero();
         FakeQueryService.Asked asked = fixture.queries.asked.remove();
-        assertThat(asked.request().user()).isEqualTo("reader");
+        assertThat(asked.request().principal().user()).isEqualTo("reader");
         assertThat(asked.request().settings().texts()).containsEntry("max_block_size", "7");
         assertThat(asked.request().parameters()).containsEntry("x", "a b");
         assertThat(run("--password=wrong", "SELECT 1")).isEqualTo(1);

@@ -156,7 +156,7 @@ final class HttpContractIT {
         assertThat(request.settings().texts()).containsExactlyInAnyOrderEntriesOf(
                 Map.of("max_block_size", "10", "wait_end_of_query", "1", "readonly", "0"));
         assertThat(request.parameters()).isEqualTo(Map.of("x", "1\t2"));
-        assertThat(request.readOnly()).isFalse();
+        assertThat(request.principal().isReadOnly()).isFalse();
         client.post("/?database=a", "SELECT 1".getBytes(StandardCharsets.UTF_8), "X-ClickHouse-Database: b\r\n");
         assertThat(lastRequest().session().database()).isEqualTo("b");
     }
@@ -184,11 +184,11 @@ final class HttpContractIT {
     @Test
     void aGetOrHeadMayOnlyRead() throws IOException {
         client.get("/?query=SELECT+1");
-        assertThat(lastRequest().readOnly()).isTrue();
+        assertThat(lastRequest().principal().isReadOnly()).isTrue();
         Answer head = client.send("HEAD /?query=SELECT+1 HTTP/1.1\r\nHost: h\r\n\r\n").read(false);
         assertThat(head.status()).isEqualTo(200);
         assertThat(head.header("Content-Length")).isEqualTo("10");
-        assertThat(lastRequest().readOnly()).isTrue();
+        assertThat(lastRequest().principal().isReadOnly()).isTrue();
         assertThat(client.send("HEAD /ping HTTP/1.1\r\nHost: h\r\n\r\n").read(false).header("Content-Length"))
                 .isEqualTo("4");
         assertThat(client.send("HEAD /?nope=1 HTTP/1.1\r\nHost: h\r\n\r\n").read(false).status()).isEqualTo(404);
@@ -237,7 +237,7 @@ final class HttpContractIT {
         String header = "X-ClickHouse-User: reader\r\nX-ClickHouse-Key: s3cret\r\n";
         byte[] select = "SELECT 1".getBytes(StandardCharsets.UTF_8);
         assertThat(client.post("/", select, basic).status()).isEqualTo(200);
-        assertThat(lastRequest().user()).isEqualTo("reader");
+        assertThat(lastRequest().principal().user()).isEqualTo("reader");
         assertThat(client.post("/", select, header).status()).isEqualTo(200);
         assertThat(client.post("/?user=reader&password=s3cret", "SELECT 1").status()).isEqualTo(200);
         assertThat(client.post("/", select, basic + header).text()).startsWith("Code: 516.");

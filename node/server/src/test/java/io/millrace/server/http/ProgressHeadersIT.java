@@ -1,5 +1,6 @@
 package io.millrace.server.http;
 
+import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.time.Deadline;
@@ -23,7 +24,7 @@ final class ProgressHeadersIT extends WithHttpServer {
     /** The statement runs until its client has got something, or for this long. */
     private void runUntilHeard(RawClient client, long readRows, Duration longest) {
         fixture.queries.behaviour = (request, text) -> {
-            QueryContext context = QueryContext.builder().settings(request.settings()).build();
+            QueryContext context = QueryContext.builder(Principal.NODE).settings(request.settings()).build();
             context.addRead(readRows, 0);
             context.usage().expectRows(9);
             request.link().started(context);

@@ -191,11 +191,6 @@ public final class CompiledView {
             public List<String> similarTables(String database, String name) {
                 return resolver.similarTables(database, name);
             }
-
-            @Override
-            public Optional<TableSource> tableFunction(String name, List<Object> arguments, QueryContext c) {
-                return resolver.tableFunction(name, arguments, c);
-            }
         }).planMaterializedView(query);
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.sql.parser;
 
+import io.millrace.sql.syntax.SystemAction;
 import io.millrace.sql.grammar.SqlParserGrammar.SystemContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SystemWordContext;
 import io.millrace.sql.syntax.QualifiedName;
@@ -18,30 +19,6 @@ import org.jspecify.annotations.Nullable;
 
 /** SYSTEM: its commands are phrases, and after the phrase come a cluster, a text, a name and modifiers. */
 final class SystemReader {
-
-    private static final List<String> ON_OFF = List.of("MERGES", "TTL MERGES", "MOVES", "FETCHES", "REPLICATED SENDS",
-            "REPLICATION QUEUES", "DISTRIBUTED SENDS", "VIEWS", "VIEW", "REPLICATED VIEW", "PULLING REPLICATION LOG",
-            "CLEANUP", "LISTEN");
-
-    /** Longer phrases first: STOP TTL MERGES is not STOP of a table named TTL. */
-    private static final List<List<String>> COMMANDS = Stream
-            .concat(Stream.of("SYNC REPLICA", "SYNC DATABASE REPLICA", "SYNC FILE CACHE", "RESTART REPLICA",
-                    "RESTART REPLICAS", "RESTORE REPLICA", "DROP REPLICA", "DROP DATABASE REPLICA", "FLUSH LOGS",
-                    "FLUSH DISTRIBUTED", "REPLAY DEAD LETTERS", "FLUSH ASYNC INSERT QUEUE", "RELOAD CONFIG",
-                    "RELOAD USERS",
-                    "RELOAD DICTIONARIES", "RELOAD DICTIONARY", "WAIT LOADING PARTS", "WAIT FAILPOINT",
-                    "WAIT VIEW", "REFRESH VIEW", "CANCEL VIEW", "ENABLE FAILPOINT", "DISABLE FAILPOINT",
-                    "DROP MARK CACHE", "DROP UNCOMPRESSED CACHE", "DROP DNS CACHE", "DROP QUERY CACHE",
-                    "DROP COMPILED EXPRESSION CACHE", "DROP SCHEMA CACHE", "DROP FORMAT SCHEMA CACHE",
-                    "DROP FORMAT SCHEMA CACHE FOR PROTOBUF", "CLEAR FORMAT SCHEMA CACHE",
-                    "CLEAR MARK CACHE", "CLEAR UNCOMPRESSED CACHE", "CLEAR DNS CACHE", "UNFREEZE", "SHUTDOWN",
-                    "KILL", "STOP", "START", "PAUSE", "CANCEL", "REFRESH", "PAUSE VIEW", "PAUSE VIEWS",
-                    "STOP ALL BACKGROUND", "START ALL BACKGROUND", "PAUSE ALL BACKGROUND", "CANCEL ALL BACKGROUND",
-                    "REFRESH ALL BACKGROUND"),
-                    ON_OFF.stream().flatMap(what -> Stream.of("STOP " + what, "START " + what)))
-            .map(command -> List.of(command.split(" ", -1)))
-            .sorted(Comparator.comparingInt((List<String> words) -> words.size()).reversed())
-            .toList();
 
     private static final String QUOTED = "(?s)'.*";
     private static final List<String> MODIFIERS = List.of("STRICT", "LIGHTWEIGHT", "PULL", "FROM", "TABLE", "DATABASE",
@@ -66,11 +43,12 @@ final class SystemReader {
         if (skip("SEEK")) {
             return seek();
         }
-        List<String> command = COMMANDS.stream()
-                .filter(this::startsWith)
-                .findFirst()
+        // The longest: STOP TTL MERGES is not STOP of a table named TTL.
+        SystemAction action = Stream.of(SystemAction.values())
+                .filter(each -> startsWith(List.of(each.name().split("_", -1))))
+                .max(Comparator.comparingInt(each -> each.name().length()))
                 .orElseThrow(() -> SyntaxErrors.notSupported("SYSTEM " + String.join(" ", tokens)));
-        next = command.size();
+        next = action.name().split("_", -1).length;
         QualifiedName target = null;
         String argument = null;
         String cluster = null;
@@ -85,7 +63,7 @@ final class SystemReader {
             } else if (token.charAt(0) == '\'' && argument == null) {
                 argument = LiteralReader.text(token);
                 next++;
-            } else if (isModifier(upper, command, target)) {
+            } else if (isModifier(upper, action, target)) {
                 modifiers.add(upper);
                 next++;
             } else if (target != null && next + 1 < tokens.size() && skip(",")) {
@@ -94,10 +72,10 @@ final class SystemReader {
                 target = name();
             } else {
                 throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: unexpected " + token + " in SYSTEM "
-                        + String.join(" ", command));
+                        + action.words());
             }
         }
-        return new SystemCommand(String.join(" ", command), target, argument, cluster, modifiers, null);
+        return new SystemCommand(action, target, argument, cluster, modifiers, null);
     }
 
     private SystemCommand seek() {
@@ -121,7 +99,7 @@ final class SystemReader {
         if (next < tokens.size()) {
             throw badSeek();
         }
-        return new SystemCommand("SEEK", table, null, null, List.of(), new SeekClause(topic, partition, to, value));
+        return new SystemCommand(SystemAction.SEEK, table, null, null, List.of(), new SeekClause(topic, partition, to, value));
     }
 
     private boolean skip(String word) {
@@ -146,10 +124,10 @@ final class SystemReader {
     }
 
     /** A word after the target, or one that a text came before: DROP REPLICA 'r' FROM TABLE t. */
-    private boolean isModifier(String upper, List<String> command, @Nullable QualifiedName target) {
+    private boolean isModifier(String upper, SystemAction action, @Nullable QualifiedName target) {
         boolean partOfName = next + 1 < tokens.size() && tokens.get(next + 1).equals(".");
         return MODIFIERS.contains(upper) && !partOfName
-                && (target != null || command.equals(List.of("DROP", "REPLICA")) || upper.equals("IF")
+                && (target != null || action == SystemAction.DROP_REPLICA || upper.equals("IF")
                         || upper.equals("EXISTS") || upper.equals("ALL") && next + 1 == tokens.size());
     }
 

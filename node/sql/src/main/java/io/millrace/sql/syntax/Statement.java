@@ -110,16 +110,20 @@ public sealed interface Statement
     /**
      * SYSTEM.
      *
-     * @param command the command's words in upper case: {@code SYNC REPLICA}, {@code STOP MERGES}, {@code STOP}
      * @param target the table, or what else the command names; null if none was written
      * @param argument a text in quotes ({@code DROP REPLICA 'r'}), or null
      * @param modifiers further words in upper case: {@code STRICT}, {@code LIGHTWEIGHT}
      * @param seek null unless the command is {@code SEEK}
      */
-    record SystemCommand(String command, @Nullable QualifiedName target, @Nullable String argument,
+    record SystemCommand(SystemAction action, @Nullable QualifiedName target, @Nullable String argument,
             @Nullable String cluster, List<String> modifiers, @Nullable SeekClause seek) implements Statement {
         public SystemCommand {
             modifiers = List.copyOf(modifiers);
+        }
+
+        /** For messages: {@code SYSTEM SYNC REPLICA}. */
+        public String title() {
+            return "SYSTEM " + action.words();
         }
     }
 

@@ -164,9 +164,9 @@ final class StatementText {
     }
 
     private void system(SystemCommand command) {
-        out.text("SYSTEM ").text(command.command());
+        out.text(command.title());
         cluster(command.cluster());
-        boolean textFirst = command.argument() != null && command.command().startsWith("DROP");
+        boolean textFirst = command.argument() != null && command.action().words().startsWith("DROP");
         if (textFirst && command.argument() != null) {
             out.text(" ").text(SqlText.string(command.argument()));
         }

@@ -56,7 +56,7 @@ public final class QueryContext implements FunctionContext {
 
     /** These surroundings for work that another statement pays for. */
     public QueryContext forTask(String database, Allowance allowance) {
-        return builder().now(made.now)
+        return builder(made.principal).now(made.now)
                 .serverZone(made.serverZone)
                 .currentDatabase(database)
                 .hostName(made.hostName)
@@ -67,9 +67,9 @@ public final class QueryContext implements FunctionContext {
                 .build();
     }
 
-    /** Whether the statement must change nothing. No SETTINGS clause lifts this. */
-    public boolean isReadOnly() {
-        return made.isReadOnly;
+    /** On whose behalf it runs. No SETTINGS clause changes this. */
+    public Principal principal() {
+        return made.principal;
     }
 
     /** The session's temporary tables and the statement's external tables, by name. */
@@ -106,8 +106,8 @@ public final class QueryContext implements FunctionContext {
         return made.allowance;
     }
 
-    public static Builder builder() {
-        return new Builder();
+    public static Builder builder(Principal principal) {
+        return new Builder(principal);
     }
 
     @Override
@@ -132,7 +132,7 @@ public final class QueryContext implements FunctionContext {
 
     @Override
     public String currentUser() {
-        return made.currentUser;
+        return made.principal.user();
     }
 
     @Override
@@ -202,15 +202,14 @@ public final class QueryContext implements FunctionContext {
 
     /** Collects; spent after {@link #build}. */
     public static final class Builder {
+        private final Principal principal;
         private final QueryUsage usage = new QueryUsage();
         private Instant now = Instant.now();
         private ZoneId serverZone = ZoneId.of("UTC");
         private String currentDatabase = "default";
-        private String currentUser = "default";
         private String hostName = "localhost";
         private String queryId = "";
         private long uptimeSeconds;
-        private boolean isReadOnly;
         private ProfileLimits profileLimits = ProfileLimits.NONE;
         private SettingValues settings = SettingValues.DEFAULTS;
         private Map<String, String> parameters = Map.of();
@@ -220,7 +219,9 @@ public final class QueryContext implements FunctionContext {
         private Allowance allowance = Allowance.unlimited();
         private ReadAhead readAhead = ReadAhead.NONE;
 
-        private Builder() {}
+        private Builder(Principal principal) {
+            this.principal = principal;
+        }
 
         public Builder readAhead(ReadAhead value) {
             this.readAhead = value;
@@ -239,11 +240,6 @@ public final class QueryContext implements FunctionContext {
 
         public Builder currentDatabase(String value) {
             this.currentDatabase = value;
-            return this;
-        }
-
-        public Builder currentUser(String value) {
-            this.currentUser = value;
             return this;
         }
 
@@ -284,11 +280,6 @@ public final class QueryContext implements FunctionContext {
 
         public Builder userFunctions(UserFunctions value) {
             this.userFunctions = value;
-            return this;
-        }
-
-        public Builder readOnly(boolean value) {
-            this.isReadOnly = value;
             return this;
         }
 

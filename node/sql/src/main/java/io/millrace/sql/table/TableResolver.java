@@ -9,9 +9,17 @@ import java.util.Optional;
 /** Finds tables by name. Thread-safe. */
 public interface TableResolver {
 
+    /** Only for {@link TableOpener}, and for resolvers that stand before another. */
     Optional<TableSource> table(String database, String name);
 
     boolean databaseExists(String database);
+
+    /** @throws UserException UNKNOWN_DATABASE (81) */
+    default void requireDatabase(String database) {
+        if (!databaseExists(database)) {
+            throw new UserException(ErrorCode.UNKNOWN_DATABASE, "Database " + database + " does not exist");
+        }
+    }
 
     /** @throws UserException NOT_IMPLEMENTED (48) where a function may not read tables */
     default void requireTables(String function) {}
@@ -40,16 +48,5 @@ public interface TableResolver {
     /** Full names of tables that a mistyped name could have meant, best first; empty when none is near. */
     default List<String> similarTables(String database, String name) {
         return List.of();
-    }
-
-    /**
-     * A table function other than those built in ({@code numbers}, {@code one}, …).
-     *
-     * @param arguments constants as Java values: {@code Long}, {@code java.math.BigInteger}, {@code Double}, {@code Boolean},
-     *        {@code String}
-     * @return empty when there is no such function
-     */
-    default Optional<TableSource> tableFunction(String name, List<Object> arguments, QueryContext context) {
-        return Optional.empty();
     }
 }

@@ -47,6 +47,11 @@ public interface TableSource {
         return Optional.empty();
     }
 
+    /** For a table that stands for others: the same, which opens them on behalf of this principal. */
+    default TableSource openedFor(Principal principal) {
+        return this;
+    }
+
     /** The query of a plain view, which is read in place of a scan. */
     default Optional<Query> viewQuery() {
         return Optional.empty();

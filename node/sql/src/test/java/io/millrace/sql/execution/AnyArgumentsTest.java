@@ -1,5 +1,6 @@
 package io.millrace.sql.execution;
 
+import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sql.aggregate.registry.AggregateRegistry;
@@ -96,7 +97,7 @@ class AnyArgumentsTest {
 
     private void call(String name, List<String> arguments) {
         String query = "SELECT " + name + "(" + String.join(", ", arguments) + ") FROM numbers(3)";
-        try (SelectResult result = SelectExecutor.execute(Blocks.query(query), QueryContext.builder().build(),
+        try (SelectResult result = SelectExecutor.execute(Blocks.query(query), QueryContext.builder(Principal.NODE).build(),
                 new MemoryTables())) {
             while (result.next() != null) {
                 // any answer will do

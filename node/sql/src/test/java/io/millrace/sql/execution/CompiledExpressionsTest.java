@@ -1,5 +1,6 @@
 package io.millrace.sql.execution;
 
+import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -22,7 +23,7 @@ class CompiledExpressionsTest {
                     + " 'k' || toString(number) AS key FROM numbers(2)");
 
     private static CompiledExpressions compile(String... texts) {
-        return CompiledExpressions.compile(expressions(texts), BLOCK.schema(), () -> QueryContext.builder().build());
+        return CompiledExpressions.compile(expressions(texts), BLOCK.schema(), () -> QueryContext.builder(Principal.NODE).build());
     }
 
     private static List<Expression> expressions(String... texts) {
@@ -52,7 +53,7 @@ class CompiledExpressionsTest {
         CompiledExpressions defaults = CompiledExpressions.compile(expressions("id", "now()"),
                 List.of(DataTypes.parse("String"),
                         DataTypes.parse("DateTime64(3)")),
-                BLOCK.schema(), () -> QueryContext.builder().build());
+                BLOCK.schema(), () -> QueryContext.builder(Principal.NODE).build());
         assertThat(defaults.fields()).extracting(f -> f.type().text()).containsExactly("String", "DateTime64(3)");
         assertThat(defaults.apply(BLOCK).getFirst().rowCount()).isEqualTo(2);
     }

@@ -1,5 +1,6 @@
 package io.millrace.sql.execution;
 
+import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sql.parser.SqlParser;
@@ -26,7 +27,7 @@ final class OneValueTest {
 
     private static CompiledExpressions compile(Block block, List<String> texts) {
         return CompiledExpressions.compile(texts.stream().map(SqlParser::parseExpression).toList(), block.schema(),
-                () -> QueryContext.builder().build());
+                () -> QueryContext.builder(Principal.NODE).build());
     }
 
     private static Block block(String type, Column times) {

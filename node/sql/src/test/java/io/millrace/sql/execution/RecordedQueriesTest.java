@@ -1,5 +1,6 @@
 package io.millrace.sql.execution;
 
+import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sql.parser.SqlParser;
@@ -80,7 +81,7 @@ class RecordedQueriesTest {
         List<String> lines = new ArrayList<>();
         try {
             Query query = ((Statement.SelectStatement) SqlParser.parse(sql).statement()).query();
-            try (SelectResult result = SelectExecutor.execute(query, QueryContext.builder().build(),
+            try (SelectResult result = SelectExecutor.execute(query, QueryContext.builder(Principal.NODE).build(),
                     new MemoryTables())) {
                 List<Field> fields = result.schema().fields();
                 lines.add("  => "

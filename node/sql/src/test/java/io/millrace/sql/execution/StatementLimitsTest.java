@@ -1,5 +1,6 @@
 package io.millrace.sql.execution;
 
+import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -150,7 +151,7 @@ class StatementLimitsTest {
 
     private static long rowCount(String sql, Allowance allowance) {
         Query query = ((Statement.SelectStatement) SqlParser.parse(sql).statement()).query();
-        QueryContext context = QueryContext.builder().allowance(allowance).build();
+        QueryContext context = QueryContext.builder(Principal.NODE).allowance(allowance).build();
         long rows = 0;
         try (allowance; SelectResult result = SelectExecutor.execute(query, context, new MemoryTables())) {
             Block block;

@@ -1,5 +1,6 @@
 package io.millrace.sql.execution;
 
+import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -51,7 +52,7 @@ class TableReadingTest {
     }
 
     private ScanRequest scan(String sql) {
-        try (SelectResult result = SelectExecutor.execute(Blocks.query(sql), QueryContext.builder().build(), tables)) {
+        try (SelectResult result = SelectExecutor.execute(Blocks.query(sql), QueryContext.builder(Principal.NODE).build(), tables)) {
             while (result.next() != null) {
                 // only the request counts
             }
@@ -164,7 +165,7 @@ class TableReadingTest {
                         columns, List.of(), List.of(), List.of(), null), block, true);
         for (Field each : block.schema().fields()) {
             String sql = "SELECT count() FROM times WHERE " + condition.formatted(each.name());
-            try (SelectResult result = SelectExecutor.execute(Blocks.query(sql), QueryContext.builder().build(),
+            try (SelectResult result = SelectExecutor.execute(Blocks.query(sql), QueryContext.builder(Principal.NODE).build(),
                     times)) {
                 while (result.next() != null) {
                     // only the request counts
@@ -196,13 +197,13 @@ class TableReadingTest {
 
     @Test
     void stopsWhenCancelledOrOutOfTime() {
-        QueryContext cancelled = QueryContext.builder().build();
+        QueryContext cancelled = QueryContext.builder(Principal.NODE).build();
         cancelled.cancel();
         assertThatThrownBy(
                 () -> SelectExecutor.execute(Blocks.query("SELECT id FROM events"), cancelled, tables).next())
                 .isInstanceOfSatisfying(UserException.class,
                         e -> assertThat(e.code()).isEqualTo(ErrorCode.QUERY_WAS_CANCELLED));
-        QueryContext late = QueryContext.builder()
+        QueryContext late = QueryContext.builder(Principal.NODE)
                 .allowance(new Allowance(new MemoryBudget(Long.MAX_VALUE), 0, 1, false))
                 .build();
         assertThatThrownBy(() -> SelectExecutor.execute(Blocks.query("SELECT id FROM events"), late, tables).next())
@@ -213,8 +214,7 @@ class TableReadingTest {
     @Test
     void countsRowsBeforeTheLimit() {
         try (SelectResult result = SelectExecutor
-                .execute(Blocks.query("SELECT id FROM events ORDER BY id DESC LIMIT 2"), QueryContext
-                        .builder()
+                .execute(Blocks.query("SELECT id FROM events ORDER BY id DESC LIMIT 2"), QueryContext.builder(Principal.NODE)
                         .build(), tables)) {
             Block first = result.next();
             assertThat(Blocks.text(first)).containsExactly("4", "3");
@@ -227,7 +227,7 @@ class TableReadingTest {
     void countsRowsBeforeTheLimitAlsoWithSettings() {
         try (SelectResult result = SelectExecutor.execute(
                 Blocks.query("SELECT id FROM events ORDER BY id DESC LIMIT 2 SETTINGS max_threads = 1"),
-                QueryContext.builder().build(), tables)) {
+                QueryContext.builder(Principal.NODE).build(), tables)) {
             assertThat(Blocks.text(result.next())).containsExactly("4", "3");
             assertThat(result.next()).isNull();
             assertThat(result.rowsBeforeLimit()).contains(5L);
@@ -237,7 +237,7 @@ class TableReadingTest {
     /** The official clients escape texts as in tab-separated files, and so must people who use curl. */
     @Test
     void textsInQueryParametersAreWithoutTheirEscapes() {
-        QueryContext context = QueryContext.builder()
+        QueryContext context = QueryContext.builder(Principal.NODE)
                 .parameters(Map.of("s", "it\\'s\\t\\\\x", "a", "['it\\'s']", "bare", "a\tb\\\t\n", "absent", "\\N",
                         "odd", "a\\"))
                 .build();
@@ -254,7 +254,7 @@ class TableReadingTest {
 
     @Test
     void takesTuplesAndMapsAsQueryParameters() {
-        QueryContext context = QueryContext.builder()
+        QueryContext context = QueryContext.builder(Principal.NODE)
                 .parameters(Map.of("m", "{'a':1}", "t", "(1,'x')", "s", "(1,2)"))
                 .build();
         try (SelectResult result = SelectExecutor.execute(Blocks.query("SELECT {m:Map(String, UInt8)}['a'],"
@@ -265,7 +265,7 @@ class TableReadingTest {
 
     @Test
     void takesQueryParameters() {
-        QueryContext context = QueryContext.builder().parameters(Map.of("low", "3")).build();
+        QueryContext context = QueryContext.builder(Principal.NODE).parameters(Map.of("low", "3")).build();
         try (SelectResult result = SelectExecutor.execute(
                 Blocks.query("SELECT id FROM events WHERE id >= {low:UInt64}"), context,
                 tables)) {

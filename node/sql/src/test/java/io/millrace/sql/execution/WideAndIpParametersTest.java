@@ -1,5 +1,6 @@
 package io.millrace.sql.execution;
 
+import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sql.table.QueryContext;
@@ -11,7 +12,7 @@ final class WideAndIpParametersTest {
     @Test
     void queryParametersKeepAllDigits() {
         String greatest = BigInteger.TWO.pow(256).subtract(BigInteger.ONE).toString();
-        QueryContext context = QueryContext.builder()
+        QueryContext context = QueryContext.builder(Principal.NODE)
                 .parameters(Map.of("ip", "1.2.3.4", "ips", "['0::01']", "n", greatest))
                 .build();
         try (SelectResult result = SelectExecutor.execute(

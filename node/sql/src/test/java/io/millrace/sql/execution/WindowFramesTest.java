@@ -1,5 +1,6 @@
 package io.millrace.sql.execution;
 
+import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -95,7 +96,7 @@ class WindowFramesTest {
     private static String answer(String sql, long limitNs) {
         Query query = ((Statement.SelectStatement) SqlParser.parse(sql).statement()).query();
         try (Allowance allowance = new Allowance(new MemoryBudget(48 << 20), 0, limitNs, false);
-                SelectResult result = SelectExecutor.execute(query, QueryContext.builder().allowance(allowance).build(),
+                SelectResult result = SelectExecutor.execute(query, QueryContext.builder(Principal.NODE).allowance(allowance).build(),
                         new MemoryTables())) {
             BlockEncoder encoder = OutputFormats.encoder("TSV", result.schema(),
                     FormatSettings.defaults(ZoneOffset.UTC));

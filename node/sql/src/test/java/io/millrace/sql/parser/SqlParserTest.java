@@ -194,7 +194,7 @@ class SqlParserTest {
         "SYSTEM STOP REPLICATION QUEUES t|STOP REPLICATION QUEUES|t|-"})
     void readsSystemCommands(String statement, String command, String target, String cluster) {
         SystemCommand system = (SystemCommand) SqlParser.parse(statement).statement();
-        assertThat(system.command()).isEqualTo(command);
+        assertThat(system.action().words()).isEqualTo(command);
         assertThat(system.target() == null ? null : system.target().toString()).isEqualTo(target);
         assertThat(system.cluster()).isEqualTo(cluster);
     }

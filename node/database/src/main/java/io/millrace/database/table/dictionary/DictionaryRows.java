@@ -11,12 +11,14 @@ import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.function.CastSettings;
 import io.millrace.sql.syntax.DictionaryClauses;
+import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.KeyedRows;
 import io.millrace.sql.table.LookupTable;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -142,7 +144,7 @@ public final class DictionaryRows implements LookupTable {
 
     private KeyedRows readTable(QueryContext context) {
         meaning.sourceTable()
-                .flatMap(name -> tables.table(meaning.sourceDatabase(), name))
+                .flatMap(name -> new TableOpener(tables, context.principal()).open(QualifiedName.of(meaning.sourceDatabase(), name)))
                 .ifPresent(source -> ReplicaCatchUp.await(source, services));
         Schema schema = meaning.schema();
         try (SelectResult result = SelectExecutor.execute(meaning.query(), context, tables)) {

@@ -10,10 +10,11 @@ import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.ColumnDefinition;
 import io.millrace.sql.table.Granules;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
-import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -24,7 +25,6 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -34,13 +34,18 @@ import java.util.Set;
  * @param fillsMissing a column that the destination lacks reads as its default; otherwise that is an error
  * @param check runs before each read
  */
-public record ForwardedSource(TableDefinition definition, QualifiedName destination, TableResolver tables,
+public record ForwardedSource(TableDefinition definition, QualifiedName destination, TableOpener tables,
         boolean fillsMissing,
         Runnable check) implements TableSource {
     /** The virtual column of a Distributed table. */
     public static final Field SHARD = new Field("_shard_num", NumberType.UINT32);
 
     private static final String INNER = "_destination";
+
+    @Override
+    public TableSource openedFor(Principal principal) {
+        return new ForwardedSource(definition, destination, new TableOpener(tables.resolver(), principal), fillsMissing, check);
+    }
 
     @Override
     public boolean supportsFinal() {
@@ -76,7 +81,7 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     public BlockStream scan(ScanRequest request, QueryContext context) {
         List<TableSource> chain = chain();
         return isStoredAlike(request, chain) ? chain.getLast().scan(request, context)
-                : SelectExecutor.execute(query(request.columns(), chain, request.isFinal()), context, tables);
+                : SelectExecutor.execute(query(request.columns(), chain, request.isFinal()), context, tables.resolver());
     }
 
     @Override
@@ -105,7 +110,7 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
                 throw new UserException(ErrorCode.INFINITE_LOOP,
                         "The destinations of " + definition.fullName() + " form a cycle at " + name);
             }
-            chain.add(tables.table(Objects.requireNonNull(name.database()), name.name())
+            chain.add(tables.open(name)
                     .orElseThrow(() -> new UserException(
                             ErrorCode.UNKNOWN_TABLE,
                             "Table " + name + ", the destination of " + definition.fullName() + ", does not exist")));

@@ -66,6 +66,13 @@ public final class ShardCheck {
         }
     }
 
+    /** The same for a statement that acts on this node alone, if it has ON CLUSTER. */
+    public void requireOneNodeFor(@Nullable String cluster, String what) {
+        if (cluster != null) {
+            requireOneNode(what + " ON CLUSTER");
+        }
+    }
+
     /** @throws RetriableException ZooKeeper cannot be asked, and never was */
     public List<ClusterNode> nodes() {
         Seen last = seen;

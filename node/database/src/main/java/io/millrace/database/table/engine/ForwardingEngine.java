@@ -13,8 +13,10 @@ import io.millrace.database.table.distributed.ForwardedSource;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
@@ -105,7 +107,7 @@ record ForwardingEngine(TableEntry entry, TableServices services, TableResolver 
     public TableSource rows() {
         return TableArguments.destination(entry)
                 .<TableSource> map(
-                        name -> new ForwardedSource(describe(), name, resolver, isBuffer(), this::requireOneShard))
+                        name -> new ForwardedSource(describe(), name, new TableOpener(resolver, Principal.NODE), isBuffer(), this::requireOneShard))
                 .orElseGet(() -> new NoRows(describe(), Optional.empty()));
     }
 

@@ -231,7 +231,7 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
     }
 
     private void requireMayCommit(QueryContext context) {
-        if (context.isReadOnly() || context.settings().get(QuerySettings.READONLY) != 0) {
+        if (context.principal().isReadOnly() || context.settings().get(QuerySettings.READONLY) != 0) {
             throw new UserException(ErrorCode.READONLY,
                     "Cannot read " + table + " in readonly mode: it has kafka_commit_on_select = 1");
         }

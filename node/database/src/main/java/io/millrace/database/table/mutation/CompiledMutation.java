@@ -1,5 +1,6 @@
 package io.millrace.database.table.mutation;
 
+import io.millrace.sql.table.Principal;
 import io.millrace.coordination.log.MutationCommand;
 import io.millrace.database.table.definition.NestedArrays;
 import io.millrace.sql.execution.CompiledExpressions;
@@ -40,7 +41,7 @@ public final class CompiledMutation {
     CompiledMutation(MutationProgram program, int schemaVersion) {
         this.program = program;
         this.schemaVersion = schemaVersion;
-        QueryContext context = QueryContext.builder().serverZone(program.zone()).settings(program.settings()).build();
+        QueryContext context = QueryContext.builder(Principal.NODE).serverZone(program.zone()).settings(program.settings()).build();
         this.steps = program.steps().stream().map(step -> compile(step, context)).toList();
     }
 

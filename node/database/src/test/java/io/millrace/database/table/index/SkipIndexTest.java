@@ -1,5 +1,6 @@
 package io.millrace.database.table.index;
 
+import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.log.PartId;
@@ -66,7 +67,7 @@ final class SkipIndexTest {
 
     @Test
     void inAnotherTimeZoneOnlyIndexesOfPlainColumnsAreValid() {
-        QueryContext tokyo = QueryContext.builder().serverZone(ZoneId.of("Asia/Tokyo")).build();
+        QueryContext tokyo = QueryContext.builder(Principal.NODE).serverZone(ZoneId.of("Asia/Tokyo")).build();
         assertThat(LAYOUT.indexes()).filteredOn(index -> !((SkipIndex) index).isValidIn(tokyo))
                 .extracting(IndexRecipe::name)
                 .containsExactly("b");

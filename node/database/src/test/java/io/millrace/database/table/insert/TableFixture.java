@@ -1,5 +1,6 @@
 package io.millrace.database.table.insert;
 
+import io.millrace.sql.table.Principal;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.coordination.time.Ticker;
@@ -35,7 +36,7 @@ import java.util.function.Supplier;
 /** The tables of a catalog, live without a node; blocks of UInt64 columns. */
 public final class TableFixture implements TableResolver {
     public static final ZoneId ZONE = ZoneOffset.UTC;
-    public static final Supplier<QueryContext> CONTEXTS = () -> QueryContext.builder().serverZone(ZONE).build();
+    public static final Supplier<QueryContext> CONTEXTS = () -> QueryContext.builder(Principal.NODE).serverZone(ZONE).build();
 
     /** Enough for engines that are not opened. */
     private static final TableServices SERVICES = new TableServices("n1", "process", Path.of("user_files"), null, null,

@@ -27,7 +27,6 @@ import io.millrace.values.type.string.StringType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Calls that name a table: {@code joinGet}, IN with a Set table, {@code cluster}. A query sees one state of the table. */
@@ -62,7 +61,7 @@ public final class Lookups {
     Bound joinGet(Expression.FunctionCall call) {
         Signatures.count(call.name(), call.arguments(), 3, Integer.MAX_VALUE);
         QualifiedName name = tableName(call);
-        TableSource source = find(name)
+        TableSource source = analyzer.tables().open(name)
                 .orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + name + " does not exist"));
         if (!(source instanceof LookupTable table && table.purpose() instanceof LookupTable.Purpose.Joining)) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
@@ -98,7 +97,7 @@ public final class Lookups {
         QualifiedName name = nameOf(written.parts());
         if (binder.scope().commonTable(written.joined()) != null
                 || analyzer.context().temporaryTables().containsKey(written.joined())
-                || !(find(name).orElse(null) instanceof LookupTable table
+                || !(analyzer.tables().open(name).orElse(null) instanceof LookupTable table
                         && table.purpose() instanceof LookupTable.Purpose.Membership)) {
             return null;
         }
@@ -118,7 +117,7 @@ public final class Lookups {
     }
 
     LookupTable dictionary(QualifiedName name) {
-        if (find(name).orElse(null) instanceof LookupTable table
+        if (analyzer.tables().open(name).orElse(null) instanceof LookupTable table
                 && table.purpose() instanceof LookupTable.Purpose.Attributes) {
             return table;
         }
@@ -170,10 +169,6 @@ public final class Lookups {
         analyzer.notePerQuery();
         analyzer.context().stayOnOneThread(); // the first row loads the table, with the memory of the query
         return binder.calls().call(ArrayCalls.definition(name, resolved, false), keys);
-    }
-
-    private Optional<TableSource> find(QualifiedName name) {
-        return analyzer.resolver().table(Objects.requireNonNull(name.database()), name.name());
     }
 
     /** The first argument: a name, or a constant string. */

@@ -56,25 +56,33 @@ public final class FromAnalyzer {
         return switch (from) {
             case null -> FromClause.nothing();
             case FromItem.Table t -> table(t);
-            case FromItem.Function f when f.database() != null -> view(f);
-            case FromItem.Function f when f.call().name().matches("cluster(AllReplicas)?") ->
-                analyze(new Lookups(binder).behindCluster(f));
-            case FromItem.Function f when f.call().name().matches("remote(Secure)?") && !isView(f) ->
-                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Table function " + f.call().name()
-                        + " is not supported: a node sends no query to another server. Send the query there");
-            case FromItem.Function f when f.call().name().equals("dictionary") ->
-                analyze(new Lookups(binder).behindDictionary(f));
-            case FromItem.Function f when f.call().name().equals("merge") -> new MergedTables(binder).analyze(f, this);
-            case FromItem.Function f -> function(f);
+            case FromItem.Function f -> analyzer.tables().openFunction(() -> call(f));
             case FromItem.QuerySource q -> subquery(analyzer.plan(q.query(), scope), q.alias(), List.of());
             case FromItem.ArrayJoin a -> arrayJoin(a);
             case FromItem.Join j -> new JoinAnalyzer(scope, binder, this).analyze(j);
         };
     }
 
+    private FromClause call(FromItem.Function f) {
+        if (f.database() != null) {
+            return view(f);
+        }
+        String name = f.call().name();
+        if (name.matches("remote(Secure)?") && !isView(f)) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Table function " + name
+                    + " is not supported: a node sends no query to another server. Send the query there");
+        }
+        return switch (name) {
+            case "cluster", "clusterAllReplicas" -> analyze(new Lookups(binder).behindCluster(f));
+            case "dictionary" -> analyze(new Lookups(binder).behindDictionary(f));
+            case "merge" -> new MergedTables(binder).analyze(f, this);
+            default -> function(f);
+        };
+    }
+
     /** A view with parameters is called like a function. */
     private boolean isView(FromItem.Function f) {
-        return analyzer.resolver().table(analyzer.context().currentDatabase(), f.call().name()).isPresent();
+        return analyzer.tables().open(QualifiedName.of(analyzer.context().currentDatabase(), f.call().name())).isPresent();
     }
 
     private FromClause table(FromItem.Table t) {
@@ -95,7 +103,7 @@ public final class FromAnalyzer {
         String found = database == null ? "" : database;
         Optional<TableSource> source = analyzer.context()
                 .temporaryTable(name)
-                .or(() -> analyzer.resolver().table(found, name.name()));
+                .or(() -> analyzer.tables().open(QualifiedName.of(found, name.name())));
         if (source.isEmpty()) {
             source = BuiltInTables.system(found, name.name());
         }
@@ -147,7 +155,7 @@ public final class FromAnalyzer {
         while (true) {
             Optional<TableSource> target = last.target()
                     .filter(seen::add)
-                    .flatMap(name -> analyzer.resolver().table(Objects.requireNonNull(name.database()), name.name()));
+                    .flatMap(analyzer.tables()::open);
             if (target.isEmpty()) {
                 return last;
             }
@@ -182,9 +190,7 @@ public final class FromAnalyzer {
 
     private UserException unknownTable(FromItem.Table t, String database) {
         String name = t.name().name();
-        if (!analyzer.resolver().databaseExists(database)) {
-            return new UserException(ErrorCode.UNKNOWN_DATABASE, "Database " + database + " does not exist");
-        }
+        analyzer.resolver().requireDatabase(database);
         List<String> similar = analyzer.resolver().similarTables(database, name);
         return new UserException(ErrorCode.UNKNOWN_TABLE, "Unknown table expression identifier '"
                 + SqlText.name(t.name())
@@ -209,8 +215,7 @@ public final class FromAnalyzer {
                 .stream()
                 .map(argument -> ConstantValues.of(binder.bind(argument), call))
                 .toList();
-        return BuiltInTables.function(call.name(), arguments)
-                .or(() -> analyzer.resolver().tableFunction(call.name(), arguments, analyzer.context()));
+        return BuiltInTables.function(call.name(), arguments);
     }
 
     private FromClause view(FromItem.Function f) {

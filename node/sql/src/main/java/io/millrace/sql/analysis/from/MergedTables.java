@@ -71,9 +71,7 @@ final class MergedTables {
                 : call.arguments().getFirst() instanceof Expression.Identifier name ? name.joined()
                         : ConstantValues.of(binder.bind(call.arguments().getFirst()), call).toString();
         String database = written.isEmpty() ? analyzer.context().currentDatabase() : written;
-        if (!analyzer.resolver().databaseExists(database)) {
-            throw new UserException(ErrorCode.UNKNOWN_DATABASE, "Database " + database + " does not exist");
-        }
+        analyzer.resolver().requireDatabase(database);
         Bound pattern = binder.bind(call.arguments().getLast());
         List<QualifiedName> names = analyzer.resolver()
                 .tableNames(database)

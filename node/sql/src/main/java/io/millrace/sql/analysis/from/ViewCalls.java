@@ -1,5 +1,6 @@
 package io.millrace.sql.analysis.from;
 
+import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.analysis.binding.ExpressionBinder;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.PlannedQuery;
@@ -18,8 +19,8 @@ record ViewCalls(ExpressionBinder binder) {
     /** Empty if there is no such view. */
     Optional<PlannedQuery> plan(String database, Expression.FunctionCall call) {
         Analyzer analyzer = binder.scope().analyzer();
-        return analyzer.resolver()
-                .table(database, call.name())
+        return analyzer.tables()
+                .open(QualifiedName.of(database, call.name()))
                 .flatMap(TableSource::viewQuery)
                 .filter(Query::hasParameters)
                 .map(query -> {

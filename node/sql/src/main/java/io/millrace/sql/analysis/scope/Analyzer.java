@@ -1,5 +1,6 @@
 package io.millrace.sql.analysis.scope;
 
+import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Parts;
@@ -122,6 +123,10 @@ public final class Analyzer {
     public KeyedRows lookup(LookupTable table) {
         perQuery = true;
         return lookups.computeIfAbsent(table, _ -> table.lookup(context));
+    }
+
+    public TableOpener tables() {
+        return new TableOpener(resolver, context.principal());
     }
 
     public TableResolver resolver() {

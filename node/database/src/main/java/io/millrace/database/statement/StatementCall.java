@@ -1,0 +1,39 @@
+package io.millrace.database.statement;
+
+import io.millrace.database.session.ClientLink;
+import io.millrace.database.session.QueryProgress;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.session.Session;
+import io.millrace.database.system.TextRows;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.BlockStream;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.type.Block;
+import java.util.List;
+import java.util.Optional;
+
+/** What a {@link StatementTask} gets beside its statement, and how it answers. Owned by the statement's thread. */
+public record StatementCall(QueryContext context, Session session, ClientLink client, SentStatement text) {
+    /** With the session's database, if none was written. */
+    public QualifiedName fullName(QualifiedName written) {
+        return written.inDatabase(context.currentDatabase());
+    }
+
+    public QueryResult done() {
+        return new QueryResult.Done(
+                new QueryProgress(0, 0, 0, 0, 0, 0, context.elapsedNs(), context.allowance().peakBytes()));
+    }
+
+    /** Takes ownership of the stream. */
+    public QueryResult rows(BlockStream stream) {
+        return new RowsResult(stream, Optional.ofNullable(text.parsed().format()), context);
+    }
+
+    public QueryResult rows(Block block) {
+        return rows(BlockStream.of(block.schema(), List.of(block)));
+    }
+
+    public QueryResult texts(List<String> columns, List<List<String>> rows) {
+        return rows(TextRows.block(columns, rows));
+    }
+}

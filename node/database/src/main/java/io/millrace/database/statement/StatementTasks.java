@@ -1,0 +1,53 @@
+package io.millrace.database.statement;
+
+import io.millrace.database.session.QueryResult;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.syntax.SystemAction;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The task for each kind of statement. Of several that would take a statement, the one added first gets it. Filled once, then only read. */
+public final class StatementTasks {
+    private final List<Entry<?>> entries = new ArrayList<>();
+    private final Map<SystemAction, StatementTask<Statement.SystemCommand>> commands = new EnumMap<>(SystemAction.class);
+
+    private record Entry<S extends Statement>(Class<S> kind, StatementTask<S> task) {
+        boolean takes(Statement statement, QueryContext context) {
+            return kind.isInstance(statement) && task.takes(kind.cast(statement), context);
+        }
+
+        QueryResult run(Statement statement, StatementCall call) {
+            return task.run(kind.cast(statement), call);
+        }
+    }
+
+    public <S extends Statement> void add(Class<S> kind, StatementTask<S> task) {
+        entries.add(new Entry<>(kind, task));
+    }
+
+    public void add(Set<SystemAction> actions, StatementTask<Statement.SystemCommand> task) {
+        actions.forEach(action -> commands.put(action, task));
+    }
+
+    /** @throws UserException NOT_IMPLEMENTED (48) for a SYSTEM command without a task */
+    QueryResult run(Statement statement, StatementCall call) {
+        if (statement instanceof Statement.SystemCommand command) {
+            StatementTask<Statement.SystemCommand> task = commands.get(command.action());
+            if (task == null) {
+                throw new UserException(ErrorCode.NOT_IMPLEMENTED, command.title() + " is not supported");
+            }
+            return task.run(command, call);
+        }
+        return entries.stream()
+                .filter(entry -> entry.takes(statement, call.context()))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("no task takes " + statement.getClass().getSimpleName()))
+                .run(statement, call);
+    }
+}

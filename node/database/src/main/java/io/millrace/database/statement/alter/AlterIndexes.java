@@ -1,0 +1,97 @@
+package io.millrace.database.statement.alter;
+
+import io.millrace.coordination.log.MutationCommand;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.database.table.mergetree.PartitionClause;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.syntax.AlterAction;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.background.TableMerges;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** MATERIALIZE INDEX and CLEAR INDEX. Commands beside them that change the definition run first. */
+public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTask<DdlStatement> ddl)
+        implements StatementTask<DdlStatement.AlterTable> {
+    @Override
+    public boolean takes(DdlStatement.AlterTable statement, QueryContext context) {
+        return statement.actions().stream().anyMatch(AlterAction.RewriteIndex.class::isInstance);
+    }
+
+    @Override
+    public QueryResult run(DdlStatement.AlterTable statement, StatementCall call) {
+        QueryContext context = call.context();
+        targets.requireOneShard(statement.cluster());
+        List<AlterAction> definitions = new ArrayList<>();
+        List<AlterAction.RewriteIndex> rewrites = new ArrayList<>();
+        for (AlterAction action : statement.actions()) {
+            switch (action) {
+                case AlterAction.RewriteIndex rewrite -> rewrites.add(rewrite);
+                case AlterAction.OfElement _,AlterAction.AddColumn _ -> definitions.add(action);
+                default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                        "MATERIALIZE INDEX and CLEAR INDEX are not supported together with " + SqlText.format(action)
+                                + ": send two statements");
+            }
+        }
+        if (!definitions.isEmpty()) {
+            ddl.run(new DdlStatement.AlterTable(statement.name(), statement.cluster(), definitions), call);
+        }
+        QualifiedName name = statement.name().inDatabase(context.currentDatabase());
+        Catalog catalog = targets.currentCatalog(name, context);
+        TableEntry table = catalog.require(catalog.require(name).innerTable().orElse(name));
+        rewrite(table, rewrites.stream().filter(rewrite -> exists(rewrite, table)).toList(), context);
+        return call.done();
+    }
+
+    private static boolean exists(AlterAction.RewriteIndex rewrite, TableEntry table) {
+        boolean exists = table.elements().indexes().stream().anyMatch(index -> index.name().equals(rewrite.name()));
+        if (!exists && !rewrite.ifExists()) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Table " + table.name() + " has no index " + rewrite.name());
+        }
+        return exists;
+    }
+
+    private void rewrite(TableEntry table, List<AlterAction.RewriteIndex> rewrites, QueryContext context) {
+        TableMerges merges = targets.mergesOf(table);
+        if (!(tables.find(table.uuid()).orElse(null) instanceof MergeTreeSource source)) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    "Table " + table.name() + " has no indexes: its engine is " + table.engineName());
+        }
+        // By table partition. A rewrite builds all indexes, so one is enough.
+        Map<Optional<String>, AlterAction> built = new LinkedHashMap<>();
+        Map<Optional<String>, Set<String>> cleared = new LinkedHashMap<>();
+        for (AlterAction.RewriteIndex rewrite : rewrites) {
+            Optional<String> partition = Optional.ofNullable(rewrite.partition())
+                    .flatMap(choice -> new PartitionClause(source.meaning(), context).id(choice));
+            if (rewrite.clears()) {
+                cleared.computeIfAbsent(partition, _ -> new HashSet<>()).add(rewrite.name());
+            } else {
+                built.putIfAbsent(partition, rewrite);
+            }
+        }
+        cleared.forEach((partition, names) -> merges.clearIndexes(names, partition, TargetTables.PATIENCE, context.allowance()));
+        built.forEach((partition, action) -> {
+            long id = merges.mutations()
+                    .submit(MutationCommand.rewrite(SqlText.format(action), partition, table.schemaVersion()),
+                            TargetTables.PATIENCE);
+            merges.mutations().await(id, context.settings().get(QuerySettings.MUTATIONS_SYNC));
+        });
+    }
+}

@@ -1,0 +1,53 @@
+package io.millrace.database.statement.alter;
+
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.system.TextRows;
+import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** KILL MUTATION. */
+public record KillMutation(TargetTables targets) implements StatementTask<Statement.Kill> {
+    @Override
+    public boolean takes(Statement.Kill statement, QueryContext context) {
+        return statement.target() == Statement.KillTarget.MUTATION;
+    }
+
+    @Override
+    public QueryResult run(Statement.Kill statement, StatementCall call) {
+        QueryContext context = call.context();
+        targets.requireOneShard(statement.cluster());
+        List<List<String>> answer = new ArrayList<>();
+        Map<List<String>, String> statuses = new HashMap<>();
+        for (List<String> row : select(statement.where(), context)) {
+            String status = statement.mode() == Statement.KillMode.TEST ? "unknown_status"
+                    : statuses.computeIfAbsent(row.subList(0, 3), _ -> {
+                        TableEntry table = MutationSubmission.find(targets, QualifiedName.of(row.get(0), row.get(1)), null,
+                                ErrorCode.NOT_IMPLEMENTED, context);
+                        return targets.mergesOf(table).mutations().kill(Long.parseLong(row.get(2)), MutationSubmission.PATIENCE) ? "waiting"
+                                : "finished";
+                    });
+            answer.add(Stream.concat(Stream.of(status), row.stream()).toList());
+        }
+        return call.texts(List.of("kill_status", "database", "table", "mutation_id", "command"), answer);
+    }
+
+    /** The newest first: a later mutation would start when the one before it is killed. */
+    private List<List<String>> select(Expression where, QueryContext context) {
+        return TextRows
+                .of("SELECT database, table, mutation_id, command FROM system.mutations WHERE " + SqlText.format(where),
+                        context, targets.tables())
+                .reversed();
+    }
+}

@@ -1,0 +1,37 @@
+package io.millrace.database.statement.alter;
+
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.ddl.DdlService;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.syntax.AlterAction;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.List;
+
+/** DELETE FROM: a mutation whose rows are hidden at once. */
+public record LightweightDelete(TargetTables targets, DdlService ddl) implements StatementTask<DdlStatement.DeleteFrom> {
+    @Override
+    public QueryResult run(DdlStatement.DeleteFrom statement, StatementCall call) {
+        QueryContext context = call.context();
+        if (!context.settings().get(QuerySettings.ENABLE_LIGHTWEIGHT_DELETE)
+                || !context.settings().get(QuerySettings.ALLOW_EXPERIMENTAL_LIGHTWEIGHT_DELETE)) {
+            throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
+                    "DELETE FROM is turned off by the setting enable_lightweight_delete");
+        }
+        TableEntry table = MutationSubmission.find(targets, statement.name(), statement.cluster(), ErrorCode.BAD_ARGUMENTS, context);
+        MutationSubmission submission = new MutationSubmission(table, targets, ddl, context);
+        submission.add(new AlterAction.DeleteRows(statement.partition(), statement.where()));
+        // Shown as ClickHouse shows it.
+        AlterAction shown = new AlterAction.UpdateRows(
+                List.of(new AlterAction.Assignment("_row_exists", Literal.IntegerLiteral.of(0))), statement.partition(),
+                statement.where());
+        submission.run(List.of(shown), true, context.settings().get(QuerySettings.LIGHTWEIGHT_DELETES_SYNC));
+        return call.done();
+    }
+}

@@ -1,0 +1,117 @@
+package io.millrace.database.statement.alter;
+
+import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.log.MutationCommand;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.ddl.DdlService;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.database.table.mergetree.PartitionClause;
+import io.millrace.database.table.mutation.MutationPlanner;
+import io.millrace.sql.syntax.AlterAction;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.background.TableMerges;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The commands of one statement, which become one mutation. Owned by the statement's thread. */
+final class MutationSubmission {
+    static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private final DdlService ddl;
+    private final TableEntry table;
+    private final QueryContext context;
+    private final TableMerges merges;
+    private final MergeTreeSource source;
+    private final MutationPlanner planner;
+    private final Set<Optional<String>> partitions = new LinkedHashSet<>();
+
+    MutationSubmission(TableEntry table, TargetTables targets, DdlService ddl, QueryContext context) {
+        LiveTables tables = targets.tables();
+        this.ddl = ddl;
+        this.table = table;
+        this.context = context;
+        this.merges = targets.mergesOf(table);
+        if (!(tables.find(table.uuid()).orElse(null) instanceof MergeTreeSource open)
+                || open.meaning().layout().schemaVersion() != table.schemaVersion()) {
+            throw new UserException(ErrorCode.ABORTED,
+                    "Table " + table.name() + " is being altered. Nothing was changed; send the statement again");
+        }
+        this.source = open;
+        this.planner = new MutationPlanner(table, open.meaning().layout(), open.keys().get().keyColumns(), context,
+                tables);
+    }
+
+    /** The table itself, or the hidden table of a materialized view. */
+    static TableEntry find(TargetTables targets, QualifiedName written, @Nullable String cluster, ErrorCode refusal, QueryContext context) {
+        QualifiedName name = written.inDatabase(context.currentDatabase());
+        TableEntry table = TargetTables.ownRows(name, targets.currentCatalog(name, context));
+        if (!table.kind().has(TableKind.Feature.PARTS)) {
+            throw new UserException(refusal,
+                    "Mutations are not supported for table " + name + ": its engine is " + table.engineName());
+        }
+        targets.requireOneShard(cluster);
+        return table;
+    }
+
+    void add(AlterAction action) {
+        switch (action) {
+            case AlterAction.DeleteRows a -> planner.delete(include(a.partition()), a.where());
+            case AlterAction.UpdateRows a -> planner.update(include(a.partition()), a.assignments(), a.where());
+            case AlterAction.ClearColumn a -> planner.clear(include(a.partition()), a.column(), a.ifExists());
+            case AlterAction.MaterializeColumn a -> planner.materialize(include(a.partition()), a.column());
+            case AlterAction.ApplyDeletedMask a -> include(a.partition()); // it is done when the deletes before it are
+            default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                    SqlText.format(action) + " is not supported together with a mutation: send two statements");
+        }
+    }
+
+    private Optional<String> include(DdlStatement.@Nullable PartitionChoice choice) {
+        Optional<String> partition = choice == null ? Optional.empty()
+                : new PartitionClause(source.meaning(), context).id(choice);
+        partitions.add(partition);
+        return partition;
+    }
+
+    void run(List<AlterAction> shown, boolean isLightweight, long sync) {
+        MutationCommand command = new MutationCommand(shown.stream().map(SqlText::format).toList(),
+                partitions.contains(Optional.empty()) ? List.of()
+                        : partitions.stream().flatMap(Optional::stream).toList(),
+                table.schemaVersion(), isLightweight, planner.program(ddl::requireLevelOf));
+        if (isLightweight) {
+            tryOut(command);
+        }
+        long id;
+        try {
+            id = merges.mutations().submit(command, PATIENCE);
+        } catch (UnknownOutcomeException e) {
+            throw new UserException(ErrorCode.UNFINISHED,
+                    "The mutation may have been logged. Look in system.mutations before you send it again. Cause: "
+                            + e.getMessage(),
+                    e);
+        }
+        merges.mutations().await(id, sync);
+    }
+
+    /** A DELETE FROM that fails would fail every query of the table. */
+    private void tryOut(MutationCommand command) {
+        try {
+            source.mutator().tryOut(command, source.replica().storage(), context.allowance());
+        } catch (UserException e) {
+            throw new UserException(e.code(),
+                    "Nothing was deleted: the condition, or an unfinished mutation before it, fails. Cause: "
+                            + e.getMessage(),
+                    e);
+        }
+    }
+}

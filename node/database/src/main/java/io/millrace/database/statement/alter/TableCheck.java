@@ -1,0 +1,117 @@
+package io.millrace.database.statement.alter;
+
+import io.millrace.coordination.failure.CorruptionException;
+import io.millrace.coordination.log.PartFact;
+import io.millrace.coordination.log.PartId;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.database.table.mergetree.PartitionClause;
+import io.millrace.sql.expression.Parts;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.syntax.PartitionCommand;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.store.PartRecord;
+import io.millrace.storage.table.PartSnapshot;
+import io.millrace.storage.table.TableStorage;
+import io.millrace.storage.table.VisiblePart;
+import io.millrace.values.column.ByteColumn;
+import io.millrace.values.column.ByteColumnBuilder;
+import io.millrace.values.column.StringColumnBuilder;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** CHECK TABLE: compares the files on this node with the checksums in the log. A damaged part is quarantined and fetched again. */
+public record TableCheck(TargetTables targets) implements StatementTask<Statement.CheckTable> {
+    private static final Schema SUMMARY = new Schema(List.of(new Field("result", NumberType.UINT8)));
+    private static final Schema BY_PART = new Schema(
+            List.of(new Field("part_path", StringType.STRING), new Field("is_passed", NumberType.UINT8),
+                    new Field("message", StringType.STRING)));
+
+    /** @param problem empty for a good part */
+    private record Checked(String part, String problem) {}
+
+    @Override
+    public QueryResult run(Statement.CheckTable statement, StatementCall call) {
+        QueryContext context = call.context();
+        MergeTreeSource table = targets.mergeTree(call.fullName(statement.name()), targets.appliedCatalog()::require, "CHECK TABLE", context);
+        List<Checked> parts = check(table.replica().storage(), choice(statement.parts(), table, context), context);
+        if (parts.isEmpty() && statement.parts() instanceof PartitionCommand.NamedPart part) {
+            throw new UserException(ErrorCode.NO_SUCH_DATA_PART,
+                    "Table " + statement.name() + " has no part '" + part.name() + "' on this node");
+        }
+        return call.rows(!context.settings().get(QuerySettings.CHECK_QUERY_SINGLE_VALUE_RESULT) ? byPart(parts)
+                : summary(parts));
+    }
+
+    private Predicate<PartFact> choice(PartitionCommand.@Nullable Parts parts, MergeTreeSource table, QueryContext context) {
+        if (parts == null) {
+            return _ -> true;
+        }
+        return switch (parts) {
+            case PartitionCommand.NamedPart named -> part -> part.name().equals(named.name());
+            case PartitionCommand.InPartition in -> {
+                Optional<String> id = new PartitionClause(table.meaning(), context).id(in.partition());
+                yield part -> id.map(part.tablePartition()::equals).orElse(true);
+            }
+        };
+    }
+
+    private List<Checked> check(TableStorage storage, Predicate<PartFact> isChosen, QueryContext context) {
+        Map<PartId, Checked> checked = new LinkedHashMap<>();
+        try (PartSnapshot snapshot = storage.snapshot()) {
+            snapshot.parts()
+                    .stream()
+                    .filter(part -> isChosen.test(part.fact()))
+                    .forEach(part -> checked.put(part.partId(), new Checked(part.name(), problemOf(part, context))));
+        }
+        storage.partSet()
+                .stream()
+                .map(PartRecord::fact)
+                .filter(isChosen)
+                .filter(part -> storage.damaged().contains(part.partId()))
+                .forEach(part -> checked.putIfAbsent(part.partId(),
+                        new Checked(part.name(), "found damaged before; see system.replication_queue")));
+        return List.copyOf(checked.values());
+    }
+
+    private String problemOf(VisiblePart part, QueryContext context) {
+        context.checkRunning();
+        try {
+            part.stored().verifyFile();
+            return "";
+        } catch (CorruptionException e) {
+            return String.valueOf(e.getMessage());
+        }
+    }
+
+    private static Block summary(List<Checked> parts) {
+        byte[] result = {(byte) (parts.stream().allMatch(part -> part.problem().isEmpty()) ? 1 : 0)};
+        return new Block(SUMMARY, List.of(new ByteColumn(result, 0, 1)), 1);
+    }
+
+    private static Block byPart(List<Checked> parts) {
+        StringColumnBuilder names = new StringColumnBuilder(parts.size());
+        ByteColumnBuilder passed = new ByteColumnBuilder(parts.size());
+        StringColumnBuilder messages = new StringColumnBuilder(parts.size());
+        for (Checked part : parts) {
+            names.append(part.part());
+            passed.append((byte) (part.problem().isEmpty() ? 1 : 0));
+            messages.append(part.problem());
+        }
+        return new Block(BY_PART, List.of(names.build(), passed.build(), messages.build()), parts.size());
+    }
+}

@@ -1,0 +1,119 @@
+package io.millrace.database.statement.alter;
+
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Retry;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.ddl.CurrentCatalog;
+import io.millrace.database.deadletter.DeadLetterTables;
+import io.millrace.database.system.SystemTables;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.distributed.ShardCheck;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.database.table.mergetree.PartitionClause;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.TableOpener;
+import io.millrace.storage.background.Merges;
+import io.millrace.storage.background.TableMerges;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the table whose rows or parts a statement changes. Any thread. */
+public record TargetTables(LiveTables tables, Merges merges, CurrentCatalog catalog, Ticker ticker) {
+    /** For ZooKeeper, for other replicas, for running merges and for missing parts, each time. */
+    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration CATALOG_PATIENCE = Duration.ofSeconds(15);
+    private static final Duration POLL = Duration.ofMillis(50);
+
+    /** As far as this node has come. */
+    Catalog appliedCatalog() {
+        return catalog.applied().get();
+    }
+
+    /** In a catalog that lags behind a RENAME, the name could mean another table. */
+    Catalog currentCatalog(QualifiedName name, QueryContext context) {
+        if (SystemTables.DATABASE.equals(name.database()) && !DeadLetterTables.includes(name)) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Deleting rows of " + name + " is not supported");
+        }
+        return Retry.every(POLL)
+                .call(Deadline.after(ticker, CATALOG_PATIENCE), List.of(RetriableException.class), () -> {
+                    context.checkRunning();
+                    return catalog.require();
+                }, (last, _) -> new UserException(ErrorCode.TABLE_IS_READ_ONLY,
+                        "Nothing was changed; the statement may be sent again. Cause: " + last.getMessage(), last));
+    }
+
+    /** The table itself, or the hidden table of a materialized view. */
+    static TableEntry storing(TableEntry entry, Catalog catalog) {
+        return entry.innerTable().map(catalog::require).orElse(entry);
+    }
+
+    /** The same, where a view with TO is an error. */
+    static TableEntry ownRows(QualifiedName name, Catalog catalog) {
+        TableEntry table = storing(catalog.require(name), catalog);
+        table.target().ifPresent(target -> {
+            throw new UserException(ErrorCode.INCORRECT_QUERY,
+                    "Materialized view " + name + " writes to table " + target + ". Run the statement on that table");
+        });
+        return table;
+    }
+
+    /** @param find the entry of a name, which is asked only for a table that is no system table */
+    MergeTreeSource mergeTree(QualifiedName name, Function<QualifiedName, TableEntry> find, String statement,
+            QueryContext context) {
+        if ((!SystemTables.DATABASE.equals(name.database()) || DeadLetterTables.includes(name))
+                && new TableOpener(tables, context.principal()).open(find.apply(name).name())
+                        .orElse(null) instanceof MergeTreeSource table) {
+            return table;
+        }
+        throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                statement + " is not supported for " + name + ": it is not a MergeTree table");
+    }
+
+    Optional<String> partitionOf(TableEntry table, DdlStatement.PartitionChoice choice, QueryContext context) {
+        if (tables.find(table.uuid()).orElse(null) instanceof MergeTreeSource source) {
+            return new PartitionClause(source.meaning(), context).id(choice);
+        }
+        throw withoutParts(table);
+    }
+
+    TableMerges mergesOf(TableEntry table) {
+        return merges.find(table.uuid()).orElseThrow(() -> withoutParts(table));
+    }
+
+    UserException withoutParts(TableEntry table) {
+        return tables.reason(table)
+                .map(reason -> new UserException(ErrorCode.UNKNOWN_TABLE, reason))
+                .orElseGet(() -> new UserException(ErrorCode.NOT_IMPLEMENTED,
+                        "Table " + table.name() + " has no parts: its engine is " + table.engineName()));
+    }
+
+    void awaitReplicas(TableEntry table, boolean withParts, long sync) {
+        if (sync >= 2) {
+            mergesOf(table).drops().awaitReplicas(withParts, PATIENCE);
+        }
+    }
+
+    static long alterSync(QueryContext context) {
+        SettingValues settings = context.settings();
+        return settings.get(settings.isSet(QuerySettings.ALTER_SYNC) ? QuerySettings.ALTER_SYNC
+                : QuerySettings.REPLICATION_ALTER_PARTITIONS_SYNC);
+    }
+
+    void requireOneShard(@Nullable String cluster) {
+        if (cluster != null) {
+            tables.shards().requireOneNow("Changing rows or parts ON CLUSTER", ShardCheck.TO_EACH_SHARD);
+        }
+    }
+}

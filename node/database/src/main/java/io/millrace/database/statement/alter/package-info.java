@@ -1,0 +1,8 @@
+/**
+ * Statements that change or check the rows and parts of a table. They run once, on this node, and reach the others through the table's
+ * log. From the DDL log a late node would run them again, on later rows.
+ */
+@NullMarked
+package io.millrace.database.statement.alter;
+
+import org.jspecify.annotations.NullMarked;

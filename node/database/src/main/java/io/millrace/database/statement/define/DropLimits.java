@@ -1,0 +1,64 @@
+package io.millrace.database.statement.define;
+
+import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.TableKind;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.engine.KafkaEngine;
+import io.millrace.database.table.mergetree.MergeTreeSource;
+import io.millrace.database.table.outbox.Outbox;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingKey;
+import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.storage.table.TableStorage;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The size limits of one statement for what it drops. Sizes are those of this node's shard. */
+public record DropLimits(LiveTables tables, SettingValues settings) {
+    /** Checks the tables that a statement drops or replaces. */
+    void check(DdlStatement statement, Catalog catalog, String database) {
+        Stream<TableEntry> dropped = switch (statement) {
+            case DdlStatement.Drop drop when drop.kind() == DdlStatement.EntityKind.DATABASE -> catalog.tables()
+                    .filter(table -> drop.names().stream().anyMatch(name -> name.name().equals(table.database())));
+            case DdlStatement.Drop drop ->
+                drop.names().stream().flatMap(name -> catalog.attached(name.inDatabase(database)).stream());
+            case DdlStatement.CreateTable create when create.mode() != DdlStatement.CreateMode.CREATE ->
+                catalog.attached(create.name().inDatabase(database)).stream();
+            default -> Stream.empty();
+        };
+        dropped.forEach(table -> checkTable(table.innerTable().flatMap(catalog::attached).orElse(table)));
+    }
+
+    public void checkTable(TableEntry table) {
+        tables.engine(table.uuid()).flatMap(KafkaEngine::outboxOf).ifPresent(Outbox::requireSent);
+        checkSize(table, Optional.empty(), QuerySettings.MAX_TABLE_SIZE_TO_DROP);
+    }
+
+    /** @param partition empty for all */
+    public void checkPartition(TableEntry table, Optional<String> partition) {
+        checkSize(table, partition, QuerySettings.MAX_PARTITION_SIZE_TO_DROP);
+    }
+
+    private void checkSize(TableEntry table, Optional<String> partition, SettingKey<Long> setting) {
+        long limitBytes = settings.get(setting);
+        if (limitBytes > 0 && table.kind().has(TableKind.Feature.PARTS)
+                && tables.find(table.uuid()).orElse(null) instanceof MergeTreeSource source) {
+            TableStorage storage = source.replica().storage();
+            long sizeBytes = partition.map(storage.index()::inPartition)
+                    .orElseGet(storage::partSet)
+                    .stream()
+                    .mapToLong(part -> part.fact().sizeBytes())
+                    .sum();
+            if (sizeBytes > limitBytes) {
+                throw new UserException(ErrorCode.TABLE_SIZE_EXCEEDS_MAX_DROP_SIZE_LIMIT,
+                        "Nothing was dropped: " + partition.map(id -> "partition " + id + " of ").orElse("") + "table "
+                                + table.name() + " has " + sizeBytes + " bytes, and " + setting + " is " + limitBytes
+                                + ". To go ahead, add SETTINGS " + setting + " = 0");
+            }
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.millrace.database.statement.define;
+
+import io.millrace.database.catalog.NestedColumns;
+import io.millrace.database.catalog.TableArguments;
+import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.database.ddl.DdlService;
+import io.millrace.database.namedcollection.CollectionArguments;
+import io.millrace.database.session.DatabaseConfig;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.statement.insert.Inserts;
+import io.millrace.database.table.LiveTables;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.TypeName;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Field;
+import io.millrace.values.type.Schema;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Sends a statement through the DDL log, and fills the table that it creates. Any thread. */
+public record LoggedDdl(CatalogHolder catalog, DdlService ddl, LiveTables tables, Inserts inserts,
+        Supplier<DatabaseConfig> config) implements StatementTask<DdlStatement> {
+    private static final long LARGE_BLOCK_BYTES = 256 << 20;
+
+    @Override
+    public QueryResult run(DdlStatement statement, StatementCall call) {
+        QueryContext context = call.context();
+        String database = context.currentDatabase();
+        if (!(statement instanceof DdlStatement.CreateDatabase) && !(statement instanceof DdlStatement.Drop)) {
+            tables.requireDatabase(database);
+        }
+        if (statement instanceof DdlStatement.Attach attach && attach.kind() == DdlStatement.EntityKind.DATABASE) {
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "ATTACH DATABASE is not supported");
+        }
+        SettingValues settings = context.settings();
+        Duration timeout = settings.isSet(QuerySettings.DISTRIBUTED_DDL_TASK_TIMEOUT)
+                ? Duration.ofSeconds(Math.max(1, settings.get(QuerySettings.DISTRIBUTED_DDL_TASK_TIMEOUT)))
+                : config.get().ddlTimeout();
+        execute(statement, database, timeout, context);
+        return call.done();
+    }
+
+    private void execute(DdlStatement statement, String database, Duration timeout, QueryContext context) {
+        SettingValues settings = context.settings();
+        // IF NOT EXISTS leaves a table that is there alone, with its rows.
+        boolean isThere = statement instanceof DdlStatement.CreateTable create && create.ifNotExists()
+                && catalog.catalog().entry(create.name().inDatabase(database)).isPresent();
+        new DropLimits(tables, settings).check(statement, catalog.catalog(), database);
+        if (!isThere && !settings.get(QuerySettings.ALLOW_NAMED_COLLECTION_OVERRIDE_BY_DEFAULT)) {
+            CollectionArguments.requireOverridable(statement, tables.collections());
+        }
+        NestedColumns nested = new NestedColumns(catalog.catalog(), database,
+                settings);
+        Consumer<DdlStatement> run = each -> ddl.execute(nested.flatten(TableArguments.qualify(each, database)),
+                database, timeout, query -> columns(query, context));
+        Optional<TableReplacement> replacement = TableReplacement.of(statement, catalog.catalog(), database);
+        if (replacement.isPresent()) {
+            replacement.get().run(database, run, (table, query) -> inserts.fill(table, query, context));
+            return;
+        }
+        boolean isSync = settings.get(QuerySettings.DATABASE_ATOMIC_WAIT_FOR_DROP_AND_DETACH_SYNCHRONOUSLY);
+        run.accept(
+                statement instanceof DdlStatement.Drop drop && (isSync || isDiskFull()) ? drop.withSync() : statement);
+        if (!isThere && statement instanceof DdlStatement.CreateTable create
+                && create.as() instanceof DdlStatement.CreateSource.OfQuery query && query.withRows()) {
+            inserts.fill(create.name().inDatabase(database), query.query(), context);
+        }
+    }
+
+    /** Then a DROP must make room at once, and keeps nothing for UNDROP. */
+    private boolean isDiskFull() {
+        return tables.diskRoom().refusal(LARGE_BLOCK_BYTES, 0).isPresent();
+    }
+
+    /** The result columns of a query as they would be written in CREATE TABLE. */
+    private List<DdlStatement.ColumnDefinition> columns(Query query, QueryContext context) {
+        Schema schema = SelectExecutor.describe(query, context, tables);
+        return schema.fields().stream().map(LoggedDdl::column).toList();
+    }
+
+    static DdlStatement.ColumnDefinition column(Field field) {
+        TypeName type = SqlParser.parseType(field.declaredType().text());
+        return DdlStatement.ColumnDefinition.of(field.name(), type);
+    }
+}

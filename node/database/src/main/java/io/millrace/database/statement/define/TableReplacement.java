@@ -1,0 +1,59 @@
+package io.millrace.database.statement.define;
+
+import io.millrace.database.catalog.Catalog;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Literal;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
+import io.millrace.values.error.UserException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * CREATE OR REPLACE TABLE … AS SELECT. The new table is filled under another name, so the query can read the old one, and a failure
+ * leaves the old one as it is. Used by one thread.
+ */
+record TableReplacement(DdlStatement.CreateTable create, Query query) {
+    /** Empty if no table is replaced, or if two tables could not have this definition at once. */
+    static Optional<TableReplacement> of(DdlStatement statement, Catalog catalog, String database) {
+        if (!(statement instanceof DdlStatement.CreateTable create)
+                || !(create.as() instanceof DdlStatement.CreateSource.OfQuery(Query query, boolean withRows))
+                || !withRows
+                || create.mode() == DdlStatement.CreateMode.CREATE || create.ifNotExists() || create.uuid() != null) {
+            return Optional.empty();
+        }
+        boolean namesPlace = Stream.ofNullable(create.storage().engine())
+                .flatMap(engine -> engine.argumentList().stream().limit(1))
+                .anyMatch(first -> first instanceof Literal.StringLiteral path && !path.value().contains("{uuid}"));
+        return catalog.attached(create.name().inDatabase(database))
+                .filter(old -> !namesPlace && old.unread() == null)
+                .map(_ -> new TableReplacement(create, query));
+    }
+
+    void run(String database, Consumer<DdlStatement> ddl, BiConsumer<QualifiedName, Query> fill) {
+        QualifiedName name = create.name().inDatabase(database);
+        QualifiedName scratch = QualifiedName.of(Objects.requireNonNull(name.database()),
+                "_tmp_replace_" + UUID.randomUUID());
+        DdlStatement drop = new DdlStatement.Drop(DdlStatement.EntityKind.TABLE, false, true, List.of(scratch), null,
+                true);
+        ddl.accept(new DdlStatement.CreateTable(create.mode(), create.temporary(), false, scratch, null,
+                create.cluster(), create.definition(), create.storage(), create.as(), create.comment()));
+        try {
+            fill.accept(scratch, query);
+            ddl.accept(new DdlStatement.Exchange(scratch, name, null));
+        } catch (RuntimeException e) {
+            try {
+                ddl.accept(drop);
+            } catch (UserException also) {
+                e.addSuppressed(also);
+            }
+            throw e;
+        }
+        ddl.accept(drop);
+    }
+}

@@ -1,0 +1,62 @@
+package io.millrace.database.statement.insert;
+
+import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.Column;
+import io.millrace.values.type.Block;
+import io.millrace.values.type.Columns;
+import io.millrace.values.type.DataType;
+import io.millrace.values.type.Schema;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Small blocks put together, counted while they are held. Owned by one insert. */
+final class BlockGatherer {
+    private final Schema schema;
+    private final Allowance allowance;
+    private final List<List<Column>> columns = new ArrayList<>();
+    private int rowCount;
+    private long sizeBytes;
+
+    BlockGatherer(Schema schema, Allowance allowance) {
+        this.schema = schema;
+        this.allowance = allowance;
+        schema.fields().forEach(field -> columns.add(new ArrayList<>()));
+    }
+
+    void add(Block block) {
+        allowance.hold(block.sizeBytes());
+        sizeBytes += block.sizeBytes();
+        rowCount += block.rowCount();
+        for (int i = 0; i < columns.size(); i++) {
+            columns.get(i).add(block.column(i));
+        }
+    }
+
+    int rowCount() {
+        return rowCount;
+    }
+
+    long sizeBytes() {
+        return sizeBytes;
+    }
+
+    /** All rows; they count as held until {@link #clear}. */
+    Block take() {
+        List<Column> joined = new ArrayList<>();
+        for (int i = 0; i < columns.size(); i++) {
+            List<Column> pieces = columns.get(i);
+            DataType type = schema.field(i).type();
+            joined.add(Allowance.leaving(column -> 0,
+                    () -> pieces.isEmpty() ? type.newBuilder(0).build() : Columns.concat(type, pieces)));
+            // Before the next column is joined, so that never all rows are there twice.
+            pieces.clear();
+        }
+        return new Block(schema, joined, rowCount);
+    }
+
+    void clear() {
+        allowance.hold(-sizeBytes);
+        rowCount = 0;
+        sizeBytes = 0;
+    }
+}

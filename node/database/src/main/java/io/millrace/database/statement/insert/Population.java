@@ -1,0 +1,89 @@
+package io.millrace.database.statement.insert;
+
+import io.millrace.database.catalog.NameQualifier;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.catalog.ViewSources;
+import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.insert.TableWriter;
+import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.execution.SelectResult;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import io.millrace.values.type.Block;
+import java.util.Objects;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * CREATE MATERIALIZED VIEW … POPULATE. The source is read as it was before the view existed, so no row arrives twice. As in ClickHouse,
+ * rows that are inserted while the view is being created are missed.
+ */
+public record Population(CatalogHolder catalog, LiveTables tables, StatementTask<DdlStatement> ddl)
+        implements StatementTask<DdlStatement.CreateMaterializedView> {
+    @Override
+    public boolean takes(DdlStatement.CreateMaterializedView statement, QueryContext context) {
+        return statement.populate();
+    }
+
+    @Override
+    public QueryResult run(DdlStatement.CreateMaterializedView s, StatementCall call) {
+        QueryContext context = call.context();
+        if (s.target() != null) {
+            throw new UserException(ErrorCode.SYNTAX_ERROR,
+                    "Syntax error: a materialized view cannot have both TO and POPULATE");
+        }
+        if (s.query() instanceof Query.Union) { // its later branches would be opened after the view exists
+            throw new UserException(ErrorCode.NOT_IMPLEMENTED, "POPULATE with UNION is not supported");
+        }
+        QualifiedName name = s.name().inDatabase(context.currentDatabase());
+        UUID uuid = Objects.requireNonNullElseGet(s.uuid(), UUID::randomUUID);
+        DdlStatement create = new DdlStatement.CreateMaterializedView(s.ifNotExists(), name, uuid, s.cluster(), null,
+                s.definition(), s.storage(),
+                false, null, s.query(), s.comment());
+        if (catalog.catalog().entry(name).isPresent()) {
+            return ddl.run(create, call);
+        }
+        ViewSources.of(NameQualifier.qualify(s.query(), context.currentDatabase(), Set.of()))
+                .flatMap(catalog.catalog()::attached)
+                .ifPresent(tables::catchUp);
+        try (SelectResult rows = SelectExecutor.execute(s.query(), context, tables)) {
+            Block first = rows.next();
+            ddl.run(create, call);
+            TableEntry view = catalog.catalog().require(name);
+            if (view.uuid().equals(uuid)) { // with IF NOT EXISTS, another node may have been first
+                fill(view, first, rows, context);
+            }
+        }
+        return call.done();
+    }
+
+    private void fill(TableEntry view, @Nullable Block first, SelectResult rest, QueryContext context) {
+        Query query = view.query().orElseThrow();
+        TableWriter writer = tables.inserts().writer(view,
+                Inserts.options(new Statement.InsertSource.FromQuery(query), context.settings()));
+        BlockGatherer gathered = new BlockGatherer(SelectExecutor.describe(query, context, tables),
+                context.allowance());
+        try {
+            for (Block block = first; block != null; block = rest.next()) {
+                gathered.add(block);
+                if (gathered.sizeBytes() >= Inserts.mostBlockBytes(context)) {
+                    Inserts.write(gathered, null, writer);
+                }
+            }
+            Inserts.write(gathered, null, writer);
+        } catch (UserException e) {
+            throw new UserException(e.code(), "View " + view.name()
+                    + " is created, but lacks older rows; drop it and try again. Cause: " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.millrace.database.statement.query;
+
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.activity.Activity;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.system.TextRows;
+import io.millrace.database.table.LiveTables;
+import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** KILL QUERY, for the statements of this node. Any thread. */
+public record KillQuery(Activity activity, LiveTables tables) implements StatementTask<Statement.Kill> {
+    private static final Duration PAUSE = Duration.ofMillis(10);
+    private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    @Override
+    public boolean takes(Statement.Kill statement, QueryContext context) {
+        return statement.target() == Statement.KillTarget.QUERY;
+    }
+
+    /** @throws UserException ACCESS_DENIED (497) if a read-only statement names a query of another user; then none is cancelled */
+    @Override
+    public QueryResult run(Statement.Kill statement, StatementCall call) {
+        QueryContext context = call.context();
+        tables.shards().requireOneNodeFor(statement.cluster(), "KILL QUERY");
+        // Listed first, so that a later statement which takes over an id is not hit.
+        List<Activity.RunningQuery> candidates = activity.running(context.currentUser());
+        Set<List<String>> ids = Set.copyOf(TextRows.of(
+                "SELECT query_id FROM system.processes WHERE " + SqlText.format(statement.where()), context, tables));
+        List<Activity.RunningQuery> chosen = candidates.stream()
+                .filter(query -> ids.contains(List.of(query.facts().id()))
+                        && !query.facts().id().equals(context.queryId()))
+                .toList();
+        if (statement.mode() != Statement.KillMode.TEST) {
+            if (context.principal().isReadOnly()
+                    && chosen.stream().anyMatch(query -> !query.facts().user().equals(context.currentUser()))) {
+                throw new UserException(ErrorCode.ACCESS_DENIED,
+                        "In readonly mode, user " + context.currentUser() + " cannot kill the queries of other users");
+            }
+            chosen.forEach(query -> query.context().cancel());
+        }
+        Deadline deadline = Deadline.after(Ticker.SYSTEM, PATIENCE);
+        List<List<String>> rows = new ArrayList<>();
+        for (Activity.RunningQuery query : chosen) {
+            String status = switch (statement.mode()) {
+                case TEST -> "unknown_status";
+                case ASYNC -> "waiting";
+                case SYNC -> awaitEnd(query, deadline, context) ? "finished" : "waiting";
+            };
+            rows.add(List.of(status, query.facts().id(), query.facts().user(), query.facts().text().text()));
+        }
+        return call.texts(List.of("kill_status", "query_id", "user", "query"), rows);
+    }
+
+    private boolean awaitEnd(Activity.RunningQuery query, Deadline deadline, QueryContext context) {
+        while (activity.find(query.facts().id()).filter(query::equals).isPresent()) {
+            context.checkRunning();
+            if (deadline.isPassed() || !deadline.sleep(PAUSE)) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

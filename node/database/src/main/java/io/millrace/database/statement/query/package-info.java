@@ -1,0 +1,5 @@
+/** SELECT and EXPLAIN, and the statements that steer queries: USE, SET and KILL QUERY. */
+@NullMarked
+package io.millrace.database.statement.query;
+
+import org.jspecify.annotations.NullMarked;

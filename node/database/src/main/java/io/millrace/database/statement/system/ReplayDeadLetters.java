@@ -1,0 +1,29 @@
+package io.millrace.database.statement.system;
+
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.insert.LetterReplay;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.util.List;
+
+/** SYSTEM REPLAY DEAD LETTERS. */
+public record ReplayDeadLetters(LiveTables tables) implements StatementTask<Statement.SystemCommand> {
+    @Override
+    public QueryResult run(Statement.SystemCommand command, StatementCall call) {
+        QueryContext context = call.context();
+        if (command.target() == null || command.argument() != null || command.cluster() != null
+                || !command.modifiers().isEmpty()) {
+            throw new UserException(ErrorCode.SYNTAX_ERROR,
+                    "Syntax error: SYSTEM REPLAY DEAD LETTERS takes the name of a Kafka table and nothing else");
+        }
+        LetterReplay.Report report = tables.consumption()
+                .replayLetters(command.target().inDatabase(context.currentDatabase()), tables, context.allowance());
+        return call.texts(List.of("replayed", "remaining", "first_error"), List
+                .of(List.of(Long.toString(report.replayed()), Long.toString(report.remaining()), report.firstError())));
+    }
+}

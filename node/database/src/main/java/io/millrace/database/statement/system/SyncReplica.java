@@ -1,0 +1,59 @@
+package io.millrace.database.statement.system;
+
+import io.millrace.coordination.failure.ConflictException;
+import io.millrace.coordination.failure.RetriableException;
+import io.millrace.coordination.time.Deadline;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.database.session.QueryResult;
+import io.millrace.database.statement.StatementCall;
+import io.millrace.database.statement.StatementTask;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.QueryContext;
+import io.millrace.storage.replica.Replicas;
+import io.millrace.storage.replica.TableReplica;
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
+import java.time.Duration;
+
+/** SYSTEM SYNC REPLICA: waits until all that the table's log has now is applied and here. */
+public record SyncReplica(CatalogHolder catalog, Replicas replicas, Ticker ticker) implements StatementTask<Statement.SystemCommand> {
+    private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration SYNC_PAUSE = Duration.ofMillis(20);
+
+    @Override
+    public QueryResult run(Statement.SystemCommand command, StatementCall call) {
+        QueryContext context = call.context();
+        if (command.target() == null) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS, "SYSTEM SYNC REPLICA needs a table");
+        }
+        TableEntry table = catalog.catalog().require(command.target().inDatabase(context.currentDatabase()));
+        TableReplica replica = replicas.find(table.uuid())
+                .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS,
+                        "Table " + table.name() + " is not replicated"));
+        Deadline deadline = Deadline.after(ticker, SYNC_TIMEOUT);
+        try {
+            long end = replica.log().lastIndex().orElse(-1);
+            if (!replica.awaitApplied(end, deadline)) {
+                throw timeout(table, "its log is applied up to " + replica.view().appliedIndex() + " of " + end);
+            }
+        } catch (RetriableException | ConflictException e) {
+            throw new UserException(ErrorCode.KEEPER_EXCEPTION,
+                    "The log of " + table.name() + " cannot be read: " + e.getMessage(), e);
+        }
+        while (replica.view().queueSize() > 0) {
+            context.checkRunning();
+            if (deadline.isPassed() || !deadline.sleep(SYNC_PAUSE)) {
+                throw timeout(table,
+                        replica.view().queueSize() + " parts are still to be fetched: " + replica.view().lastError());
+            }
+        }
+        return call.done();
+    }
+
+    private static UserException timeout(TableEntry table, String why) {
+        return new UserException(ErrorCode.TIMEOUT_EXCEEDED, "SYNC REPLICA " + table.name() + " took longer than "
+                + SYNC_TIMEOUT.toSeconds() + " s: " + why);
+    }
+}

@@ -1,0 +1,126 @@
+package io.millrace.server.main;
+
+import io.millrace.coordination.time.Ticker;
+import io.millrace.coordination.znode.Znodes;
+import io.millrace.database.activity.Activity;
+import io.millrace.database.ddl.CatalogHolder;
+import io.millrace.database.refresh.RefreshCommands;
+import io.millrace.database.statement.StatementTasks;
+import io.millrace.database.statement.alter.AlterIndexes;
+import io.millrace.database.statement.alter.AlterParts;
+import io.millrace.database.statement.alter.AlterRows;
+import io.millrace.database.statement.alter.AlterTable;
+import io.millrace.database.statement.alter.KillMutation;
+import io.millrace.database.statement.alter.LightweightDelete;
+import io.millrace.database.statement.alter.OptimizeTable;
+import io.millrace.database.statement.alter.SmallTableChange;
+import io.millrace.database.statement.alter.TableCheck;
+import io.millrace.database.statement.alter.TargetTables;
+import io.millrace.database.statement.alter.TruncateTable;
+import io.millrace.database.statement.define.LoggedDdl;
+import io.millrace.database.statement.define.TemporaryTableDdl;
+import io.millrace.database.statement.insert.Population;
+import io.millrace.database.statement.query.ExplainStatement;
+import io.millrace.database.statement.query.KillQuery;
+import io.millrace.database.statement.query.SelectRows;
+import io.millrace.database.statement.query.SetInSession;
+import io.millrace.database.statement.query.UseDatabase;
+import io.millrace.database.statement.show.DescribeTable;
+import io.millrace.database.statement.show.ShowDefinition;
+import io.millrace.database.statement.show.ShowLists;
+import io.millrace.database.statement.show.TellExistence;
+import io.millrace.database.statement.system.ControlConsumers;
+import io.millrace.database.statement.system.ControlMerges;
+import io.millrace.database.statement.system.ControlTtl;
+import io.millrace.database.statement.system.DropReplica;
+import io.millrace.database.statement.system.FlushAsyncInserts;
+import io.millrace.database.statement.system.FlushDistributed;
+import io.millrace.database.statement.system.ReloadDictionaries;
+import io.millrace.database.statement.system.ReplayDeadLetters;
+import io.millrace.database.statement.system.SyncReplica;
+import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.asyncinsert.AsyncInserts;
+import io.millrace.database.table.definition.Macros;
+import io.millrace.database.table.ttl.Retention;
+import io.millrace.server.config.ConfigInForce;
+import io.millrace.server.formatschema.NodeSchemas;
+import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.syntax.SystemAction;
+import io.millrace.storage.background.Merges;
+import io.millrace.storage.replica.Replicas;
+import java.util.Set;
+
+/** Which task runs which statement. Used once, by the thread {@code startup}. */
+final class NodeStatements {
+    private final StatementTasks tasks = new StatementTasks();
+    private final CatalogHolder catalog;
+    private final LiveTables tables;
+    private final Ticker ticker;
+
+    NodeStatements(CatalogHolder catalog, LiveTables tables, Ticker ticker) {
+        this.catalog = catalog;
+        this.tables = tables;
+        this.ticker = ticker;
+    }
+
+    StatementTasks tasks() {
+        return tasks;
+    }
+
+    void addQueries(Activity activity) {
+        tasks.add(Statement.SelectStatement.class, new SelectRows(tables));
+        tasks.add(Statement.Explain.class, new ExplainStatement(tables));
+        tasks.add(Statement.Use.class, new UseDatabase(tables));
+        tasks.add(Statement.SetSettings.class, new SetInSession());
+        tasks.add(Statement.Kill.class, new KillQuery(activity, tables));
+        ShowLists lists = new ShowLists(tables);
+        tasks.add(Statement.ShowTables.class, lists::tables);
+        tasks.add(Statement.ShowDatabases.class, lists::databases);
+        tasks.add(Statement.ShowColumns.class, lists::columns);
+        tasks.add(Statement.ShowOther.class, lists::other);
+        tasks.add(Statement.ShowCreate.class, new ShowDefinition(catalog, tables));
+        tasks.add(Statement.Describe.class, new DescribeTable(catalog, tables));
+        tasks.add(Statement.Exists.class, new TellExistence(catalog, tables));
+    }
+
+    /** The order matters: special cases come first, and the DDL log takes what is left. */
+    void addChanges(LoggedDdl logged, TemporaryTableDdl temporary, AlterParts parts) {
+        TargetTables targets = parts.targets();
+        tasks.add(Statement.Insert.class, logged.inserts());
+        tasks.add(Statement.CheckTable.class, new TableCheck(targets));
+        tasks.add(Statement.Kill.class, new KillMutation(targets));
+        tasks.add(DdlStatement.class, temporary);
+        tasks.add(DdlStatement.class, new SmallTableChange(targets, tables));
+        tasks.add(DdlStatement.Optimize.class, new OptimizeTable(targets, tables));
+        tasks.add(DdlStatement.Truncate.class, new TruncateTable(targets, tables));
+        tasks.add(DdlStatement.DeleteFrom.class, new LightweightDelete(targets, logged.ddl()));
+        tasks.add(DdlStatement.AlterTable.class, new AlterIndexes(targets, tables, logged));
+        tasks.add(DdlStatement.AlterTable.class, new AlterRows(targets, logged.ddl()));
+        tasks.add(DdlStatement.AlterTable.class, new AlterTable(targets, parts, logged));
+        tasks.add(DdlStatement.CreateMaterializedView.class, new Population(catalog, tables, logged));
+        tasks.add(DdlStatement.class, logged);
+    }
+
+    void addTableCommands(Merges merges, Retention retention, AsyncInserts asyncInserts, RefreshCommands refreshes) {
+        tasks.add(Set.of(SystemAction.STOP_MERGES, SystemAction.START_MERGES), new ControlMerges(catalog, tables, merges));
+        tasks.add(Set.of(SystemAction.STOP_TTL_MERGES, SystemAction.START_TTL_MERGES), new ControlTtl(catalog, tables, retention));
+        ControlConsumers consumers = new ControlConsumers(catalog::catalog, tables, ticker);
+        tasks.add(RefreshCommands.actions(), refreshes.task(consumers));
+        tasks.add(Set.of(SystemAction.SEEK), consumers);
+        tasks.add(Set.of(SystemAction.REPLAY_DEAD_LETTERS), new ReplayDeadLetters(tables));
+        tasks.add(Set.of(SystemAction.RELOAD_DICTIONARY, SystemAction.RELOAD_DICTIONARIES), new ReloadDictionaries(catalog, tables));
+        tasks.add(Set.of(SystemAction.FLUSH_ASYNC_INSERT_QUEUE), new FlushAsyncInserts(catalog, tables, asyncInserts));
+        tasks.add(Set.of(SystemAction.FLUSH_DISTRIBUTED), new FlushDistributed(catalog));
+    }
+
+    void addNodeCommands(ConfigInForce config, NodeSchemas schemas, Replicas replicas, Znodes znodes) {
+        tasks.add(Set.of(SystemAction.SYNC_REPLICA), new SyncReplica(catalog, replicas, ticker));
+        tasks.add(Set.of(SystemAction.DROP_REPLICA), new DropReplica(catalog::catalog, replicas, new Macros(config.get().macros()), znodes));
+        tasks.add(Set.of(SystemAction.RELOAD_CONFIG, SystemAction.RELOAD_USERS), new ReloadConfig(config));
+        tasks.add(Set.of(SystemAction.DROP_FORMAT_SCHEMA_CACHE, SystemAction.DROP_FORMAT_SCHEMA_CACHE_FOR_PROTOBUF,
+                SystemAction.CLEAR_FORMAT_SCHEMA_CACHE), new DropSchemaCache(schemas, tables));
+        // System tables are made when they are read, so nothing is ever waiting to be flushed.
+        tasks.add(Set.of(SystemAction.FLUSH_LOGS), (_, call) -> call.done());
+    }
+}
