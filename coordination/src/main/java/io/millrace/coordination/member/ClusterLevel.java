@@ -22,10 +22,6 @@ public final class ClusterLevel {
         this.znodes = znodes;
     }
 
-    public ClusterLevel(Znodes znodes, Members unused) {
-        this(znodes);
-    }
-
     /**
      * The nodes that may not be able to read {@link FormatLevel#CURRENT}, by name.
      *

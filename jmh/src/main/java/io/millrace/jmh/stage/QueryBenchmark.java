@@ -87,7 +87,7 @@ public class QueryBenchmark {
         Catalog catalog = CatalogMachine.apply(Catalog.EMPTY, create).next();
         new TableLifecycle(node.tables()).start(catalog);
         TableWriter writer = node.tables()
-                .writer(catalog.require(QualifiedName.of(Catalog.DEFAULT_DATABASE, "events")),
+                .inserts().writer(catalog.require(QualifiedName.of(Catalog.DEFAULT_DATABASE, "events")),
                         new TableWriter.Options(false, "", 0, true, TIMEOUT));
         blocks.forEach(block -> writer.write(block, null));
     }

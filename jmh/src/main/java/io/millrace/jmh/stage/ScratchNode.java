@@ -82,7 +82,7 @@ final class ScratchNode implements AutoCloseable {
                 FormatSettings.defaults(ZoneOffset.UTC), () -> KafkaSection.EMPTY,
                 KafkaTableSettings.SessionDefaults.CLICKHOUSE, 0, ZoneOffset.UTC,
                 () -> QueryContext.builder(Principal.NODE).build(), Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
-                new MergeServices(merges, limits, () -> false, new Counter(), new Counter()), new Retention(context,
+                new MergeServices(merges, limits, new Counter(), new Counter()), new Retention(context,
                         merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY))));
         teardown.add(new TableLifecycle(tables));
     }

@@ -9,7 +9,6 @@ import io.millrace.coordination.ephemeral.Ephemerals;
 import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.member.NodeInfo;
 import io.millrace.coordination.memory.MemoryZnodes;
@@ -99,7 +98,7 @@ final class RefreshNode implements AutoCloseable {
                 null, null, () -> KafkaSection.EMPTY, null, 100, TableFixture.ZONE, TableFixture.CONTEXTS,
                 Ticker.SYSTEM,
                 this::reach, Meters.NONE,
-                MergeServices.of(merges, limits, new ClusterLevel(znodes, members), Meters.NONE),
+                MergeServices.of(merges, limits, Meters.NONE),
                 new Retention(context, merges, current)));
         TableLifecycle lifecycle = new TableLifecycle(tables);
         pieces = List.of(lifecycle, merges, replicas, ephemerals, znodes, store);

@@ -13,7 +13,6 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.Ledgers;
 import io.millrace.coordination.log.PartId;
-import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.member.Members;
 import io.millrace.coordination.memory.MemoryZnodes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
@@ -135,7 +134,7 @@ final class LiveTablesTest {
                     FormatSettings.defaults(TableFixture.ZONE), () -> kafka,
                     new KafkaTableSettings.SessionDefaults(false, TIMEOUT, TIMEOUT, 1000, 1000), 100,
                     TableFixture.ZONE, contexts, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
-                    MergeServices.of(merges, limits, new ClusterLevel(znodes), Meters.NONE), new Retention(context,
+                    MergeServices.of(merges, limits, Meters.NONE), new Retention(context,
                             merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY))));
             lifecycle = new TableLifecycle(tables);
         }
@@ -184,7 +183,7 @@ final class LiveTablesTest {
             BackPressure pressure = new BackPressure("default.a",
                     run.replicas.find(entry.uuid()).orElseThrow().storage().index(),
                     new MergeSettings(100, 1 << 20, 0, 0, 2),
-                    new MergeServices(run.merges, MergeLimits.ofMachine(), () -> true, new Counter(), new Counter()),
+                    new MergeServices(run.merges, MergeLimits.ofMachine(), new Counter(), new Counter()),
                     Ticker.SYSTEM);
             assertThatThrownBy(() -> pressure.admit(List.of(PartitionIds.ALL), InsertLimits.NONE, true))
                     .isInstanceOf(RetriableException.class)

@@ -1,12 +1,10 @@
 package io.millrace.database.table.definition;
 
-import io.millrace.coordination.member.ClusterLevel;
 import io.millrace.coordination.meter.Counter;
 import io.millrace.coordination.meter.Meters;
 import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.background.Merges;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 
 /**
  * What tables need of the node to be merged.
@@ -19,15 +17,6 @@ public record MergeServices(Merges merges, MergeLimits limits, Counter delayedIn
     public MergeServices(Merges merges, MergeLimits limits, Counter delayedInserts,
             Counter rejectedInserts) {
         this(merges, limits, delayedInserts, rejectedInserts, Map.of());
-    }
-
-    public MergeServices(Merges merges, MergeLimits limits, BooleanSupplier unused, Counter delayedInserts,
-            Counter rejectedInserts) {
-        this(merges, limits, delayedInserts, rejectedInserts);
-    }
-
-    public static MergeServices of(Merges merges, MergeLimits limits, ClusterLevel unused, Meters meters) {
-        return of(merges, limits, meters);
     }
 
     public MergeServices withDefaults(Map<String, String> settings) {

@@ -1,14 +1,10 @@
 package io.millrace.database.table.mergetree;
 
-import io.millrace.sql.settings.KnownSetting;
-import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.storage.merge.MergeSettings;
 import io.millrace.storage.quorum.Quorum;
 import java.time.Duration;
-import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * What the settings of a statement, or the default profile for Kafka, demand of an insert. A limit of 0 is none.
@@ -30,16 +26,6 @@ public record InsertLimits(Quorum quorum, Duration quorumTimeout, int partsToDel
                 toInt(settings.get(QuerySettings.PARTS_TO_THROW_INSERT)),
                 settings.get(QuerySettings.MIN_FREE_DISK_BYTES_TO_PERFORM_INSERT),
                 settings.get(QuerySettings.MIN_FREE_DISK_RATIO_TO_PERFORM_INSERT));
-    }
-
-    /** From the texts that {@code settings} has for the names of settings. */
-    public static InsertLimits of(Function<String, Optional<String>> settings) {
-        SettingValues values = SettingValues.DEFAULTS;
-        for (KnownSetting known : KnownSettings.get().all()) {
-            Optional<String> text = settings.apply(known.name());
-            values = text.isEmpty() ? values : values.with(known.name(), text.get());
-        }
-        return of(values);
     }
 
     /** Stops at the largest value, which is right for a limit. */
