@@ -1,7 +1,5 @@
 package io.millrace.jmh.stage;
 
-import io.millrace.sql.table.Principal;
-import io.millrace.database.table.TableLifecycle;
 import io.millrace.coordination.commit.Committer;
 import io.millrace.coordination.ddl.DdlLog;
 import io.millrace.coordination.ephemeral.Ephemerals;
@@ -18,14 +16,19 @@ import io.millrace.coordination.znode.Znodes;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.ddl.CurrentCatalog;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.TableLifecycle;
+import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.MergeServices;
+import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.ttl.Retention;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.jmh.measure.Scratch;
 import io.millrace.jmh.measure.Teardown;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.background.Merges;
@@ -76,14 +79,16 @@ final class ScratchNode implements AutoCloseable {
         MergeLimits limits = MergeLimits.ofMachine();
         Merges merges = new Merges(context, limits, MemoryBudget.ofHeap());
         merges.close(); // a microbenchmark measures one thread, on parts that do not change
-        tables = new LiveTables(new TableServices(NAME, "instance", Path.of("user_files"), replicas,
-                new BlockInserter(context, TIMEOUT), new Macros(Map.of("replica", NAME)),
-                new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()),
-                FormatSettings.defaults(ZoneOffset.UTC), () -> KafkaSection.EMPTY,
-                KafkaTableSettings.SessionDefaults.CLICKHOUSE, 0, ZoneOffset.UTC,
-                () -> QueryContext.builder(Principal.NODE).build(), Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
-                new MergeServices(merges, limits, new Counter(), new Counter()), new Retention(context,
-                        merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY))));
+        tables = new LiveTables(new TableServices(
+                new ServerDefaults(() -> QueryContext.builder(Principal.NODE).build(), ZoneOffset.UTC,
+                        FormatSettings.defaults(ZoneOffset.UTC), Path.of("user_files")),
+                new StorageServices(replicas, new BlockInserter(context, TIMEOUT),
+                        new MergeServices(merges, limits, new Counter(), new Counter()),
+                        new Retention(context, merges,
+                                new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY)),
+                        new Macros(Map.of("replica", NAME))),
+                new KafkaServices(() -> KafkaSection.EMPTY, KafkaTableSettings.SessionDefaults.CLICKHOUSE, 0,
+                        new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()), Meters.NONE)));
         teardown.add(new TableLifecycle(tables));
     }
 

@@ -12,7 +12,7 @@ record CaughtUpTables(LiveTables tables) implements TableResolver {
     @Override
     public Optional<TableSource> table(String database, String name) {
         Optional<TableSource> found = tables.table(database, name);
-        found.ifPresent(source -> ReplicaCatchUp.await(source, tables.services()));
+        found.ifPresent(source -> ReplicaCatchUp.await(source, tables.services().storage()));
         return found;
     }
 

@@ -56,7 +56,7 @@ final class RefreshAttempt {
         this.shared = shared;
         this.view = view;
         this.query = view.query().orElseThrow();
-        this.context = BackgroundInsert.context(query, shared.services(), view.database(), shared.memory());
+        this.context = BackgroundInsert.context(query, shared.tables().services(), view.database(), shared.memory());
     }
 
     void cancel() {
@@ -79,14 +79,14 @@ final class RefreshAttempt {
     }
 
     private boolean refresh(Commit commit) {
-        Failpoints failpoints = shared.services().failpoints();
+        Failpoints failpoints = shared.node().failpoints();
         failpoints.reach(RefreshFailpoints.AFTER_CLAIM);
         InsertPlan plan = shared.tables().inserts().planner().planRefresh(view);
         TableEntry target = plan.table().entry();
         boolean isSwap = !view.refresh().orElseThrow().isAppend();
-        Optional<TableMerges> merges = shared.services().merging().merges().find(target.uuid());
+        Optional<TableMerges> merges = shared.storage().merging().merges().find(target.uuid());
         try (StagedInsert insert = new StagedInsert(plan, isSwap, BackgroundInsert.options(query, context),
-                shared.services(), context.allowance())) {
+                shared.storage(), context.allowance())) {
             BackgroundInsert.read(query, context, new CaughtUpTables(shared.tables()), block -> { // step 2
                 insert.write(block);
                 writtenRows.addAndGet(block.rowCount());
@@ -94,7 +94,7 @@ final class RefreshAttempt {
             });
             failpoints.reach(RefreshFailpoints.AFTER_QUERY);
             if (isSwap) {
-                shared.services().replicas().find(target.uuid()).ifPresent(this::awaitPeers);
+                shared.storage().replicas().find(target.uuid()).ifPresent(this::awaitPeers);
             }
             long lastOldIndex = merges.map(table -> table.sync(PATIENCE)).orElse(0L);
             if (!send(commit, insert, target)) { // step 3
@@ -123,7 +123,7 @@ final class RefreshAttempt {
     /** If swaps came faster than a replica fetches them, it would show its old rows for ever. */
     private void awaitPeers(TableReplica table) {
         long leftMs = Math.clamp(lastSuccessMs + FETCH_TIME_MS - shared.nowMs(), 0, FETCH_TIME_MS);
-        Deadline deadline = Deadline.after(shared.services().ticker(), Duration.ofMillis(leftMs));
+        Deadline deadline = Deadline.after(shared.node().ticker(), Duration.ofMillis(leftMs));
         Retry retry = Retry.doubling(Duration.ofMillis(10), Duration.ofMillis(200));
         while (leftMs > 0 && !isFetched(table) && retry.pause(deadline)) {
             context.checkRunning();
@@ -144,7 +144,7 @@ final class RefreshAttempt {
                     insert.beforeCommit();
                     return commit.send(() -> {
                         List<ZnodeOp> ops = insert.ops();
-                        shared.services().failpoints().reach(RefreshFailpoints.BEFORE_COMMIT);
+                        shared.node().failpoints().reach(RefreshFailpoints.BEFORE_COMMIT);
                         return ops;
                     });
                 }, (last, _) -> last);
@@ -162,6 +162,6 @@ final class RefreshAttempt {
     }
 
     private Deadline deadline() {
-        return Deadline.after(shared.services().ticker(), PATIENCE);
+        return Deadline.after(shared.node().ticker(), PATIENCE);
     }
 }

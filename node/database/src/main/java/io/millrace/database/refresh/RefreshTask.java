@@ -62,7 +62,8 @@ final class RefreshTask {
         this.bell = shared.node().threads().newBell();
         this.definition = new Definition(entry, catalog);
         this.rest = Deadline.after(shared.node().ticker(), Duration.ZERO);
-        this.isStopped = shared.services()
+        this.isStopped = shared.tables()
+                .services()
                 .contexts()
                 .get()
                 .settings()
@@ -180,7 +181,7 @@ final class RefreshTask {
 
     /** Fences a node that stands still just before its commit, and so does not see that the view is gone. */
     private void endAnyClaim() {
-        RefreshZnode znode = RefreshZnode.of(entry(), definition.catalog(), shared.services());
+        RefreshZnode znode = RefreshZnode.of(entry(), definition.catalog(), shared.storage());
         try {
             znode.read()
                     .filter(found -> found.value().attempt().isRunning())
@@ -249,8 +250,8 @@ final class RefreshTask {
         }
         RefreshAttempt next = new RefreshAttempt(shared, view.entry(), view.state().success().endMs());
         RefreshState claimed = view.state()
-                .claimed(shared.services().node(), shared.node().fence().instanceId(), nowMs);
-        shared.services().failpoints().reach(RefreshFailpoints.BEFORE_CLAIM);
+                .claimed(shared.storage().nodeName(), shared.node().fence().instanceId(), nowMs);
+        shared.node().failpoints().reach(RefreshFailpoints.BEFORE_CLAIM);
         attempt = next; // before the flags are read, so that no STOP is missed
         if (isStopped || isClosed || !view.write(claimed)) { // step 1
             return;

@@ -27,13 +27,13 @@ record RefreshView(TableEntry entry, RefreshZnode znode, Versioned<RefreshState>
      */
     static RefreshView read(TableEntry entry, Catalog catalog, RefreshServices shared) {
         RefreshClause clause = entry.refresh().orElseThrow();
-        RefreshZnode own = RefreshZnode.of(entry, catalog, shared.services());
+        RefreshZnode own = RefreshZnode.of(entry, catalog, shared.storage());
         Optional<Versioned<RefreshState>> stored = own.read();
         Set<String> paths = new HashSet<>(Set.of(own.path()));
         List<RefreshSchedule.Dependency> dependencies = new ArrayList<>();
         for (QualifiedName name : clause.dependencies()) {
             catalog.attached(name).filter(other -> other.refresh().isPresent()).ifPresent(other -> {
-                RefreshZnode znode = RefreshZnode.of(other, catalog, shared.services());
+                RefreshZnode znode = RefreshZnode.of(other, catalog, shared.storage());
                 paths.add(znode.path());
                 dependencies.add(new RefreshSchedule.Dependency(other.uuid().toString(), other.refresh().orElseThrow(),
                         znode.read().map(found -> found.value().success()).orElse(new RefreshState.Success(0, 0, 0))));
@@ -68,7 +68,7 @@ record RefreshView(TableEntry entry, RefreshZnode znode, Versioned<RefreshState>
         boolean isWaiting = schedule.isBlocked(state) && (!schedule.clause().isEvery() || dueMs <= shared.nowMs());
         RefreshStatus.Phase phase;
         if (attempt.isRunning()) {
-            phase = attempt.node().equals(shared.services().node()) ? RefreshStatus.Phase.RUNNING
+            phase = attempt.node().equals(shared.storage().nodeName()) ? RefreshStatus.Phase.RUNNING
                     : RefreshStatus.Phase.ELSEWHERE;
         } else if (isStoppedHere || state.isStopped()) {
             phase = RefreshStatus.Phase.DISABLED;

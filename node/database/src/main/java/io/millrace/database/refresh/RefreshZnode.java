@@ -14,7 +14,7 @@ import io.millrace.database.catalog.DroppedTable;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.ddl.CurrentCatalog;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.sql.settings.RefreshSettings;
 import io.millrace.sql.syntax.RefreshClause;
 import io.millrace.storage.replica.ReplicaContext;
@@ -40,15 +40,15 @@ record RefreshZnode(ReplicaContext node, String path, boolean isOfNode, boolean 
     private static final Pattern NAME = Pattern.compile("[-0-9a-f]{36}[.](shard|node)[.].*");
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    static RefreshZnode of(TableEntry view, Catalog catalog, TableServices services) {
+    static RefreshZnode of(TableEntry view, Catalog catalog, StorageServices storage) {
         RefreshClause clause = view.refresh().orElseThrow();
         boolean isInMemory = view.target()
                 .flatMap(catalog::entry)
                 .filter(target -> target.kind() == TableKind.MEMORY)
                 .isPresent();
         boolean isOfNode = isInMemory || RefreshSettings.of(clause).isOnAllReplicas();
-        String owner = isOfNode ? "node." + services.node() : "shard." + services.macros().shard();
-        return new RefreshZnode(services.inserter().context(), ROOT + "/" + view.uuid() + "." + ZnodeName.escape(owner),
+        String owner = isOfNode ? "node." + storage.nodeName() : "shard." + storage.macros().shard();
+        return new RefreshZnode(storage.context(), ROOT + "/" + view.uuid() + "." + ZnodeName.escape(owner),
                 isOfNode, isInMemory && !clause.isAppend());
     }
 

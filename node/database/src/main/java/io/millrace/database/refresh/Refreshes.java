@@ -36,9 +36,8 @@ public final class Refreshes implements AutoCloseable {
     private final List<Task> threads = new ArrayList<>();
     private boolean isClosed;
 
-    public Refreshes(LiveTables tables, CurrentCatalog catalog, MemoryBudget memory) {
-        this.shared = RefreshServices.of(tables, catalog, memory);
-        Meters meters = tables.services().meters();
+    public Refreshes(LiveTables tables, CurrentCatalog catalog, MemoryBudget memory, Meters meters) {
+        this.shared = RefreshServices.of(tables, catalog, memory, meters);
         meters.gauge("ClickHouseMetrics_RefreshableViews", "Refreshable views.", tasks::size);
         meters.gauge("ClickHouseMetrics_RefreshingViews", "Refreshes that run on this node.",
                 () -> (double) all().stream().filter(RefreshTask::isBusy).count());

@@ -111,14 +111,15 @@ public final class StatementRunner implements QueryService {
         life.tracked().settings(RowsResult.settingsOf(context));
         life.begin(parsed.statement(), context);
         request.link().started(context);
-        return context.allowance().during(() -> run(new StatementCall(context, request.session(), request.link(), text)));
+        return context.allowance()
+                .during(() -> run(new StatementCall(context, request.session(), request.link(), text)));
     }
 
     private QueryResult run(StatementCall call) {
         QueryContext context = call.context();
         Statement parsed = call.text().parsed().statement();
         Statement statement = parsed instanceof DdlStatement ddl ? context.userFunctions().expand(ddl) : parsed;
-        RescueRule.check(statement, tables.services().rescue(), context);
+        RescueRule.check(statement, tables.services().storage().rescue(), context);
         showAnsweredInserts(statement, context);
         return tasks.run(statement, call);
     }
@@ -134,7 +135,8 @@ public final class StatementRunner implements QueryService {
         if (statement instanceof DdlStatement) {
             asyncInserts.flushBeforeDdl();
         } else {
-            context.usage().beforeFirstUse(name -> catalog.catalog().attached(name).ifPresent(asyncInserts::flushAnswered));
+            context.usage()
+                    .beforeFirstUse(name -> catalog.catalog().attached(name).ifPresent(asyncInserts::flushAnswered));
         }
     }
 
@@ -199,7 +201,8 @@ public final class StatementRunner implements QueryService {
         return settings.get(QuerySettings.READONLY) != 0;
     }
 
-    private QueryContext context(QueryRequest request, Principal principal, SettingValues settings, ProfileLimits limits) {
+    private QueryContext context(QueryRequest request, Principal principal, SettingValues settings,
+            ProfileLimits limits) {
         String zone = settings.text(FormatSetting.SESSION_TIMEZONE);
         return QueryContext.builder(principal)
                 .now(Instant.now())

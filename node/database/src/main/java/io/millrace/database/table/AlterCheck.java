@@ -30,7 +30,7 @@ record AlterCheck(TableEntry before, TableEntry after, TableServices services, T
     void run(Catalog old, Catalog next, @Nullable TableEngine running) {
         boolean changesColumns = !after.keepsColumnsOf(before);
         if (after.kind() == TableKind.MERGE_TREE) {
-            MergeTreeDefinition meaning = MergeTreeDefinition.of(after, services.macros());
+            MergeTreeDefinition meaning = MergeTreeDefinition.of(after, services.storage().macros());
             checkSortingKey(meaning);
             if (changesColumns) {
                 new TableTtl(after, meaning, services.contexts());
@@ -59,7 +59,7 @@ record AlterCheck(TableEntry before, TableEntry after, TableServices services, T
     }
 
     private void checkSortingKey(MergeTreeDefinition meaning) {
-        List<Expression> old = MergeTreeDefinition.of(before, services.macros()).sortingKey();
+        List<Expression> old = MergeTreeDefinition.of(before, services.storage().macros()).sortingKey();
         for (Expression key : meaning.sortingKey()) {
             if (!old.contains(key) && ExpressionTraits.find(key, Trait.VOLATILE, Trait.PER_QUERY).isPresent()) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS,
@@ -98,7 +98,8 @@ record AlterCheck(TableEntry before, TableEntry after, TableServices services, T
             }
         };
         try {
-            new InsertPlanner(catalog, entry -> TableEngine.of(entry, services, resolver), resolver, services.zone(),
+            new InsertPlanner(catalog, entry -> TableEngine.of(entry, services, resolver), resolver,
+                    services.server().zone(),
                     services.contexts()).checkView(view);
             return Optional.empty();
         } catch (UserException e) {

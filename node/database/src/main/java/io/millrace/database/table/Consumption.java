@@ -73,7 +73,7 @@ public final class Consumption implements AutoCloseable {
     void follow(Catalog next, Map<UUID, TableEngine> tables) {
         catalog = next;
         Set<QualifiedName> read = new HashSet<>();
-        if (!services.rescue().isOn()) {
+        if (!services.storage().rescue().isOn()) {
             next.tables().filter(t -> !t.isDetached()).forEach(t -> ViewSources.of(t).ifPresent(read::add));
         }
 
@@ -134,8 +134,9 @@ public final class Consumption implements AutoCloseable {
 
     ViewSink sinkOf(TableEntry table) {
         return new ViewSink(table.name().toString(), () -> planOf(table), () -> planNamed(DeadLetterTables.LETTERS),
-                services.inserter(), services.maxPartitions(), services.contexts(), services.ticker(),
-                BlockStage.VIEWS.in(services.meters()));
+                services.storage().inserter(), services.kafka().maxPartitions(), services.contexts(),
+                services.storage().ticker(),
+                BlockStage.VIEWS.in(services.kafka().meters()));
     }
 
     private InsertPlan planNamed(QualifiedName table) {
@@ -178,7 +179,7 @@ public final class Consumption implements AutoCloseable {
 
     /** A stop also holds for later consumers of the table, until it is detached or the node restarts. */
     public synchronized void give(TableEntry table, ConsumerCommand command) {
-        services.rescue().requireOff();
+        services.storage().rescue().requireOff();
         if (command.halts()) {
             halted.add(table.uuid());
         } else if (command == ConsumerCommand.START) {
@@ -219,7 +220,7 @@ public final class Consumption implements AutoCloseable {
 
     /** The consumers of a table. @throws UserException BAD_ARGUMENTS (36) when it is not consumed here */
     public KafkaTableConsumer require(TableEntry entry) {
-        services.rescue().requireOff();
+        services.storage().rescue().requireOff();
         return Optional.ofNullable(running.get(entry.uuid()))
                 .map(Running::consumer)
                 .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS, "Table " + entry.name()

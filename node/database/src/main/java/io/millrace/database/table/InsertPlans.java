@@ -1,7 +1,6 @@
 package io.millrace.database.table;
 
 import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogStep;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.TableEngine;
@@ -47,7 +46,7 @@ public final class InsertPlans {
         if (known == null) {
             // The caller's entry may have another name than this catalog knows, and views are found by name.
             Catalog current = tables.catalog();
-            known = new InsertPlanner(current, this::writable, tables, services.zone(), services.contexts())
+            known = new InsertPlanner(current, this::writable, tables, services.server().zone(), services.contexts())
                     .plan(current.tables().filter(t -> t.uuid().equals(entry.uuid())).findFirst().orElse(entry));
             now.put(entry.uuid(), known);
         }
@@ -55,17 +54,20 @@ public final class InsertPlans {
     }
 
     public InsertPlanner planner() {
-        return new InsertPlanner(tables.catalog(), this::writable, tables, services.zone(), services.contexts());
+        return new InsertPlanner(tables.catalog(), this::writable, tables, services.server().zone(),
+                services.contexts());
     }
 
     /** Starts an INSERT. @throws UserException when the table or one of its views cannot take rows */
     public TableWriter writer(TableEntry entry, TableWriter.Options options) {
-        return new TableWriter(planOf(entry), services.inserter(), options, services.ticker());
+        return new TableWriter(planOf(entry), services.storage().inserter(), options, services.storage().ticker());
     }
 
     /** For parts that no replica has. */
     public BlockReplay replay() {
-        return (table, ranges, committedAt, taker) -> new ViewReplay(tables.catalog(), this::writable, tables, services, table)
-                .run(ranges, committedAt, taker);
+        return (table, ranges, committedAt,
+                taker) -> new ViewReplay(tables.catalog(), this::writable, tables, services.server(),
+                        services.storage().nodeName(), table)
+                        .run(ranges, committedAt, taker);
     }
 }

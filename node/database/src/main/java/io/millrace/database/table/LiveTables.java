@@ -1,7 +1,6 @@
 package io.millrace.database.table;
 
 import io.millrace.database.catalog.Catalog;
-import io.millrace.database.catalog.CatalogStep;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.namedcollection.NamedCollection;
@@ -44,7 +43,7 @@ public final class LiveTables implements TableResolver {
 
     public LiveTables(TableServices services) {
         this.services = services;
-        this.shards = new ShardCheck(services, () -> catalog);
+        this.shards = new ShardCheck(services.storage(), () -> catalog);
         this.inserts = new InsertPlans(this, services);
         this.consumption = new Consumption(services, inserts::planOf);
     }
@@ -117,11 +116,11 @@ public final class LiveTables implements TableResolver {
 
     /** See {@link ReplicaCatchUp#await}. */
     public void catchUp(TableEntry table) {
-        ReplicaCatchUp.await(liveOf(table).rows(), services);
+        ReplicaCatchUp.await(liveOf(table).rows(), services.storage());
     }
 
     public DiskRoom diskRoom() {
-        return services.replicas().diskRoom();
+        return services.storage().replicas().diskRoom();
     }
 
     public Optional<TableEngine> engine(UUID table) {
@@ -190,6 +189,6 @@ public final class LiveTables implements TableResolver {
 
     /** From SQL and from the configuration, by name. */
     public Map<String, NamedCollection> collections() {
-        return services.kafka().collections();
+        return services.kafka().setup().collections();
     }
 }

@@ -79,7 +79,7 @@ record StepCheck(TableServices services, LiveTables tables) {
         // Only a new TTL: a wrong one that an early release stored must not block ATTACH or ALTER.
         if (entry.kind().has(TableKind.Feature.PARTS)
                 && before.map(TtlClauses::of).filter(TtlClauses.of(entry)::equals).isEmpty()) {
-            new TableTtl(entry, MergeTreeDefinition.of(entry, services.macros()), services.contexts());
+            new TableTtl(entry, MergeTreeDefinition.of(entry, services.storage().macros()), services.contexts());
         }
         if (ViewSources.of(entry).filter(DeadLetterTables::includes).isPresent()
                 && entry.query().flatMap(ViewErrorMode::of).isPresent()) {
@@ -88,12 +88,14 @@ record StepCheck(TableServices services, LiveTables tables) {
         }
         if (entry.refresh().isPresent()) {
             RefreshCheck.run(entry, after, before);
-            new InsertPlanner(after, this::engineOf, tables, services.zone(), services.contexts()).checkView(entry);
+            new InsertPlanner(after, this::engineOf, tables, services.server().zone(), services.contexts())
+                    .checkView(entry);
         }
         // A materialized view must fit its source and its target, which may be made by the same statement.
         ViewSources.of(entry)
                 .ifPresent(
-                        source -> new InsertPlanner(after, this::engineOf, tables, services.zone(), services.contexts())
+                        source -> new InsertPlanner(after, this::engineOf, tables, services.server().zone(),
+                                services.contexts())
                                 .plan(after.require(source)));
     }
 
@@ -103,7 +105,7 @@ record StepCheck(TableServices services, LiveTables tables) {
 
     boolean sharePlace(TableEntry one, TableEntry other) {
         List<String> paths = Stream.of(one, other)
-                .flatMap(table -> MergeTreeDefinition.path(table, services.macros()).stream())
+                .flatMap(table -> MergeTreeDefinition.path(table, services.storage().macros()).stream())
                 .map(path -> path.path() + "/")
                 .sorted()
                 .toList();

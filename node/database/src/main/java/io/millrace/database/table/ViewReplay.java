@@ -7,7 +7,7 @@ import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.catalog.ViewSources;
 import io.millrace.database.deadletter.DeadLetterTables;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.database.table.insert.InsertPlanner;
@@ -51,15 +51,17 @@ final class ViewReplay {
     private final Catalog catalog;
     private final Function<TableEntry, TableEngine> engines;
     private final TableResolver resolver;
-    private final TableServices services;
+    private final ServerDefaults server;
+    private final String nodeName;
     private final UUID target;
 
     ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, TableResolver resolver,
-            TableServices services, UUID target) {
+            ServerDefaults server, String nodeName, UUID target) {
         this.catalog = catalog;
         this.engines = engines;
         this.resolver = resolver;
-        this.services = services;
+        this.server = server;
+        this.nodeName = nodeName;
         this.target = target;
     }
 
@@ -126,8 +128,8 @@ final class ViewReplay {
         }
         RangeReader reader = new RangeReader(kafka.settings(), source.name().name(), kafka.access().columns(),
                 plan(source, committedAt).requiredColumns(),
-                services.formats(), BROKER_TIMEOUT);
-        Block messages = reader.read(kafka.access().config(), "millrace-rebuild-" + services.node(), ranges);
+                server.formats(), BROKER_TIMEOUT);
+        Block messages = reader.read(kafka.access().config(), "millrace-rebuild-" + nodeName, ranges);
         Optional<UserException> obstacle = Optional.empty();
         for (int seconds : SECONDS_FROM_COMMIT) {
             ReplayPlan plan = plan(source, committedAt.plusSeconds(seconds));
@@ -143,8 +145,8 @@ final class ViewReplay {
     }
 
     ReplayPlan plan(TableEntry source, Instant now) {
-        Supplier<QueryContext> contexts = () -> services.contexts().get().withNow(now);
-        InsertPlanner planner = new InsertPlanner(catalog, engines, resolver, services.zone(), contexts);
+        Supplier<QueryContext> contexts = () -> server.contexts().get().withNow(now);
+        InsertPlanner planner = new InsertPlanner(catalog, engines, resolver, server.zone(), contexts);
         Optional<TableEntry> letters = catalog.entry(DeadLetterTables.LETTERS)
                 .filter(table -> leadsToTarget(table, new HashSet<>(), new ArrayList<>()));
         return new ReplayPlan(planner.plan(source), letters.map(planner::plan), target, contexts.get());

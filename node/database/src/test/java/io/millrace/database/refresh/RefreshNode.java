@@ -1,6 +1,5 @@
 package io.millrace.database.refresh;
 
-import io.millrace.database.table.TableLifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.commit.Committer;
@@ -22,8 +21,12 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.Catalogs;
 import io.millrace.database.ddl.CurrentCatalog;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.TableLifecycle;
+import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.MergeServices;
+import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.insert.TableFixture;
 import io.millrace.database.table.ttl.Retention;
@@ -93,16 +96,15 @@ final class RefreshNode implements AutoCloseable {
         MergeLimits limits = MergeLimits.of(1, 64 << 20);
         Merges merges = new Merges(context, limits, MemoryBudget.ofHeap());
         CurrentCatalog current = new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> catalog);
-        LiveTables tables = new LiveTables(new TableServices(name, fence.instanceId(), Path.of("user_files"), replicas,
-                new BlockInserter(context, TIMEOUT), new Macros(Map.of("shard", "01", "replica", name)),
-                null, null, () -> KafkaSection.EMPTY, null, 100, TableFixture.ZONE, TableFixture.CONTEXTS,
-                Ticker.SYSTEM,
-                this::reach, Meters.NONE,
-                MergeServices.of(merges, limits, Meters.NONE),
-                new Retention(context, merges, current)));
+        LiveTables tables = new LiveTables(new TableServices(
+                new ServerDefaults(TableFixture.CONTEXTS, TableFixture.ZONE, null, Path.of("user_files")),
+                new StorageServices(replicas, new BlockInserter(context, TIMEOUT),
+                        MergeServices.of(merges, limits, Meters.NONE), new Retention(context, merges, current),
+                        new Macros(Map.of("shard", "01", "replica", name))),
+                new KafkaServices(() -> KafkaSection.EMPTY, null, 100, null, Meters.NONE)));
         TableLifecycle lifecycle = new TableLifecycle(tables);
         pieces = List.of(lifecycle, merges, replicas, ephemerals, znodes, store);
-        shared = RefreshServices.of(tables, current, MemoryBudget.ofHeap());
+        shared = RefreshServices.of(tables, current, MemoryBudget.ofHeap(), Meters.NONE);
         task = new RefreshTask(shared, Catalogs.table(catalog, "v"), catalog);
         peers.put(name, this);
         members.register(
@@ -118,7 +120,7 @@ final class RefreshNode implements AutoCloseable {
         @Override
         public PartHeader fetchPart(PeerAddress peer, PartId part, IncomingFile file, HeaderCheck check)
                 throws IOException, RefusedException {
-            try (var served = peers.get(peer.host()).shared.services()
+            try (var served = peers.get(peer.host()).shared.storage()
                     .replicas()
                     .source()
                     .part(part)
@@ -135,7 +137,7 @@ final class RefreshNode implements AutoCloseable {
         @Override
         public TableState fetchState(PeerAddress peer, UUID table) throws RefusedException {
             peers.get(peer.host()).reach(ASKED);
-            return peers.get(peer.host()).shared.services().replicas().source().state(table).orElseThrow(Wire::notHere);
+            return peers.get(peer.host()).shared.storage().replicas().source().state(table).orElseThrow(Wire::notHere);
         }
 
         private static RefusedException notHere() {

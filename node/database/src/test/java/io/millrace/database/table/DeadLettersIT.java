@@ -26,8 +26,11 @@ import io.millrace.database.catalog.Catalogs;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.ddl.CurrentCatalog;
 import io.millrace.database.deadletter.DeadLetterTables;
+import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.MergeServices;
+import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.KafkaEngine;
 import io.millrace.database.table.engine.TableEngine;
@@ -121,15 +124,16 @@ final class DeadLettersIT {
     private final MergeLimits limits = MergeLimits.of(1, 64 << 20);
     private final Merges merges = new Merges(context, limits, MemoryBudget.ofHeap());
     private volatile Catalog catalog = Catalogs.after(DeadLetterTables.STATEMENTS.toArray(String[]::new));
-    private final TableServices services = new TableServices("n1", "process", Path.of("user_files"), replicas,
-            new BlockInserter(context, TIMEOUT), new Macros(Map.of("shard", "01", "replica", "n1")),
-            new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()),
-            FormatSettings.defaults(TableFixture.ZONE), () -> KafkaSection.EMPTY,
-            new KafkaTableSettings.SessionDefaults(false, TIMEOUT, TIMEOUT, 1000, 1000), 100, TableFixture.ZONE,
-            () -> TableFixture.CONTEXTS.get().withNow(NOW).withSettings(profile), Ticker.SYSTEM, Failpoints.NONE,
-            Meters.NONE,
-            MergeServices.of(merges, limits, Meters.NONE),
-            new Retention(context, merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> catalog)));
+    private final TableServices services = new TableServices(
+            new ServerDefaults(() -> TableFixture.CONTEXTS.get().withNow(NOW).withSettings(profile), TableFixture.ZONE,
+                    FormatSettings.defaults(TableFixture.ZONE), Path.of("user_files")),
+            new StorageServices(replicas, new BlockInserter(context, TIMEOUT),
+                    MergeServices.of(merges, limits, Meters.NONE),
+                    new Retention(context, merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> catalog)),
+                    new Macros(Map.of("shard", "01", "replica", "n1"))),
+            new KafkaServices(() -> KafkaSection.EMPTY,
+                    new KafkaTableSettings.SessionDefaults(false, TIMEOUT, TIMEOUT, 1000, 1000), 100,
+                    new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()), Meters.NONE));
     private final LiveTables tables = new LiveTables(services);
     private final TableLifecycle lifecycle = new TableLifecycle(tables);
     private long nextOffset;
@@ -185,7 +189,7 @@ final class DeadLettersIT {
     private SourceBlock block(boolean isTraced, String... messages) {
         KafkaEngine kafka = (KafkaEngine) engine(queue());
         MessageRows rows = RangeReader.newRows(kafka.settings(), "q", kafka.access().columns(),
-                Set.of("_key", "_timestamp_ms", "_headers.value", "_offset"), services.formats());
+                Set.of("_key", "_timestamp_ms", "_headers.value", "_offset"), services.server().formats());
         BlockTrace trace = new BlockTrace(isTraced ? 1000 : 0);
         TopicPartition partition = new TopicPartition("events", 3);
         for (String text : messages) {
@@ -312,7 +316,8 @@ final class DeadLettersIT {
                 "system.dead_letter_queue")) {
             TableEntry table = catalog.tables().filter(t -> t.name().toString().equals(name)).findFirst().orElseThrow();
             Block stored = select("SELECT * FROM " + name);
-            ReplayPlan plan = new ViewReplay(catalog, this::engine, tables, services, table.uuid()).plan(queue(), NOW);
+            ReplayPlan plan = new ViewReplay(catalog, this::engine, tables, services.server(), "n1", table.uuid())
+                    .plan(queue(), NOW);
             assertThat(plan.offer(block.block(), block.trace(), block.ranges(),
                     rows -> rowHashes(rows.block()).equals(rowHashes(stored)))).as(name).isTrue();
         }
@@ -343,7 +348,8 @@ final class DeadLettersIT {
                         + LETTERS);
         atStep.put("insert.1.before", () -> { throw new UserException(ErrorCode.MEMORY_LIMIT_EXCEEDED, "no room"); });
         assertThatThrownBy(() -> commit(block(false, "1,1"))).isInstanceOf(UserException.class).hasMessage("no room");
-        tables.inserts().writer(Catalogs.table(catalog, "other"), new TableWriter.Options(false, "", 0, true, TIMEOUT))
+        tables.inserts()
+                .writer(Catalogs.table(catalog, "other"), new TableWriter.Options(false, "", 0, true, TIMEOUT))
                 .write(select("SELECT 'x' AS id"), null);
         assertThatThrownBy(() -> commit(block(true, "1,1", "2,2"))).isInstanceOf(UserException.class)
                 .hasMessageContaining("view default.v");

@@ -1,7 +1,5 @@
 package io.millrace.database.table;
 
-import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.settings.SettingValues;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -31,8 +29,11 @@ import io.millrace.database.gauge.TableGauges;
 import io.millrace.database.meter.MeterList;
 import io.millrace.database.meter.PrometheusText;
 import io.millrace.database.system.NodeFacts;
+import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.MergeServices;
+import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.insert.TableFixture;
 import io.millrace.database.table.insert.TableWriter;
@@ -42,6 +43,8 @@ import io.millrace.database.table.ttl.Retention;
 import io.millrace.ingest.consume.KafkaTableConsumer;
 import io.millrace.ingest.settings.KafkaSection;
 import io.millrace.ingest.settings.KafkaTableSettings;
+import io.millrace.sql.settings.QuerySettings;
+import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.background.MergeLimits;
 import io.millrace.storage.background.Merges;
@@ -128,14 +131,17 @@ final class LiveTablesTest {
             MergeLimits limits = MergeLimits.ofMachine();
             merges = new Merges(context, limits, MemoryBudget.ofHeap());
             inserter = new BlockInserter(context, TIMEOUT);
-            tables = new LiveTables(new TableServices("n1", "process", Path.of("user_files"), replicas, inserter,
-                    new Macros(Map.of("shard", "01", "replica", "n1")),
-                    new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()),
-                    FormatSettings.defaults(TableFixture.ZONE), () -> kafka,
-                    new KafkaTableSettings.SessionDefaults(false, TIMEOUT, TIMEOUT, 1000, 1000), 100,
-                    TableFixture.ZONE, contexts, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
-                    MergeServices.of(merges, limits, Meters.NONE), new Retention(context,
-                            merges, new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY))));
+            tables = new LiveTables(new TableServices(
+                    new ServerDefaults(contexts, TableFixture.ZONE, FormatSettings.defaults(TableFixture.ZONE),
+                            Path.of("user_files")),
+                    new StorageServices(replicas, inserter, MergeServices.of(merges, limits, Meters.NONE),
+                            new Retention(context, merges,
+                                    new CurrentCatalog(new DdlLog(znodes, fence), fence, () -> Catalog.EMPTY)),
+                            new Macros(Map.of("shard", "01", "replica", "n1"))),
+                    new KafkaServices(() -> kafka,
+                            new KafkaTableSettings.SessionDefaults(false, TIMEOUT, TIMEOUT, 1000, 1000), 100,
+                            new Ledgers(znodes, Ticker.SYSTEM, TIMEOUT, () -> UUID.randomUUID().toString()),
+                            Meters.NONE)));
             lifecycle = new TableLifecycle(tables);
         }
 
@@ -177,7 +183,8 @@ final class LiveTablesTest {
         TableEntry entry = Catalogs.table(catalog, "a");
         try (Run run = new Run()) {
             run.lifecycle.start(catalog);
-            TableWriter writer = run.tables.inserts().writer(entry, new TableWriter.Options(false, "", 0, false, TIMEOUT));
+            TableWriter writer = run.tables.inserts()
+                    .writer(entry, new TableWriter.Options(false, "", 0, false, TIMEOUT));
             writer.write(TableFixture.row(Map.of("x", 1L)), null);
             writer.write(TableFixture.row(Map.of("x", 2L)), null);
             BackPressure pressure = new BackPressure("default.a",
@@ -251,7 +258,8 @@ final class LiveTablesTest {
         TableEntry table = Catalogs.table(catalog, "a");
         try (Run run = new Run()) {
             run.lifecycle.start(catalog);
-            run.tables.inserts().writer(table, new TableWriter.Options(false, "", 0, false, TIMEOUT))
+            run.tables.inserts()
+                    .writer(table, new TableWriter.Options(false, "", 0, false, TIMEOUT))
                     .write(TableFixture.row(Map.of("x", 1L)), null);
             CatalogStep kept = DroppedTables.keep(CatalogMachine.apply(catalog, Catalogs.parse("DROP TABLE default.a")),
                     0);

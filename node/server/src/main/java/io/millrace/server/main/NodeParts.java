@@ -95,7 +95,7 @@ final class NodeParts {
 
     private int openAdminPort(TableParts tables) {
         AdminServer admin = start.keep(AdminServer.start(config.listenHost(), config.rpcPort(),
-                new RunningNodeAdmin(tables.running, tables.live.services().ledgers(), ticker),
+                new RunningNodeAdmin(tables.running, tables.live.services().kafka().ledgers(), ticker),
                 doors.authentication(), start.certificates().rpc(config), doors.armed()));
         admin.followReadiness(() -> start.readiness().missing().isEmpty());
         return admin.port();

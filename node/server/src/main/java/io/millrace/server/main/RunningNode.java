@@ -139,7 +139,7 @@ record RunningNode(ConfigInForce inForce, CatalogHolder holder, LiveTables table
 
     @Override
     public Optional<String> rescueMessage() {
-        return tables.services().rescue().message();
+        return tables.services().storage().rescue().message();
     }
 
     @Override

@@ -27,8 +27,11 @@ import io.millrace.database.system.SystemTables;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.TableLifecycle;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
+import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.MergeServices;
+import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.distributed.ShardCheck;
 import io.millrace.database.table.ttl.Retention;
@@ -98,7 +101,7 @@ final class TableParts {
         CurrentCatalog current = new CurrentCatalog(log, cluster.fence, catalog::catalog);
         retention = new Retention(storage.context(), storage.merges(), current);
         live = new LiveTables(services(schemas));
-        refreshes = new Refreshes(live, current, storage.memory());
+        refreshes = new Refreshes(live, current, storage.memory(), meters);
         shards = new ShardWatch(
                 () -> ShardWarnings.of(catalog.catalog(), ShardCheck.shardsOf(live.shards().currentNodes())));
         lifecycle = new TableLifecycle(live, changed -> {
@@ -121,13 +124,14 @@ final class TableParts {
                 .withDefaults(config.merges().tableDefaults());
         Ledgers ledgers = new Ledgers(cluster.znodes, Ticker.SYSTEM, ClusterParts.OPERATION_TIMEOUT,
                 () -> UUID.randomUUID().toString());
-        return new TableServices(config.nodeName(), cluster.fence.instanceId(), config.userFilesPath(),
-                storage.replicas(),
-                new BlockInserter(storage.context(), VISIBLE_TIMEOUT), new Macros(config.macros()), ledgers,
-                FormatSettings.defaults(config.zone()).withSchemas(schemas),
-                new NodeKafkaSetup(start.inForce(), catalog::catalog, storage.ingestMemory()), kafkaDefaults(),
-                config.profile().get(QuerySettings.MAX_PARTITIONS_PER_INSERT_BLOCK), config.zone(), serverContexts(),
-                Ticker.SYSTEM, start.failpoints(), start.meters(), merging, retention);
+        return new TableServices(
+                new ServerDefaults(serverContexts(), config.zone(),
+                        FormatSettings.defaults(config.zone()).withSchemas(schemas), config.userFilesPath()),
+                new StorageServices(storage.replicas(), new BlockInserter(storage.context(), VISIBLE_TIMEOUT), merging,
+                        retention, new Macros(config.macros())),
+                new KafkaServices(new NodeKafkaSetup(start.inForce(), catalog::catalog, storage.ingestMemory()),
+                        kafkaDefaults(), config.profile().get(QuerySettings.MAX_PARTITIONS_PER_INSERT_BLOCK), ledgers,
+                        start.meters()));
     }
 
     /** Opens the tables of the catalog, follows the DDL log, and starts the work in the background. */
@@ -181,7 +185,8 @@ final class TableParts {
                     refreshes.sweep();
                 })).ifPresent(start::keep);
         start.keep(new Scrub(replicas, context, ScrubLimits.DEFAULT));
-        start.keep(new Recovery(context, replicas, storage.merges(), live.inserts().replay(), storage.mergeLimits().repairAfter(),
+        start.keep(new Recovery(context, replicas, storage.merges(), live.inserts().replay(),
+                storage.mergeLimits().repairAfter(),
                 start.meters()));
         start.keep(retention).start();
         start.keep(history.start());

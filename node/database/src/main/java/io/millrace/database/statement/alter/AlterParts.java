@@ -31,7 +31,7 @@ public record AlterParts(TargetTables targets, LiveTables tables, Retention rete
     void run(DdlStatement.AlterTable statement, QueryContext context) {
         QualifiedName name = statement.name().inDatabase(context.currentDatabase());
         boolean onlyFreezes = RescueRule.onlyFreezes(statement);
-        Catalog catalog = onlyFreezes && tables.services().rescue().isOn() ? targets.appliedCatalog()
+        Catalog catalog = onlyFreezes && tables.services().storage().rescue().isOn() ? targets.appliedCatalog()
                 : targets.currentCatalog(name, context);
         TableEntry table = TargetTables.ownRows(name, catalog);
         targets.requireOneShard(statement.cluster());
@@ -56,7 +56,9 @@ public record AlterParts(TargetTables targets, LiveTables tables, Retention rete
             case AlterAction.DropPartition drop -> {
                 Optional<String> partition = targets.partitionOf(table, drop.partition(), context);
                 new DropLimits(tables, context.settings()).checkPartition(table, partition);
-                yield () -> targets.mergesOf(table).drops().dropPartition(partition, "DROP PARTITION", TargetTables.PATIENCE);
+                yield () -> targets.mergesOf(table)
+                        .drops()
+                        .dropPartition(partition, "DROP PARTITION", TargetTables.PATIENCE);
             }
             case AlterAction.DropPart(String part) -> {
                 if (!PART_NAME.matcher(part).matches()) {
@@ -86,6 +88,7 @@ public record AlterParts(TargetTables targets, LiveTables tables, Retention rete
 
     void materialize(TableEntry table, Optional<String> partition, QueryContext context) {
         retention.materialize(table, partition, TargetTables.PATIENCE, context.allowance());
-        targets.awaitReplicas(table, true, Math.max(TargetTables.alterSync(context), context.settings().get(QuerySettings.MUTATIONS_SYNC)));
+        targets.awaitReplicas(table, true,
+                Math.max(TargetTables.alterSync(context), context.settings().get(QuerySettings.MUTATIONS_SYNC)));
     }
 }

@@ -34,7 +34,7 @@ public final class BackgroundInsert {
                 .hostName(server.hostName())
                 .uptimeSeconds(server.uptimeSeconds())
                 .settings(settings)
-                .macros(services.macros().ofNode())
+                .macros(services.storage().macros().ofNode())
                 .allowance(StatementRunner.allowance(settings, memory))
                 .build();
     }

@@ -55,8 +55,8 @@ public final class Definitions {
     }
 
     /** @throws UserException when a default or an alias cannot be computed */
-    public static void checkColumns(TableDefinition definition, TableServices services) {
-        new TargetColumns(definition, services.zone(), services.contexts())
+    public static void checkColumns(TableDefinition definition, ServerDefaults server) {
+        new TargetColumns(definition, server.zone(), server.contexts())
                 .complete(new Block(new Schema(List.of()), List.of(), 0), null);
         for (ColumnDefinition column : definition.columns()) {
             if (column.kind() == ColumnDefinition.Kind.ALIAS && column.expression() != null) {
@@ -66,7 +66,7 @@ public final class Definitions {
                         .map(c -> new Field(c.name(), c.declaredType()))
                         .toList());
                 CompiledExpressions.compile(List.of(column.expression()), List.of(column.type()), all,
-                        services.contexts());
+                        server.contexts());
             }
         }
     }

@@ -14,13 +14,13 @@ import java.util.Map;
 /** Fits blocks in memory that were inserted before an ALTER to the table as it is now. Immutable; any thread. */
 public final class OlderBlocks {
     private final TableEntry table;
-    private final TableServices services;
+    private final ServerDefaults server;
     private final TargetColumns defaults;
 
-    public OlderBlocks(TableEntry table, TableServices services) {
+    public OlderBlocks(TableEntry table, ServerDefaults server) {
         this.table = table;
-        this.services = services;
-        this.defaults = new TargetColumns(Definitions.of(table, List.of()), services.zone(), services.contexts());
+        this.server = server;
+        this.defaults = new TargetColumns(Definitions.of(table, List.of()), server.zone(), server.contexts());
     }
 
     /** @param then the table when the block was inserted */
@@ -34,7 +34,7 @@ public final class OlderBlocks {
             CatalogColumn old = then.column(column.id()).orElse(null);
             if (old != null) {
                 fields.add(new Field(column.name(), column.type()));
-                kept.put(column.name(), new StoredCast(table, column, services.contexts())
+                kept.put(column.name(), new StoredCast(table, column, server.contexts())
                         .apply(block.column(old.name()), old.type(), then.schemaVersion()));
             } else if (then.schemaVersion() > table.schemaVersion()) {
                 throw StoredCast.outdated(table.name().toString(), "column " + column.name());

@@ -1,6 +1,7 @@
 package io.millrace.database.table.definition;
 
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.merge.MergeRecipe;
 import io.millrace.storage.replica.TableReplica;
 import java.util.UUID;
@@ -15,7 +16,8 @@ public interface TableRetention {
      * @param plain how it is merged without a TTL
      * @return how it is to be merged
      */
-    Supplier<MergeRecipe> open(TableEntry entry, TableReplica replica, MergeRecipe plain, TableServices services);
+    Supplier<MergeRecipe> open(TableEntry entry, TableReplica replica, MergeRecipe plain, Macros macros,
+            Supplier<QueryContext> contexts);
 
     /** The table was detached or dropped. */
     void forget(UUID table);

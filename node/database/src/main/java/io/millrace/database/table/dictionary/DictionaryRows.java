@@ -3,8 +3,9 @@ package io.millrace.database.table.dictionary;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
 import io.millrace.database.system.DictionaryStatus;
+import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.SmallRows;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ReplicaCatchUp;
 import io.millrace.sql.execution.BlockCast;
 import io.millrace.sql.execution.SelectExecutor;
@@ -47,7 +48,8 @@ public final class DictionaryRows implements LookupTable {
     private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(30);
 
     private final DictionaryDefinition meaning;
-    private final TableServices services;
+    private final ServerDefaults server;
+    private final StorageServices storage;
     private final TableResolver tables;
     private final Set<Thread> loading = ConcurrentHashMap.newKeySet();
     private final AtomicLong loadCount = new AtomicLong();
@@ -58,9 +60,11 @@ public final class DictionaryRows implements LookupTable {
     /** @param number of loads that overlap, the one that began last stays */
     private record Loaded(KeyedRows rows, long number, Instant at, Optional<DictionaryFile.Version> file) {}
 
-    public DictionaryRows(DictionaryDefinition meaning, TableServices services, TableResolver tables) {
+    public DictionaryRows(DictionaryDefinition meaning, ServerDefaults server, StorageServices storage,
+            TableResolver tables) {
         this.meaning = meaning;
-        this.services = services;
+        this.server = server;
+        this.storage = storage;
         this.tables = tables;
     }
 
@@ -112,7 +116,7 @@ public final class DictionaryRows implements LookupTable {
         }
         try {
             long number = loadCount.incrementAndGet();
-            QueryContext context = services.contexts()
+            QueryContext context = server.contexts()
                     .get()
                     .forTask(meaning.sourceDatabase(), caller.allowance())
                     .withSettings(meaning.settings());
@@ -135,17 +139,18 @@ public final class DictionaryRows implements LookupTable {
     }
 
     private Loaded readFile(QueryContext context, long number, @Nullable Loaded old) {
-        DictionaryFile file = new DictionaryFile(meaning, services.userFilesPath());
+        DictionaryFile file = new DictionaryFile(meaning, server.userFilesPath());
         // Taken first, so that a change during the read is seen next time.
         Optional<DictionaryFile.Version> version = Optional.of(file.version());
         return old != null && old.file().equals(version) ? old
-                : new Loaded(file.read(services.formats(), context), number, now(), version);
+                : new Loaded(file.read(server.formats(), context), number, now(), version);
     }
 
     private KeyedRows readTable(QueryContext context) {
         meaning.sourceTable()
-                .flatMap(name -> new TableOpener(tables, context.principal()).open(QualifiedName.of(meaning.sourceDatabase(), name)))
-                .ifPresent(source -> ReplicaCatchUp.await(source, services));
+                .flatMap(name -> new TableOpener(tables, context.principal())
+                        .open(QualifiedName.of(meaning.sourceDatabase(), name)))
+                .ifPresent(source -> ReplicaCatchUp.await(source, storage));
         Schema schema = meaning.schema();
         try (SelectResult result = SelectExecutor.execute(meaning.query(), context, tables)) {
             boolean isByName = meaning.sourceTable().isEmpty()
@@ -176,6 +181,6 @@ public final class DictionaryRows implements LookupTable {
     }
 
     private Instant now() {
-        return services.inserter().context().clock().instant();
+        return storage.context().clock().instant();
     }
 }

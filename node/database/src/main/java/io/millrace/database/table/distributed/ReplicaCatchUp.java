@@ -3,7 +3,7 @@ package io.millrace.database.table.distributed;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
 import io.millrace.storage.background.TableMerges;
@@ -26,21 +26,21 @@ public final class ReplicaCatchUp {
      *
      * @throws RetriableException it does not yet
      */
-    public static void await(TableSource source, TableServices services) {
+    public static void await(TableSource source, StorageServices storage) {
         TableDefinition table = (source instanceof ForwardedSource forwarded ? forwarded.storing() : source)
                 .definition();
-        Optional<TableMerges> merges = services.merging().merges().find(table.uuid());
-        TableStorage storage = services.replicas().find(table.uuid()).map(TableReplica::storage).orElse(null);
-        if (merges.isEmpty() || storage == null || services.rescue().isOn()) {
+        Optional<TableMerges> merges = storage.merging().merges().find(table.uuid());
+        TableStorage parts = storage.replicas().find(table.uuid()).map(TableReplica::storage).orElse(null);
+        if (merges.isEmpty() || parts == null || storage.rescue().isOn()) {
             return;
         }
         long lastBlock = merges.get().sync(PATIENCE);
-        Deadline deadline = Deadline.after(services.ticker(), PATIENCE);
+        Deadline deadline = Deadline.after(storage.ticker(), PATIENCE);
         Retry retry = Retry.doubling(Duration.ofMillis(10), Duration.ofMillis(500));
-        while (storage.swap().isPending() || storage.partSet()
+        while (parts.swap().isPending() || parts.partSet()
                 .stream()
                 .anyMatch(part -> part.state() == PartState.KNOWN && part.fact().minBlock() <= lastBlock
-                        && storage.index().wholeCover(part.partId()).isEmpty())) {
+                        && parts.index().wholeCover(part.partId()).isEmpty())) {
             Allowance.checkCurrent();
             if (!retry.pause(deadline)) {
                 throw new RetriableException("this node is still fetching parts of " + table.fullName());

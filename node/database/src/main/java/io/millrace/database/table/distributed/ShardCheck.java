@@ -3,7 +3,7 @@ package io.millrace.database.table.distributed;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.catalog.Catalog;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.distributed.ClusterNodes.ClusterNode;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -21,15 +21,15 @@ public final class ShardCheck {
     private static final Logger LOG = LoggerFactory.getLogger(ShardCheck.class);
     private static final Duration MAX_AGE = Duration.ofSeconds(2);
 
-    private final TableServices services;
+    private final StorageServices storage;
     private final ClusterNodes cluster;
     private volatile @Nullable Seen seen;
 
     private record Seen(List<ClusterNode> nodes, Deadline validUntil) {}
 
-    public ShardCheck(TableServices services, Supplier<Catalog> catalog) {
-        this.services = services;
-        this.cluster = new ClusterNodes(services.inserter().context().znodes(), services.macros(), catalog);
+    public ShardCheck(StorageServices storage, Supplier<Catalog> catalog) {
+        this.storage = storage;
+        this.cluster = new ClusterNodes(storage.context().znodes(), storage.macros(), catalog);
     }
 
     /**
@@ -76,7 +76,7 @@ public final class ShardCheck {
     /** @throws RetriableException ZooKeeper cannot be asked, and never was */
     public List<ClusterNode> nodes() {
         Seen last = seen;
-        if (last != null && !services.inserter().context().znodes().sessionState().isConnected()) {
+        if (last != null && !storage.context().znodes().sessionState().isConnected()) {
             return last.nodes();
         }
         try {
@@ -93,7 +93,7 @@ public final class ShardCheck {
     /** @throws RetriableException ZooKeeper cannot be asked */
     public List<ClusterNode> currentNodes() {
         List<ClusterNode> nodes = cluster.list();
-        seen = new Seen(nodes, Deadline.after(services.inserter().context().ticker(), MAX_AGE));
+        seen = new Seen(nodes, Deadline.after(storage.context().ticker(), MAX_AGE));
         return nodes;
     }
 

@@ -6,7 +6,8 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.definition.Definitions;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.keyvalue.BackedSource;
 import io.millrace.database.table.keyvalue.RowEdit;
 import io.millrace.sql.settings.QuerySettings;
@@ -31,14 +32,16 @@ final class BackedEngine implements SmallEngine {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     private final TableEntry entry;
-    private final TableServices services;
+    private final ServerDefaults server;
+    private final StorageServices storage;
     private volatile @Nullable Open open;
 
     private record Open(MergeTreeEngine parts, BackedSource source) {}
 
-    BackedEngine(TableEntry entry, TableServices services) {
+    BackedEngine(TableEntry entry, ServerDefaults server, StorageServices storage) {
         this.entry = entry;
-        this.services = services;
+        this.server = server;
+        this.storage = storage;
     }
 
     @Override
@@ -54,7 +57,7 @@ final class BackedEngine implements SmallEngine {
 
     private MergeTreeEngine parts() {
         Open now = open;
-        return now != null ? now.parts() : new MergeTreeEngine(BackingTable.entryOf(entry), services);
+        return now != null ? now.parts() : new MergeTreeEngine(BackingTable.entryOf(entry), server, storage);
     }
 
     @Override
@@ -76,7 +79,7 @@ final class BackedEngine implements SmallEngine {
 
     @Override
     public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
-        Block stored = rows().stored(rows, services.inserter().context().clock().instant());
+        Block stored = rows().stored(rows, storage.context().clock().instant());
         return stored.rowCount() == 0 ? new TableWrite.None() : parts().write(stored, ranges, maxPartitions);
     }
 
@@ -106,7 +109,7 @@ final class BackedEngine implements SmallEngine {
     }
 
     private TableMerges merges() {
-        return services.merging()
+        return storage.merging()
                 .merges()
                 .find(entry.uuid())
                 .orElseThrow(() -> new UserException(ErrorCode.ABORTED,

@@ -3,7 +3,8 @@ package io.millrace.database.table.engine;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.dictionary.DictionaryDefinition;
 import io.millrace.database.table.dictionary.DictionaryRows;
 import io.millrace.sql.table.TableDefinition;
@@ -16,13 +17,15 @@ import org.jspecify.annotations.Nullable;
 /** A dictionary: rows of another table or of a file, loaded into this node's memory on first use. */
 final class DictionaryEngine implements SmallEngine {
     private final TableEntry entry;
-    private final TableServices services;
+    private final ServerDefaults server;
+    private final StorageServices storage;
     private final TableResolver resolver;
     private volatile @Nullable DictionaryRows rows;
 
-    DictionaryEngine(TableEntry entry, TableServices services, TableResolver resolver) {
+    DictionaryEngine(TableEntry entry, ServerDefaults server, StorageServices storage, TableResolver resolver) {
         this.entry = entry;
-        this.services = services;
+        this.server = server;
+        this.storage = storage;
         this.resolver = resolver;
     }
 
@@ -38,12 +41,12 @@ final class DictionaryEngine implements SmallEngine {
 
     @Override
     public void check(Catalog after, boolean isNew) {
-        new DictionaryDefinition(entry).check(services.contexts());
+        new DictionaryDefinition(entry).check(server.contexts());
     }
 
     @Override
     public void open(@Nullable TableEngine previous) {
-        rows = new DictionaryRows(new DictionaryDefinition(entry), services, resolver);
+        rows = new DictionaryRows(new DictionaryDefinition(entry), server, storage, resolver);
     }
 
     @Override

@@ -8,7 +8,7 @@ import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.table.definition.Definitions;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.distributed.ForwardedSource;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.syntax.Expression;
@@ -33,7 +33,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /** Buffer, and Distributed on one shard. They keep no rows: insert plans pass each block on to the destination, in the same commit. */
-record ForwardingEngine(TableEntry entry, TableServices services, TableResolver resolver) implements SmallEngine {
+record ForwardingEngine(TableEntry entry, ServerDefaults server, TableResolver resolver) implements SmallEngine {
     /** They tune the queue for other shards, so with one shard they have no effect in ClickHouse either. */
     private static final Set<String> QUEUE_SETTINGS = Set.of("fsync_after_insert", "fsync_directories",
             "skip_unavailable_shards",
@@ -63,7 +63,7 @@ record ForwardingEngine(TableEntry entry, TableServices services, TableResolver 
         if (TableArguments.destination(entry).filter(entry.name()::equals).isPresent()) {
             throw clause.error(ErrorCode.INFINITE_LOOP, "The table is its own destination");
         }
-        Definitions.checkColumns(describe(), services);
+        Definitions.checkColumns(describe(), server);
         requireOneShard();
     }
 
@@ -94,7 +94,7 @@ record ForwardingEngine(TableEntry entry, TableServices services, TableResolver 
 
     private DataType typeOf(Expression expression, List<CatalogColumn> columns) {
         Schema schema = new Schema(columns.stream().map(column -> new Field(column.name(), column.type())).toList());
-        return CompiledExpressions.compile(List.of(expression), schema, services.contexts()).fields().getFirst().type();
+        return CompiledExpressions.compile(List.of(expression), schema, server.contexts()).fields().getFirst().type();
     }
 
     private void requireOneShard() {
@@ -107,7 +107,8 @@ record ForwardingEngine(TableEntry entry, TableServices services, TableResolver 
     public TableSource rows() {
         return TableArguments.destination(entry)
                 .<TableSource> map(
-                        name -> new ForwardedSource(describe(), name, new TableOpener(resolver, Principal.NODE), isBuffer(), this::requireOneShard))
+                        name -> new ForwardedSource(describe(), name, new TableOpener(resolver, Principal.NODE),
+                                isBuffer(), this::requireOneShard))
                 .orElseGet(() -> new NoRows(describe(), Optional.empty()));
     }
 

@@ -6,6 +6,7 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableArguments;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Definitions;
+import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.kafka.KafkaAccess;
 import io.millrace.database.table.kafka.KafkaDefinition;
@@ -26,8 +27,10 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
+import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
@@ -81,7 +84,8 @@ public final class KafkaEngine implements TableEngine {
     }
 
     private KafkaTableSettings currentSettings() {
-        return KafkaDefinition.of(entry, services.macros(), services.kafka(), services.kafkaDefaults());
+        return KafkaDefinition.of(entry, services.storage().macros(), services.kafka().setup(),
+                services.kafka().defaults());
     }
 
     public KafkaAccess access() {
@@ -130,16 +134,17 @@ public final class KafkaEngine implements TableEngine {
 
     /** Not started yet; the caller stops it. */
     public KafkaTableConsumer newConsumer(BlockSink sink) {
+        ReplicaContext node = services.storage().context();
+        KafkaServices kafka = services.kafka();
+        FormatSettings formats = services.server().formats();
         return new KafkaTableConsumer(
-                new KafkaTableConsumer.Identity(services.node(), services.processId(), entry.database(),
-                        entry.name().name(),
-                        access().columns()),
+                new KafkaTableConsumer.Identity(node.fence().node(), node.fence().instanceId(), entry.database(),
+                        entry.name().name(), access().columns()),
                 settings(), access().config(), sink,
-                new KafkaTableConsumer.Environment(services.ledgers(),
-                        services.formats().withSchemas(services.formats().schemas().withoutWaiting()), Tuning.DEFAULT,
-                        Threads.PLATFORM, services.ticker(),
-                        InstantSource.system(), RandomGenerator.getDefault(), services.failpoints(), services.meters(),
-                        services.kafka().memory()));
+                new KafkaTableConsumer.Environment(kafka.ledgers(),
+                        formats.withSchemas(formats.schemas().withoutWaiting()), Tuning.DEFAULT, Threads.PLATFORM,
+                        node.ticker(), InstantSource.system(), RandomGenerator.getDefault(), node.failpoints(),
+                        kafka.meters(), kafka.setup().memory()));
     }
 
     @Override
@@ -149,11 +154,12 @@ public final class KafkaEngine implements TableEngine {
                 .filter(c -> c.kind() == ColumnDefinition.Kind.PLAIN)
                 .map(c -> new Field(c.name(), c.declaredType()))
                 .toList());
-        access = new KafkaAccess(entry, settings(), columns, services);
+        access = new KafkaAccess(entry, settings(), columns, services.kafka(), services.server().formats(),
+                services.storage().context());
         if (previous instanceof KafkaEngine before) {
             takeOutboxOf(before);
         } else {
-            outbox = new Outbox(entry.uuid(), access(), services);
+            outbox = new Outbox(entry.uuid(), access(), services.storage());
         }
     }
 
@@ -229,7 +235,7 @@ public final class KafkaEngine implements TableEngine {
     @Override
     public void drop() {
         detach();
-        Outbox.drop(entry, services);
+        Outbox.drop(entry, services.storage());
     }
 
     @Override

@@ -5,7 +5,8 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.KeeperMapDefinition;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Definitions;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.keyvalue.KeeperRows;
 import io.millrace.database.table.keyvalue.RowEdit;
 import io.millrace.sql.syntax.Expression;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.UUID;
 
 /** Rows by key in ZooKeeper, the same for all nodes. A node holds nothing. */
-record KeeperMapEngine(TableEntry entry, TableServices services) implements SmallEngine {
+record KeeperMapEngine(TableEntry entry, ServerDefaults server, StorageServices storage) implements SmallEngine {
     @Override
     public TableDefinition describe() {
         return Definitions.of(entry, List.of(), List.of(),
@@ -25,13 +26,13 @@ record KeeperMapEngine(TableEntry entry, TableServices services) implements Smal
 
     @Override
     public void check(Catalog after, boolean isNew) {
-        Definitions.checkColumns(describe(), services);
+        Definitions.checkColumns(describe(), server);
         KeeperRows.check(KeeperMapDefinition.of(entry));
     }
 
     @Override
     public KeeperRows rows() {
-        return new KeeperRows(describe(), KeeperMapDefinition.of(entry), services.inserter().context());
+        return new KeeperRows(describe(), KeeperMapDefinition.of(entry), storage.context());
     }
 
     @Override

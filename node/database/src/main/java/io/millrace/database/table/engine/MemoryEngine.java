@@ -5,8 +5,8 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.OlderBlocks;
+import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.StoredCast;
-import io.millrace.database.table.definition.TableServices;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 /** Rows in this node's memory, gone with the process. */
 public final class MemoryEngine implements TableEngine {
     private final TableEntry entry;
-    private final TableServices services;
+    private final ServerDefaults server;
     private volatile Rows kept = new Rows();
 
-    MemoryEngine(TableEntry entry, TableServices services) {
+    MemoryEngine(TableEntry entry, ServerDefaults server) {
         this.entry = entry;
-        this.services = services;
+        this.server = server;
     }
 
     @Override
@@ -61,7 +61,7 @@ public final class MemoryEngine implements TableEngine {
 
     @Override
     public void check(Catalog after, boolean isNew) {
-        Definitions.checkColumns(describe(), services);
+        Definitions.checkColumns(describe(), server);
     }
 
     @Override
@@ -107,7 +107,7 @@ public final class MemoryEngine implements TableEngine {
 
             @Override
             public BlockStream scan(ScanRequest request, QueryContext context) {
-                OlderBlocks older = new OlderBlocks(entry, services);
+                OlderBlocks older = new OlderBlocks(entry, server);
                 List<Block> picked = kept.blocks()
                         .stream()
                         .map(each -> pick(older.fit(each.block(), each.table()), request.columns()))

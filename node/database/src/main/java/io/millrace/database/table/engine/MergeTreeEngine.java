@@ -6,8 +6,9 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ExpressionTraits;
+import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.StoredCast;
-import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.index.SkipIndex;
 import io.millrace.database.table.mergetree.AddedColumns;
 import io.millrace.database.table.mergetree.BackPressure;
@@ -47,7 +48,8 @@ final class MergeTreeEngine implements TableEngine {
     private static final Logger LOG = LoggerFactory.getLogger(MergeTreeEngine.class);
 
     private final TableEntry entry;
-    private final TableServices services;
+    private final ServerDefaults server;
+    private final StorageServices storage;
     private volatile @Nullable MergeTreeSource source;
     private volatile @Nullable MergeTreeDefinition compiledMeaning;
     /** Compiled for the first insert, so that a table whose keys do not compile can still be read. */
@@ -57,9 +59,10 @@ final class MergeTreeEngine implements TableEngine {
     private AtomicReference<Supplier<MergeRecipe>> recipe = new AtomicReference<>();
     private volatile @Nullable InsertGate gate;
 
-    MergeTreeEngine(TableEntry entry, TableServices services) {
+    MergeTreeEngine(TableEntry entry, ServerDefaults server, StorageServices storage) {
         this.entry = entry;
-        this.services = services;
+        this.server = server;
+        this.storage = storage;
     }
 
     @Override
@@ -70,8 +73,8 @@ final class MergeTreeEngine implements TableEngine {
     private MergeTreeDefinition meaning() {
         MergeTreeDefinition known = compiledMeaning;
         if (known == null) {
-            MergeTreeDefinition plain = MergeTreeDefinition.of(entry, services.macros());
-            known = plain.withLayout(SkipIndex.addAll(entry, plain.layout(), services.contexts()));
+            MergeTreeDefinition plain = MergeTreeDefinition.of(entry, storage.macros());
+            known = plain.withLayout(SkipIndex.addAll(entry, plain.layout(), server.contexts()));
             compiledMeaning = known;
         }
         return known;
@@ -89,8 +92,8 @@ final class MergeTreeEngine implements TableEngine {
         requireOwnPath(after, meaning);
         TableDefinition definition = describe();
         meaning.variant().check(compileKeys().keyColumns(), isNew);
-        Definitions.checkColumns(definition, services);
-        new AddedColumns(entry, meaning.layout(), services.contexts()); // as every node will make them
+        Definitions.checkColumns(definition, server);
+        new AddedColumns(entry, meaning.layout(), server.contexts()); // as every node will make them
         if (isNew) {
             // The same row must have the same key and partition, always and everywhere.
             meaning.partitionKey().forEach(key -> requireDeterministic(key, "Partition key"));
@@ -109,7 +112,7 @@ final class MergeTreeEngine implements TableEngine {
     private void requireOwnPath(Catalog after, MergeTreeDefinition meaning) {
         after.tables()
                 .filter(t -> !t.uuid().equals(entry.uuid()))
-                .filter(t -> MergeTreeDefinition.path(t, services.macros()).filter(meaning.path()::equals).isPresent())
+                .filter(t -> MergeTreeDefinition.path(t, storage.macros()).filter(meaning.path()::equals).isPresent())
                 .findFirst()
                 .ifPresent(other -> {
                     throw new UserException(ErrorCode.REPLICA_ALREADY_EXISTS, "Path " + meaning.path()
@@ -121,33 +124,33 @@ final class MergeTreeEngine implements TableEngine {
     @Override
     public void open(@Nullable TableEngine previous) {
         MergeTreeDefinition meaning = meaning();
-        services.replicas().limitWindow(entry.uuid(), InsertGate.windowOf(entry));
+        storage.replicas().limitWindow(entry.uuid(), InsertGate.windowOf(entry));
         TableReplica replica;
         if (previous instanceof MergeTreeEngine before) {
             replica = before.rows().replica();
             recipe = before.recipe;
             replica.updateLayout(meaning.layout());
         } else {
-            replica = services.replicas()
+            replica = storage.replicas()
                     .open(new ReplicaSpec(entry.uuid(), meaning.path(), meaning.replica(), meaning.layout(),
                             SqlText.format(entry.create())));
         }
-        AddedColumns added = new AddedColumns(entry, meaning.layout(), services.contexts());
+        AddedColumns added = new AddedColumns(entry, meaning.layout(), server.contexts());
         source = new MergeTreeSource(meaning, describe(), replica, added, this::compileKeys,
-                new MergeTreeMutator(entry, meaning.layout(), added, this::compileKeys, services.contexts()));
+                new MergeTreeMutator(entry, meaning.layout(), added, this::compileKeys, server.contexts()));
         startMerges(rows());
     }
 
     private void startMerges(MergeTreeSource table) {
-        MergeSettings settings = MergeTreeRecipe.settingsOf(entry, services.merging().tableDefaults());
+        MergeSettings settings = MergeTreeRecipe.settingsOf(entry, storage.merging().tableDefaults());
         gate = new InsertGate(entry, table.replica(),
                 new BackPressure(entry.name().toString(), table.replica().storage().index(), settings,
-                        services.merging(), services.ticker()));
+                        storage.merging(), storage.ticker()));
         MergeRecipe plain = new MergeTreeRecipe(table.meaning().layout(), table.added(), this::compileKeys,
                 this::mergeRule, settings, table.mutator());
-        recipe.set(services.retention().open(entry, table.replica(), plain, services));
+        recipe.set(storage.retention().open(entry, table.replica(), plain, storage.macros(), server.contexts()));
         merges().ifPresentOrElse(TableMerges::reconsider,
-                () -> services.merging()
+                () -> storage.merging()
                         .merges()
                         .register(table.replica(), () -> Objects.requireNonNull(recipe.get()).get()));
     }
@@ -157,7 +160,7 @@ final class MergeTreeEngine implements TableEngine {
     }
 
     private Optional<TableMerges> merges() {
-        return services.merging().merges().find(entry.uuid());
+        return storage.merging().merges().find(entry.uuid());
     }
 
     @Override
@@ -173,7 +176,7 @@ final class MergeTreeEngine implements TableEngine {
     private MergeTreeRows compileKeys() {
         MergeTreeRows compiled = keys;
         if (compiled == null) {
-            compiled = new MergeTreeRows(meaning(), services.contexts());
+            compiled = new MergeTreeRows(meaning(), server.contexts());
             keys = compiled;
         }
         return compiled;
@@ -202,18 +205,18 @@ final class MergeTreeEngine implements TableEngine {
     @Override
     public void detach() {
         merges().ifPresent(TableMerges::close);
-        services.retention().forget(entry.uuid());
-        services.replicas().close(entry.uuid());
+        storage.retention().forget(entry.uuid());
+        storage.replicas().close(entry.uuid());
     }
 
     @Override
     public void drop() {
-        TablePath path = MergeTreeDefinition.path(entry, services.macros()).orElseGet(() -> {
+        TablePath path = MergeTreeDefinition.path(entry, storage.macros()).orElseGet(() -> {
             LOG.warn("The ZooKeeper path of {} is unknown, so its znodes are not removed", entry.name());
-            return TablePath.of(entry.uuid(), services.macros().shard());
+            return TablePath.of(entry.uuid(), storage.macros().shard());
         });
         merges().ifPresent(TableMerges::close);
-        services.retention().forget(entry.uuid());
-        services.replicas().drop(entry.uuid(), path);
+        storage.retention().forget(entry.uuid());
+        storage.replicas().drop(entry.uuid(), path);
     }
 }

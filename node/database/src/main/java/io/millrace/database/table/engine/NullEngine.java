@@ -4,17 +4,17 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Definitions;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.type.Block;
 import java.util.List;
 import java.util.Optional;
 
 /** Keeps nothing; its views see every block. */
-record NullEngine(TableEntry entry, TableServices services) implements TableEngine {
+record NullEngine(TableEntry entry, ServerDefaults server) implements TableEngine {
     @Override
     public void check(Catalog after, boolean isNew) {
-        Definitions.checkColumns(describe(), services);
+        Definitions.checkColumns(describe(), server);
     }
 
     @Override

@@ -1,10 +1,11 @@
 package io.millrace.database.table.engine;
 
 import io.millrace.coordination.log.SourceRange;
+import io.millrace.coordination.time.Ticker;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Definitions;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.keyvalue.RedisDefinition;
 import io.millrace.database.table.keyvalue.RedisRows;
 import io.millrace.database.table.keyvalue.RowEdit;
@@ -20,12 +21,14 @@ import org.jspecify.annotations.Nullable;
 /** Rows by key in a Redis server, the same for all nodes. They stay there when the table is dropped. */
 final class RedisEngine implements SmallEngine {
     private final TableEntry entry;
-    private final TableServices services;
+    private final ServerDefaults server;
+    private final Ticker ticker;
     private volatile @Nullable RedisRows source;
 
-    RedisEngine(TableEntry entry, TableServices services) {
+    RedisEngine(TableEntry entry, ServerDefaults server, Ticker ticker) {
         this.entry = entry;
-        this.services = services;
+        this.server = server;
+        this.ticker = ticker;
     }
 
     @Override
@@ -42,7 +45,7 @@ final class RedisEngine implements SmallEngine {
     @Override
     public void check(Catalog after, boolean isNew) {
         try (RedisRows trial = newRows()) {
-            Definitions.checkColumns(trial.definition(), services);
+            Definitions.checkColumns(trial.definition(), server);
         }
     }
 
@@ -52,7 +55,7 @@ final class RedisEngine implements SmallEngine {
     }
 
     private RedisRows newRows() {
-        return new RedisRows(describe(), RedisDefinition.of(entry), services.ticker());
+        return new RedisRows(describe(), RedisDefinition.of(entry), ticker);
     }
 
     @Override

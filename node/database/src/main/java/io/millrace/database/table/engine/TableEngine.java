@@ -4,6 +4,8 @@ import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Definitions;
+import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.StoredCast;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.sql.table.TableDefinition;
@@ -31,19 +33,21 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
      * @param resolver where views find their tables
      */
     static TableEngine of(TableEntry entry, TableServices services, TableResolver resolver) {
+        ServerDefaults server = services.server();
+        StorageServices storage = services.storage();
         return switch (entry.kind()) {
-            case MERGE_TREE -> new MergeTreeEngine(entry, services);
-            case MEMORY -> new MemoryEngine(entry, services);
-            case LOG, SET, JOIN, KEY_VALUE -> new BackedEngine(entry, services);
-            case DICTIONARY -> new DictionaryEngine(entry, services, resolver);
-            case KEEPER_MAP -> new KeeperMapEngine(entry, services);
-            case REDIS -> new RedisEngine(entry, services);
-            case BUFFER, DISTRIBUTED -> new ForwardingEngine(entry, services, resolver);
-            case NULL -> new NullEngine(entry, services);
+            case MERGE_TREE -> new MergeTreeEngine(entry, server, storage);
+            case MEMORY -> new MemoryEngine(entry, server);
+            case LOG, SET, JOIN, KEY_VALUE -> new BackedEngine(entry, server, storage);
+            case DICTIONARY -> new DictionaryEngine(entry, server, storage, resolver);
+            case KEEPER_MAP -> new KeeperMapEngine(entry, server, storage);
+            case REDIS -> new RedisEngine(entry, server, storage.ticker());
+            case BUFFER, DISTRIBUTED -> new ForwardingEngine(entry, server, resolver);
+            case NULL -> new NullEngine(entry, server);
             case KAFKA -> new KafkaEngine(entry, services);
-            case VIEW -> new ViewEngine(entry, services, resolver);
+            case VIEW -> new ViewEngine(entry, server, resolver);
             case MATERIALIZED_VIEW -> new MaterializedViewEngine(entry);
-            case UNREADABLE -> new UnreadableEngine(entry, services);
+            case UNREADABLE -> new UnreadableEngine(entry, server, storage);
         };
     }
 

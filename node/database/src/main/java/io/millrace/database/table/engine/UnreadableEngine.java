@@ -3,14 +3,15 @@ package io.millrace.database.table.engine;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.type.Block;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A table whose definition this release does not understand. It can only be dropped. */
-record UnreadableEngine(TableEntry entry, TableServices services) implements TableEngine {
+record UnreadableEngine(TableEntry entry, ServerDefaults server, StorageServices storage) implements TableEngine {
     @Override
     public void check(Catalog after, boolean isNew) {
         entry.requireReadable();
@@ -33,6 +34,6 @@ record UnreadableEngine(TableEntry entry, TableServices services) implements Tab
 
     @Override
     public void drop() {
-        new MergeTreeEngine(entry, services).drop(); // it may have parts
+        new MergeTreeEngine(entry, server, storage).drop(); // it may have parts
     }
 }

@@ -5,7 +5,7 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Definitions;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A stored query. Its columns are looked up when somebody asks, since the tables that it reads may come, go and change. */
-record ViewEngine(TableEntry entry, TableServices services, TableResolver resolver) implements TableEngine {
+record ViewEngine(TableEntry entry, ServerDefaults server, TableResolver resolver) implements TableEngine {
     private static final String INNER = "_view";
 
     @Override
@@ -43,7 +43,7 @@ record ViewEngine(TableEntry entry, TableServices services, TableResolver resolv
     /** None while they depend on parameters. */
     private List<Field> fields() {
         try {
-            return SelectExecutor.describe(query(entry), services.contexts().get(), resolver).fields();
+            return SelectExecutor.describe(query(entry), server.contexts().get(), resolver).fields();
         } catch (UserException e) {
             if (e.code() == ErrorCode.UNKNOWN_QUERY_PARAMETER && query(entry).hasParameters()) {
                 return List.of();

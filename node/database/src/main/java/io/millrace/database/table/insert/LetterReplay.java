@@ -4,6 +4,7 @@ import io.millrace.coordination.commit.CommitOutcome;
 import io.millrace.coordination.commit.LedgerAdvance;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.failure.UnknownOutcomeException;
+import io.millrace.coordination.fence.WriterFence;
 import io.millrace.coordination.ledger.Counters;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
@@ -95,14 +96,16 @@ public final class LetterReplay {
         this.services = services;
         // The views run as for a consumer, and no setting of the session can cut the list of replayed letters short.
         this.context = services.contexts().get().forTask(kafka.entry().database(), allowance);
-        this.key = new LedgerKey(GROUP, services.macros().shard() + "." + kafka.entry().name(), 0);
+        this.key = new LedgerKey(GROUP, services.storage().macros().shard() + "." + kafka.entry().name(), 0);
     }
 
     public Report run() {
         try {
-            ledger = services.ledgers().takeOwnership(key, services.node() + "/" + services.processId(), "", 0); // step 0
+            WriterFence fence = services.storage().context().fence();
+            String owner = fence.node() + "/" + fence.instanceId();
+            ledger = services.kafka().ledgers().takeOwnership(key, owner, "", 0); // step 0
             Stream.of(DeadLetterTables.LETTERS, DeadLetterTables.REPLAYS)
-                    .forEach(name -> ReplicaCatchUp.await(plans.apply(name).table().rows(), services));
+                    .forEach(name -> ReplicaCatchUp.await(plans.apply(name).table().rows(), services.storage()));
             readLetters();
         } catch (RetriableException | UnknownOutcomeException | DecoderUnavailableException e) {
             throw new UserException(ErrorCode.UNFINISHED, "The replay stopped after " + replayed
@@ -151,7 +154,7 @@ public final class LetterReplay {
             return;
         }
         MessageRows rows = RangeReader.newRows(kafka.settings(), kafka.entry().name().name(), kafka.access().columns(),
-                views.columnsOfViews(), services.formats());
+                views.columnsOfViews(), services.server().formats());
         Map<KeptMessage, String> ids = new LinkedHashMap<>();
         for (Letter letter : letters) {
             try {
@@ -215,14 +218,15 @@ public final class LetterReplay {
             throw new RetriableException("max_execution_time has passed");
         }
         Versioned<LedgerState> held = Objects.requireNonNull(ledger);
-        String token = services.ledgers().newToken();
+        String token = services.kafka().ledgers().newToken();
         LedgerState next = held.value().advanced(token, 0, -1, Counters.ZERO);
         try (PreparedWrites writes = PreparedWrites.prepare(token, routed, List.of(), (_, _) -> Optional.empty(),
-                new PreparedWrites.Rules(services.maxPartitions(), optimize, () -> InsertLimits.of(context.settings()),
+                new PreparedWrites.Rules(services.kafka().maxPartitions(), optimize,
+                        () -> InsertLimits.of(context.settings()),
                         Stream::empty),
-                services.inserter())) {
+                services.storage().inserter())) {
             CommitOutcome outcome = Retry.every(PAUSE)
-                    .call(Deadline.after(services.ticker(), PATIENCE),
+                    .call(Deadline.after(services.storage().ticker(), PATIENCE),
                             List.of(RetriableException.class, UnknownOutcomeException.class),
                             () -> writes.commit(List.of(new LedgerAdvance(key, held.version(), next))),
                             (last, _) -> new UnknownOutcomeException("a commit was not confirmed: " + last.getMessage(),

@@ -5,7 +5,7 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.engine.MemoryEngine;
 import io.millrace.database.table.engine.TableWrite;
 import io.millrace.database.table.kafka.KafkaAccess;
@@ -29,16 +29,16 @@ public final class StagedInsert implements AutoCloseable {
     private final List<Runnable> afterCommit = new ArrayList<>();
 
     /** @param isSwap the rows replace those of the plan's table */
-    public StagedInsert(InsertPlan plan, boolean isSwap, TableWriter.Options options, TableServices services,
+    public StagedInsert(InsertPlan plan, boolean isSwap, TableWriter.Options options, StorageServices storage,
             Allowance allowance) {
         this.plan = plan;
         this.isSwap = isSwap;
         this.options = options;
         this.allowance = allowance;
-        this.parts = new StagedParts(services.inserter().context());
+        this.parts = new StagedParts(storage.context());
         TableEntry table = plan.table().entry();
         if (isSwap && table.kind().has(TableKind.Feature.REPLICA)) {
-            parts.swap(services.replicas()
+            parts.swap(storage.replicas()
                     .find(table.uuid())
                     .orElseThrow(() -> new RetriableException("table " + table.name() + " is closed")));
         }

@@ -4,7 +4,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.outbox.OutboxTopic;
 import io.millrace.ingest.consume.KafkaTableReader;
 import io.millrace.ingest.produce.KafkaInsert;
@@ -23,9 +23,11 @@ import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
+import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
@@ -55,19 +57,24 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
     /** What the clients were told, with what certificates' files had then. */
     private final List<Object> told;
     private final Schema columns;
-    private final TableServices services;
+    private final KafkaServices kafka;
+    private final FormatSettings formats;
+    private final ReplicaContext node;
     private final KafkaTableProducer producer;
 
-    public KafkaAccess(TableEntry entry, KafkaTableSettings settings, Schema columns, TableServices services) {
+    public KafkaAccess(TableEntry entry, KafkaTableSettings settings, Schema columns, KafkaServices kafka,
+            FormatSettings formats, ReplicaContext node) {
         this.entry = entry;
         this.table = entry.name().toString();
         this.settings = settings;
-        this.config = new KafkaClientConfig(KafkaDefinition.section(entry, settings, services.kafka()), settings);
+        this.config = new KafkaClientConfig(KafkaDefinition.section(entry, settings, kafka.setup()), settings);
         this.told = told(config);
         this.columns = columns;
-        this.services = services;
-        this.producer = new KafkaTableProducer(settings, config, columns, services.formats(),
-                "millrace-" + services.node() + "-" + table);
+        this.kafka = kafka;
+        this.formats = formats;
+        this.node = node;
+        this.producer = new KafkaTableProducer(settings, config, columns, formats,
+                "millrace-" + node.fence().node() + "-" + table);
     }
 
     public KafkaClientConfig config() {
@@ -77,7 +84,7 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
     /** Whether clients that are made now would be told something else, such as another password. */
     public boolean isOutdated() {
         return !told.equals(
-                told(new KafkaClientConfig(KafkaDefinition.section(entry, settings, services.kafka()), settings)));
+                told(new KafkaClientConfig(KafkaDefinition.section(entry, settings, kafka.setup()), settings)));
     }
 
     private static List<Object> told(KafkaClientConfig config) {
@@ -118,7 +125,7 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
 
     @Override
     public void requireSendable(Block packed) {
-        producer.requireSendable(packed, services.ticker());
+        producer.requireSendable(packed, node.ticker());
     }
 
     @Override
@@ -133,19 +140,19 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
 
     /** Returns when the brokers have all rows. @throws io.millrace.values.error.UserException when they do not take them */
     public void produce(Block rows) {
-        services.failpoints().reach(ProduceFailpoints.BEFORE_PRODUCE);
+        node.failpoints().reach(ProduceFailpoints.BEFORE_PRODUCE);
         KafkaInsert insert = producer.begin();
         insert.write(rows);
-        services.failpoints().reach(ProduceFailpoints.BEFORE_FLUSH);
+        node.failpoints().reach(ProduceFailpoints.BEFORE_FLUSH);
         insert.finish();
-        services.failpoints().reach(ProduceFailpoints.AFTER_PRODUCE);
+        node.failpoints().reach(ProduceFailpoints.AFTER_PRODUCE);
     }
 
     /** As {@link #produce}, for the rows of a view that has no outbox. */
     public void deliver(Block rows) {
-        services.failpoints().reach(ProduceFailpoints.BEFORE_PRODUCE);
-        producer.deliver(rows, () -> services.failpoints().reach(ProduceFailpoints.BEFORE_FLUSH));
-        services.failpoints().reach(ProduceFailpoints.AFTER_PRODUCE);
+        node.failpoints().reach(ProduceFailpoints.BEFORE_PRODUCE);
+        producer.deliver(rows, () -> node.failpoints().reach(ProduceFailpoints.BEFORE_FLUSH));
+        node.failpoints().reach(ProduceFailpoints.AFTER_PRODUCE);
     }
 
     @Override
@@ -156,7 +163,7 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
     /** The ledgers of the table's group and topics, read from ZooKeeper. */
     public Map<LedgerKey, LedgerState> ledgers() {
         return settings.group().isEmpty() ? Map.of()
-                : askZooKeeper(() -> services.ledgers()
+                : askZooKeeper(() -> kafka.ledgers()
                         .readGroup(settings.group(), TopicPattern.of(settings.topics()).asMatchPredicate()));
     }
 
@@ -165,7 +172,7 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
         String client = "millrace-seek-" + table;
         try (KafkaConnection brokers = new KafkaConnection(config, settings.group(), client, client, 1, 1,
                 ANSWER_TIMEOUT); LogProbe probe = brokers.newProbe().orElseThrow()) {
-            return new TableSeek(services.ledgers(), settings.group(), brokers, probe, InstantSource.system())
+            return new TableSeek(kafka.ledgers(), settings.group(), brokers, probe, InstantSource.system())
                     .run(settings.topics(), order);
         }
     }
@@ -186,7 +193,7 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
             requireMayCommit(context);
         }
         KafkaTableReader reader = KafkaTableReader.open(settings, config, table, columns, Set.copyOf(request.columns()),
-                services.formats(), services.ledgers(), ANSWER_TIMEOUT);
+                formats, kafka.ledgers(), ANSWER_TIMEOUT);
         List<Field> wanted = new ArrayList<>();
         for (String name : request.columns()) {
             wanted.add(reader.schema().field(reader.schema().indexOf(name)));
@@ -235,7 +242,7 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
             throw new UserException(ErrorCode.READONLY,
                     "Cannot read " + table + " in readonly mode: it has kafka_commit_on_select = 1");
         }
-        if (services.kafka().hasViews(entry)) {
+        if (kafka.setup().hasViews(entry)) {
             throw new UserException(ErrorCode.QUERY_NOT_ALLOWED, "Cannot read " + table
                     + " with kafka_commit_on_select = 1: its materialized views would miss the messages");
         }

@@ -3,7 +3,7 @@ package io.millrace.database.table.outbox;
 import io.millrace.coordination.ephemeral.Hold;
 import io.millrace.coordination.ephemeral.HoldState;
 import io.millrace.coordination.lease.Leases;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.storage.replica.ReplicaContext;
 
 /** Sends while this node has the outbox's lease. Owned by the outbox's thread; any thread may ask {@link #isSender}. */
@@ -12,13 +12,13 @@ final class LeasedSender implements AutoCloseable {
     private final OutboxSender sender;
     private final Hold lease;
 
-    LeasedSender(OutboxTable table, OutboxTopic topic, TableServices services) {
-        ReplicaContext node = services.inserter().context();
+    LeasedSender(OutboxTable table, OutboxTopic topic, StorageServices storage) {
+        ReplicaContext node = storage.context();
         String id = table.readTransactionalId();
         this.topic = topic;
         this.sender = new OutboxSender(table, largestBytes -> topic.openTransactions(id, largestBytes),
-                services.failpoints());
-        this.lease = new Leases(node.znodes(), node.ephemerals()).contend(id, services.node());
+                node.failpoints());
+        this.lease = new Leases(node.znodes(), node.ephemerals()).contend(id, storage.nodeName());
     }
 
     boolean isFor(OutboxTopic current) {

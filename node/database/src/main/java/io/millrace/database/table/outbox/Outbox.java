@@ -8,7 +8,7 @@ import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.system.OutboxStatus;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.ingest.produce.Restamped;
 import io.millrace.ingest.settings.ViewDelivery;
 import io.millrace.storage.replica.ReplicaPhase;
@@ -46,16 +46,16 @@ public final class Outbox {
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final UUID id;
-    private final TableServices services;
+    private final StorageServices storage;
     private volatile OutboxTopic topic;
     private volatile @Nullable OutboxWorker worker;
     private volatile @Nullable OutboxTable table;
     private volatile boolean isClosed;
 
-    public Outbox(UUID kafkaTable, OutboxTopic topic, TableServices services) {
+    public Outbox(UUID kafkaTable, OutboxTopic topic, StorageServices storage) {
         this.id = idOf(kafkaTable);
         this.topic = topic;
-        this.services = services;
+        this.storage = storage;
     }
 
     /** The id of the hidden table. Statements cannot reach it, because no catalog has it. */
@@ -64,8 +64,8 @@ public final class Outbox {
     }
 
     /** Lists the outboxes that this node has a replica of. */
-    private static MetaSpace marks(TableServices services) {
-        return services.inserter().context().store().space("outboxes");
+    private static MetaSpace marks(StorageServices storage) {
+        return storage.context().store().space("outboxes");
     }
 
     UUID id() {
@@ -73,7 +73,7 @@ public final class Outbox {
     }
 
     TablePath path() {
-        return TablePath.of(id, services.macros().shard());
+        return TablePath.of(id, storage.macros().shard());
     }
 
     OutboxTopic topic() {
@@ -91,7 +91,7 @@ public final class Outbox {
 
     /** Starts if this node had a replica before: it may have messages, even if no view is left. */
     public void resume() {
-        if (marks(services).get(id.toString()) != null) {
+        if (marks(storage).get(id.toString()) != null) {
             open();
         }
     }
@@ -105,7 +105,7 @@ public final class Outbox {
         OutboxWorker running = worker;
         if (running == null) {
             requireOpen();
-            running = new OutboxWorker(this, services);
+            running = new OutboxWorker(this, storage);
             worker = running;
             running.start();
         }
@@ -115,11 +115,11 @@ public final class Outbox {
     synchronized void open() {
         requireOpen();
         if (table == null) {
-            if (marks(services).get(id.toString()) == null) {
-                marks(services).put(id.toString(), new byte[] {1});
+            if (marks(storage).get(id.toString()) == null) {
+                marks(storage).put(id.toString(), new byte[] {1});
             }
             Bell changes = worker().changes();
-            table = new OutboxTable(id, path(), services, changes::ring);
+            table = new OutboxTable(id, path(), storage, changes::ring);
             changes.ring();
         }
     }
@@ -147,7 +147,7 @@ public final class Outbox {
             // Not retriable: a consumer must give this block up, or no seek could pass it.
             topic.requireSendable(packed.block());
             return refusing(isFromKafka, () -> {
-                services.replicas().diskRoom().refusal(packed.block().sizeBytes(), 0).ifPresent(why -> {
+                storage.replicas().diskRoom().refusal(packed.block().sizeBytes(), 0).ifPresent(why -> {
                     throw new UserException(ErrorCode.NOT_ENOUGH_SPACE,
                             "Cannot write to the outbox of " + topic.table() + ". " + why);
                 });
@@ -222,7 +222,7 @@ public final class Outbox {
     }
 
     private boolean await(BooleanSupplier condition, Duration patience) {
-        Deadline deadline = Deadline.after(services.ticker(), patience);
+        Deadline deadline = Deadline.after(storage.ticker(), patience);
         Bell changes = worker().changes();
         try {
             for (long seen = changes.rings(); !condition.getAsBoolean(); seen = changes.rings()) {
@@ -287,7 +287,7 @@ public final class Outbox {
                     restamped.last()));
         }
         PartRecord first = parts.getFirst();
-        long delayMs = Math.max(0, services.inserter().context().clock().millis() - first.changedAtMs());
+        long delayMs = Math.max(0, storage.context().clock().millis() - first.changedAtMs());
         return Optional
                 .of(new OutboxStatus(delivery, running.isSender(), parts.size(), open.messageCount(), open.sizeBytes(),
                         delayMs / 1000, first.state().hasBytes() ? running.lastError()
@@ -318,11 +318,10 @@ public final class Outbox {
     }
 
     /** Deletes the outbox of a Kafka table that is not open. */
-    public static void drop(TableEntry kafkaTable, TableServices services) {
+    public static void drop(TableEntry kafkaTable, StorageServices storage) {
         UUID id = idOf(kafkaTable.uuid());
-        if (marks(services).get(id.toString()) != null) {
-            long messageCount = services.inserter()
-                    .context()
+        if (marks(storage).get(id.toString()) != null) {
+            long messageCount = storage.context()
                     .store()
                     .records(id)
                     .stream()
@@ -333,8 +332,8 @@ public final class Outbox {
                 LOG.warn("Table {} is deleted with {} messages that may not have been sent", kafkaTable.name(),
                         messageCount);
             }
-            services.replicas().drop(id, TablePath.of(id, services.macros().shard()));
-            marks(services).delete(id.toString());
+            storage.replicas().drop(id, TablePath.of(id, storage.macros().shard()));
+            marks(storage).delete(id.toString());
         }
     }
 }

@@ -4,7 +4,7 @@ import io.millrace.coordination.failure.RetriableException;
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.coordination.table.Tables;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.ingest.produce.PackedMessages;
 import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.merge.MergeRecipe;
@@ -46,17 +46,17 @@ final class OutboxTable implements OutboxQueue {
     private static final int MAX_PARTS = 1000;
     private static final long MAX_BYTES = 1L << 30;
 
-    private final TableServices services;
+    private final StorageServices storage;
     private final TableReplica replica;
     private final TableMerges merges;
 
     /** Creates the outbox in ZooKeeper, in the background, unless it is there. */
-    OutboxTable(UUID id, TablePath path, TableServices services, Runnable onChange) {
-        this.services = services;
+    OutboxTable(UUID id, TablePath path, StorageServices storage, Runnable onChange) {
+        this.storage = storage;
         // Only the first replica's text is stored.
-        this.replica = services.replicas()
-                .open(new ReplicaSpec(id, path, services.macros().replica(), LAYOUT, ID_PREFIX + UUID.randomUUID()));
-        this.merges = services.merging().merges().register(replica, NoMerges::new); // for drops and recovery
+        this.replica = storage.replicas()
+                .open(new ReplicaSpec(id, path, storage.macros().replica(), LAYOUT, ID_PREFIX + UUID.randomUUID()));
+        this.merges = storage.merging().merges().register(replica, NoMerges::new); // for drops and recovery
         replica.storage().onChange(_ -> onChange.run()); // replaces the listener that plans merges
     }
 
@@ -172,6 +172,6 @@ final class OutboxTable implements OutboxQueue {
 
     void close() {
         merges.close();
-        services.replicas().close(replica.tableId());
+        storage.replicas().close(replica.tableId());
     }
 }

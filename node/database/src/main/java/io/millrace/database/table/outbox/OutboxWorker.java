@@ -7,7 +7,7 @@ import io.millrace.coordination.thread.Bell;
 import io.millrace.coordination.thread.Task;
 import io.millrace.coordination.time.Deadline;
 import io.millrace.coordination.time.Retry;
-import io.millrace.database.table.definition.TableServices;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.ingest.settings.ViewDelivery;
 import io.millrace.storage.replica.ReplicaContext;
 import io.millrace.values.error.UserException;
@@ -34,7 +34,7 @@ final class OutboxWorker {
     private record Obstacle(String reason, OutboxTopic topic, Deadline expiry) {}
 
     private final Outbox outbox;
-    private final TableServices services;
+    private final StorageServices storage;
     private final ReplicaContext node;
     private final Bell changes;
     private final Bell stops;
@@ -47,10 +47,10 @@ final class OutboxWorker {
     /** The first parcel at the last round. */
     private Optional<Long> head = Optional.empty();
 
-    OutboxWorker(Outbox outbox, TableServices services) {
+    OutboxWorker(Outbox outbox, StorageServices storage) {
         this.outbox = outbox;
-        this.services = services;
-        this.node = services.inserter().context();
+        this.storage = storage;
+        this.node = storage.context();
         this.changes = node.threads().newBell();
         this.stops = node.threads().newBell();
     }
@@ -137,14 +137,14 @@ final class OutboxWorker {
     private Optional<String> tryToCreate() {
         OutboxTopic topic = outbox.topic();
         Optional<String> reason = topic
-                .probeTransactions(OutboxTable.ID_PREFIX + "test-" + outbox.id() + "-" + services.node());
+                .probeTransactions(OutboxTable.ID_PREFIX + "test-" + outbox.id() + "-" + storage.nodeName());
         if (reason.isEmpty()) {
             outbox.open();
         } else if (obstacle == null) {
             LOG.warn("Views cannot write to {} exactly once: {}", topic.table(), reason.get());
         }
         obstacle = reason.map(
-                text -> new Obstacle(text, topic, Deadline.after(services.ticker(), PROBE_INTERVAL)))
+                text -> new Obstacle(text, topic, Deadline.after(storage.ticker(), PROBE_INTERVAL)))
                 .orElse(null);
         return reason;
     }
@@ -162,7 +162,7 @@ final class OutboxWorker {
         LeasedSender now = sender;
         if (now == null || !now.isFor(outbox.topic())) {
             resign();
-            now = new LeasedSender(table, outbox.topic(), services);
+            now = new LeasedSender(table, outbox.topic(), storage);
             sender = now;
         }
         return now.doWork();

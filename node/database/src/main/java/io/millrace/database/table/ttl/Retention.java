@@ -6,10 +6,11 @@ import io.millrace.coordination.time.Deadline;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TtlClauses;
 import io.millrace.database.ddl.CurrentCatalog;
+import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.TableRetention;
-import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.mergetree.AddedColumns;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
+import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.background.Merges;
 import io.millrace.storage.background.TableMerges;
 import io.millrace.storage.merge.MergeRecipe;
@@ -56,13 +57,13 @@ public final class Retention implements TableRetention, AutoCloseable {
 
     @Override
     public Supplier<MergeRecipe> open(TableEntry entry, TableReplica replica, MergeRecipe plain,
-            TableServices services) {
+            Macros macros, Supplier<QueryContext> contexts) {
         if (!TtlClauses.of(entry).isEmpty()) {
             try {
-                TableTtl ttl = new TableTtl(entry, MergeTreeDefinition.of(entry, services.macros()),
-                        services.contexts());
+                TableTtl ttl = new TableTtl(entry, MergeTreeDefinition.of(entry, macros),
+                        contexts);
                 ExpiringTable table = new ExpiringTable(this, entry, ttl, plain,
-                        new AddedColumns(entry, plain.layout(), services.contexts()), replica.storage().index());
+                        new AddedColumns(entry, plain.layout(), contexts), replica.storage().index());
                 tables.put(entry.uuid(), table);
                 return table::recipe;
             } catch (UserException e) {

@@ -1,16 +1,17 @@
 package io.millrace.database.table.insert;
 
-import io.millrace.sql.table.Principal;
-import io.millrace.coordination.failpoint.Failpoints;
 import io.millrace.coordination.meter.Meters;
-import io.millrace.coordination.time.Ticker;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
+import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.Macros;
+import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.ingest.settings.KafkaTableSettings;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
@@ -36,14 +37,16 @@ import java.util.function.Supplier;
 /** The tables of a catalog, live without a node; blocks of UInt64 columns. */
 public final class TableFixture implements TableResolver {
     public static final ZoneId ZONE = ZoneOffset.UTC;
-    public static final Supplier<QueryContext> CONTEXTS = () -> QueryContext.builder(Principal.NODE).serverZone(ZONE).build();
+    public static final Supplier<QueryContext> CONTEXTS = () -> QueryContext.builder(Principal.NODE)
+            .serverZone(ZONE)
+            .build();
 
     /** Enough for engines that are not opened. */
-    private static final TableServices SERVICES = new TableServices("n1", "process", Path.of("user_files"), null, null,
-            new Macros(Map.of()),
-            null, null, null,
-            new KafkaTableSettings.SessionDefaults(false, Duration.ofSeconds(1), Duration.ofSeconds(1), 1000, 1000),
-            100, ZONE, CONTEXTS, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE, null, null);
+    private static final TableServices SERVICES = new TableServices(
+            new ServerDefaults(CONTEXTS, ZONE, null, Path.of("user_files")),
+            new StorageServices(null, null, null, null, new Macros(Map.of())),
+            new KafkaServices(null, new KafkaTableSettings.SessionDefaults(false, Duration.ofSeconds(1),
+                    Duration.ofSeconds(1), 1000, 1000), 100, null, Meters.NONE));
 
     private final Catalog catalog;
     private final Map<UUID, TableEngine> tables = new HashMap<>();

@@ -1,6 +1,5 @@
 package io.millrace.database.table.ttl;
 
-import io.millrace.database.table.TableLifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,8 +26,12 @@ import io.millrace.database.catalog.Catalogs;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.ddl.CurrentCatalog;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.TableLifecycle;
+import io.millrace.database.table.definition.KafkaServices;
 import io.millrace.database.table.definition.Macros;
 import io.millrace.database.table.definition.MergeServices;
+import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.StorageServices;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.insert.TableFixture;
 import io.millrace.database.table.insert.TableWriter;
@@ -104,10 +107,11 @@ final class RetentionTest {
     private volatile Catalog catalog = Catalog.EMPTY;
     private final Retention retention = new Retention(context, merges, new CurrentCatalog(log, fence, () -> catalog));
     private final LiveTables tables = new LiveTables(
-            new TableServices("n1", "process", Path.of("user_files"), replicas, new BlockInserter(context, TIMEOUT),
-                    new Macros(Map.of("shard", "01", "replica", "n1")), null, null, () -> KafkaSection.EMPTY, null, 100,
-                    TableFixture.ZONE, TableFixture.CONTEXTS, Ticker.SYSTEM, Failpoints.NONE, Meters.NONE,
-                    MergeServices.of(merges, limits, Meters.NONE), retention));
+            new TableServices(new ServerDefaults(TableFixture.CONTEXTS, TableFixture.ZONE, null, Path.of("user_files")),
+                    new StorageServices(replicas, new BlockInserter(context, TIMEOUT),
+                            MergeServices.of(merges, limits, Meters.NONE), retention,
+                            new Macros(Map.of("shard", "01", "replica", "n1"))),
+                    new KafkaServices(() -> KafkaSection.EMPTY, null, 100, null, Meters.NONE)));
     private final TableLifecycle lifecycle = new TableLifecycle(tables);
 
     @AfterEach
@@ -144,7 +148,9 @@ final class RetentionTest {
     }
 
     private void insert(String query) {
-        tables.inserts().writer(table(), new TableWriter.Options(false, "", 100, true, TIMEOUT)).write(select(query), null);
+        tables.inserts()
+                .writer(table(), new TableWriter.Options(false, "", 100, true, TIMEOUT))
+                .write(select(query), null);
     }
 
     private void insertAt(long... seconds) {

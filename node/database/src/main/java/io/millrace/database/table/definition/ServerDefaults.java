@@ -1,0 +1,16 @@
+package io.millrace.database.table.definition;
+
+import io.millrace.sql.table.QueryContext;
+import io.millrace.values.text.FormatSettings;
+import java.nio.file.Path;
+import java.time.ZoneId;
+import java.util.function.Supplier;
+
+/**
+ * What a table's defaults, keys and views are evaluated with. They belong to no session, so the server's settings count.
+ *
+ * @param contexts      gives a new context for each evaluation
+ * @param userFilesPath the only directory whose files a definition may name
+ */
+public record ServerDefaults(Supplier<QueryContext> contexts, ZoneId zone, FormatSettings formats,
+        Path userFilesPath) {}

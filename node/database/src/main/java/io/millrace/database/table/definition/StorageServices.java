@@ -1,0 +1,32 @@
+package io.millrace.database.table.definition;
+
+import io.millrace.coordination.rescue.RescueMode;
+import io.millrace.coordination.time.Ticker;
+import io.millrace.storage.replica.BlockInserter;
+import io.millrace.storage.replica.ReplicaContext;
+import io.millrace.storage.replica.Replicas;
+
+/**
+ * What a table with parts needs of the node, to open its replica, write to it and have it merged.
+ *
+ * @param macros name the shard and the replica that this node is
+ */
+public record StorageServices(Replicas replicas, BlockInserter inserter, MergeServices merging,
+        TableRetention retention, Macros macros) {
+
+    public ReplicaContext context() {
+        return inserter.context();
+    }
+
+    public String nodeName() {
+        return context().fence().node();
+    }
+
+    public Ticker ticker() {
+        return context().ticker();
+    }
+
+    public RescueMode rescue() {
+        return context().fence().rescue();
+    }
+}
