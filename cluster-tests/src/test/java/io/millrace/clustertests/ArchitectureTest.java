@@ -21,7 +21,8 @@ final class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.millrace.coordination..", "io.millrace.storage..", "io.millrace.ingest..",
-                        "io.millrace.values..", "io.millrace.formats..", "io.millrace.sql..", "io.millrace.server..", "io.millrace.database..", "io.millrace.api..", "io.millrace.client..",
+                        "io.millrace.values..", "io.millrace.formats..", "io.millrace.sql..", "io.millrace.server..",
+                        "io.millrace.database..", "io.millrace.api..", "io.millrace.client..",
                         "io.millrace.deploy..")
                 .check(TESTS);
     }

@@ -1,7 +1,5 @@
 package io.millrace.deploy;
 
-import io.millrace.sql.table.TableResolver;
-import io.millrace.sql.table.TableOpener;
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -17,6 +15,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.millrace.server.config.Password;
+import io.millrace.sql.table.TableOpener;
+import io.millrace.sql.table.TableResolver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,10 +1,9 @@
 package io.millrace.jmh.stage;
 
-import io.millrace.sql.table.Principal;
-import io.millrace.database.table.TableLifecycle;
 import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.CatalogMachine;
 import io.millrace.database.catalog.Completion;
+import io.millrace.database.table.TableLifecycle;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.jmh.workload.Workload;
 import io.millrace.sql.execution.SelectExecutor;
@@ -13,6 +12,7 @@ import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.column.LongColumn;
 import io.millrace.values.type.Block;
@@ -87,7 +87,8 @@ public class QueryBenchmark {
         Catalog catalog = CatalogMachine.apply(Catalog.EMPTY, create).next();
         new TableLifecycle(node.tables()).start(catalog);
         TableWriter writer = node.tables()
-                .inserts().writer(catalog.require(QualifiedName.of(Catalog.DEFAULT_DATABASE, "events")),
+                .inserts()
+                .writer(catalog.require(QualifiedName.of(Catalog.DEFAULT_DATABASE, "events")),
                         new TableWriter.Options(false, "", 0, true, TIMEOUT));
         blocks.forEach(block -> writer.write(block, null));
     }

@@ -18,7 +18,8 @@ import java.util.Map;
  * @param parameters values for {@code {name:Type}}, as text; the session's are added where these have none
  * @param link external tables and blocks of the client
  */
-public record QueryRequest(String queryId, Session session, Principal principal, InputStream text, SettingValues settings,
+public record QueryRequest(String queryId, Session session, Principal principal, InputStream text,
+        SettingValues settings,
         Map<String, String> parameters, ClientLink link) {
     /** Of a client that sends only the text. */
     public QueryRequest(String queryId, Session session, Principal principal, InputStream text, SettingValues settings,

@@ -10,23 +10,22 @@ final class NeededPrivilege {
 
     static Privilege of(Statement statement) {
         return switch (statement) {
-            case Statement.Use _, Statement.SetSettings _ -> Privilege.USAGE;
-            case Statement.SelectStatement _, Statement.Explain _ -> Privilege.SELECT;
-            case Statement.ShowTables _, Statement.ShowDatabases _, Statement.ShowCreate _, Statement.ShowColumns _,
-                    Statement.ShowOther _, Statement.Describe _, Statement.Exists _ -> Privilege.SHOW;
+            case Statement.Use _,Statement.SetSettings _ -> Privilege.USAGE;
+            case Statement.SelectStatement _,Statement.Explain _ -> Privilege.SELECT;
+            case Statement.ShowTables _,Statement.ShowDatabases _,Statement.ShowCreate _,Statement.ShowColumns _,Statement.ShowOther _,Statement.Describe _,Statement.Exists _ ->
+                Privilege.SHOW;
             case Statement.CheckTable _ -> Privilege.CHECK;
             case Statement.Kill kill -> switch (kill.target()) {
                 case QUERY -> Privilege.KILL_QUERY;
                 case MUTATION -> Privilege.ALTER;
             };
             case Statement.Insert _ -> Privilege.INSERT;
-            case DdlStatement.CreateDatabase _, DdlStatement.CreateTable _, DdlStatement.CreateView _,
-                    DdlStatement.CreateMaterializedView _, DdlStatement.CreateFunction _,
-                    DdlStatement.CreateNamedCollection _, DdlStatement.Attach _, DdlStatement.Undrop _ -> Privilege.CREATE;
-            case DdlStatement.AlterTable _, DdlStatement.DeleteFrom _, DdlStatement.AlterNamedCollection _,
-                    DdlStatement.Rename _, DdlStatement.Exchange _ -> Privilege.ALTER;
-            case DdlStatement.Drop _, DdlStatement.Detach _, DdlStatement.DropFunction _,
-                    DdlStatement.DropNamedCollection _ -> Privilege.DROP;
+            case DdlStatement.CreateDatabase _,DdlStatement.CreateTable _,DdlStatement.CreateView _,DdlStatement.CreateMaterializedView _,DdlStatement.CreateFunction _,DdlStatement.CreateNamedCollection _,DdlStatement.Attach _,DdlStatement.Undrop _ ->
+                Privilege.CREATE;
+            case DdlStatement.AlterTable _,DdlStatement.DeleteFrom _,DdlStatement.AlterNamedCollection _,DdlStatement.Rename _,DdlStatement.Exchange _ ->
+                Privilege.ALTER;
+            case DdlStatement.Drop _,DdlStatement.Detach _,DdlStatement.DropFunction _,DdlStatement.DropNamedCollection _ ->
+                Privilege.DROP;
             case DdlStatement.Truncate _ -> Privilege.TRUNCATE;
             case DdlStatement.Optimize _ -> Privilege.OPTIMIZE;
             case Statement.SystemCommand _ -> Privilege.SYSTEM;

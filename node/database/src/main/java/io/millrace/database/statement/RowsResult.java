@@ -62,7 +62,8 @@ final class RowsResult implements QueryResult.Rows {
 
     /** For the output format and the log: with {@code readonly} if the statement is, whatever its SETTINGS say. */
     static SettingValues settingsOf(QueryContext context) {
-        return context.principal().isReadOnly() ? context.settings().with(QuerySettings.READONLY, "1") : context.settings();
+        return context.principal().isReadOnly() ? context.settings().with(QuerySettings.READONLY, "1")
+                : context.settings();
     }
 
     @Override

@@ -15,7 +15,8 @@ import java.util.Set;
 /** The task for each kind of statement. Of several that would take a statement, the one added first gets it. Filled once, then only read. */
 public final class StatementTasks {
     private final List<Entry<?>> entries = new ArrayList<>();
-    private final Map<SystemAction, StatementTask<Statement.SystemCommand>> commands = new EnumMap<>(SystemAction.class);
+    private final Map<SystemAction, StatementTask<Statement.SystemCommand>> commands = new EnumMap<>(
+            SystemAction.class);
 
     private record Entry<S extends Statement>(Class<S> kind, StatementTask<S> task) {
         boolean takes(Statement statement, QueryContext context) {

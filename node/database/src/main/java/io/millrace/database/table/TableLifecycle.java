@@ -69,8 +69,9 @@ public final class TableLifecycle implements TableHost, AutoCloseable {
             } catch (IllegalArgumentException | IllegalStateException | NullPointerException | IndexOutOfBoundsException
                     | ClassCastException | ArithmeticException | UnsupportedOperationException e) {
                 // A bug, but one that this table alone has to bear.
-                tables.failures().put(table.uuid(),
-                        new UserException(ErrorCode.LOGICAL_ERROR, String.valueOf(e.getMessage()), e));
+                tables.failures()
+                        .put(table.uuid(),
+                                new UserException(ErrorCode.LOGICAL_ERROR, String.valueOf(e.getMessage()), e));
                 LOG.error("Table {} cannot be opened", table.name(), e);
             }
         });

@@ -1,6 +1,5 @@
 package io.millrace.database.activity;
 
-import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.database.session.DatabaseConfig;
@@ -9,6 +8,7 @@ import io.millrace.database.session.QueryRequest;
 import io.millrace.database.session.Session;
 import io.millrace.sql.parser.SqlWords;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;

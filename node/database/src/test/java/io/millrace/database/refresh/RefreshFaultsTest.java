@@ -1,10 +1,10 @@
 package io.millrace.database.refresh;
 
-import io.millrace.coordination.failpoint.DeclaredFailpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.coordination.ddl.DdlLog;
+import io.millrace.coordination.failpoint.DeclaredFailpoints;
 import io.millrace.coordination.log.LogIndexes;
 import io.millrace.coordination.memory.MemoryZooKeeper;
 import io.millrace.coordination.memory.MultiFault;

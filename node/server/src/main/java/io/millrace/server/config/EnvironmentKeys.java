@@ -1,7 +1,7 @@
 package io.millrace.server.config;
 
-import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.api.configfile.ConfigNode;
 import io.millrace.api.configfile.ConfigNode.Laying;
 import io.millrace.values.error.NearestNames;

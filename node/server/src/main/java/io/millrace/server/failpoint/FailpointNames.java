@@ -1,7 +1,7 @@
 package io.millrace.server.failpoint;
 
-import io.millrace.coordination.failpoint.DeclaredFailpoints;
 import io.millrace.coordination.commit.CommitFailpoints;
+import io.millrace.coordination.failpoint.DeclaredFailpoints;
 import io.millrace.coordination.fence.FenceFailpoints;
 import io.millrace.database.ddl.DdlFailpoints;
 import io.millrace.database.refresh.RefreshFailpoints;

@@ -1,6 +1,7 @@
 package io.millrace.server.http;
 
 import static io.millrace.api.http.FormLimit.MAX_BYTES;
+
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.netty.buffer.Unpooled;

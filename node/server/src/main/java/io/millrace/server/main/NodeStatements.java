@@ -103,20 +103,24 @@ final class NodeStatements {
     }
 
     void addTableCommands(Merges merges, Retention retention, AsyncInserts asyncInserts, RefreshCommands refreshes) {
-        tasks.add(Set.of(SystemAction.STOP_MERGES, SystemAction.START_MERGES), new ControlMerges(catalog, tables, merges));
-        tasks.add(Set.of(SystemAction.STOP_TTL_MERGES, SystemAction.START_TTL_MERGES), new ControlTtl(catalog, tables, retention));
+        tasks.add(Set.of(SystemAction.STOP_MERGES, SystemAction.START_MERGES),
+                new ControlMerges(catalog, tables, merges));
+        tasks.add(Set.of(SystemAction.STOP_TTL_MERGES, SystemAction.START_TTL_MERGES),
+                new ControlTtl(catalog, tables, retention));
         ControlConsumers consumers = new ControlConsumers(catalog::catalog, tables, ticker);
         tasks.add(RefreshCommands.actions(), refreshes.task(consumers));
         tasks.add(Set.of(SystemAction.SEEK), consumers);
         tasks.add(Set.of(SystemAction.REPLAY_DEAD_LETTERS), new ReplayDeadLetters(tables));
-        tasks.add(Set.of(SystemAction.RELOAD_DICTIONARY, SystemAction.RELOAD_DICTIONARIES), new ReloadDictionaries(catalog, tables));
+        tasks.add(Set.of(SystemAction.RELOAD_DICTIONARY, SystemAction.RELOAD_DICTIONARIES),
+                new ReloadDictionaries(catalog, tables));
         tasks.add(Set.of(SystemAction.FLUSH_ASYNC_INSERT_QUEUE), new FlushAsyncInserts(catalog, tables, asyncInserts));
         tasks.add(Set.of(SystemAction.FLUSH_DISTRIBUTED), new FlushDistributed(catalog));
     }
 
     void addNodeCommands(ConfigInForce config, NodeSchemas schemas, Replicas replicas, Znodes znodes) {
         tasks.add(Set.of(SystemAction.SYNC_REPLICA), new SyncReplica(catalog, replicas, ticker));
-        tasks.add(Set.of(SystemAction.DROP_REPLICA), new DropReplica(catalog::catalog, replicas, new Macros(config.get().macros()), znodes));
+        tasks.add(Set.of(SystemAction.DROP_REPLICA),
+                new DropReplica(catalog::catalog, replicas, new Macros(config.get().macros()), znodes));
         tasks.add(Set.of(SystemAction.RELOAD_CONFIG, SystemAction.RELOAD_USERS), new ReloadConfig(config));
         tasks.add(Set.of(SystemAction.DROP_FORMAT_SCHEMA_CACHE, SystemAction.DROP_FORMAT_SCHEMA_CACHE_FOR_PROTOBUF,
                 SystemAction.CLEAR_FORMAT_SCHEMA_CACHE), new DropSchemaCache(schemas, tables));

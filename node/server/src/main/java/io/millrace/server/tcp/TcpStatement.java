@@ -147,7 +147,8 @@ final class TcpStatement implements ClientLink {
     }
 
     private QueryResult execute(QueryPacket query, byte[] text) {
-        Function<SettingValues, QueryRequest> request = settings -> new QueryRequest(queryId, session, user.principal(true),
+        Function<SettingValues, QueryRequest> request = settings -> new QueryRequest(queryId, session,
+                user.principal(true),
                 new ByteArrayInputStream(text), settings, query.parameters(), this);
         SettingValues checked;
         try {

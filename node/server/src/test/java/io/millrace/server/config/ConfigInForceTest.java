@@ -1,10 +1,10 @@
 package io.millrace.server.config;
 
-import io.millrace.api.configfile.ConfigFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.api.configfile.ConfigException;
+import io.millrace.api.configfile.ConfigFiles;
 import io.millrace.server.config.ConfigInForce.Reloaded;
 import java.util.ArrayList;
 import java.util.List;

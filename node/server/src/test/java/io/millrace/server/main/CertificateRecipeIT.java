@@ -28,7 +28,8 @@ final class CertificateRecipeIT {
     void theRecipeMakesCertificatesThatANodeCanUse() throws Exception {
         assumeTrue(Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .anyMatch(place -> Files.isExecutable(Path.of(place, "openssl"))), "there is no openssl here");
-        String page = Files.readString(Path.of(System.getProperty("basedir", "."), "../../docs/operate", "security.md"));
+        String page = Files
+                .readString(Path.of(System.getProperty("basedir", "."), "../../docs/operate", "security.md"));
         String recipe = page.substring(page.indexOf("```sh\nopenssl") + "```sh\n".length());
         File log = dir.resolve("log").toFile();
         Process shell = new ProcessBuilder("sh", "-e", "-c", recipe.substring(0, recipe.indexOf("```")))

@@ -1,11 +1,11 @@
 package io.millrace.sql.parser;
 
-import io.millrace.sql.syntax.SystemAction;
 import io.millrace.sql.grammar.SqlParserGrammar.SystemContext;
 import io.millrace.sql.grammar.SqlParserGrammar.SystemWordContext;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SeekClause;
 import io.millrace.sql.syntax.Statement.SystemCommand;
+import io.millrace.sql.syntax.SystemAction;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
@@ -99,7 +99,8 @@ final class SystemReader {
         if (next < tokens.size()) {
             throw badSeek();
         }
-        return new SystemCommand(SystemAction.SEEK, table, null, null, List.of(), new SeekClause(topic, partition, to, value));
+        return new SystemCommand(SystemAction.SEEK, table, null, null, List.of(),
+                new SeekClause(topic, partition, to, value));
     }
 
     private boolean skip(String word) {

@@ -1,10 +1,10 @@
 package io.millrace.sql.execution;
 
-import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sql.aggregate.registry.AggregateRegistry;
 import io.millrace.sql.function.builtin.BuiltInFunctions;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -97,7 +97,8 @@ class AnyArgumentsTest {
 
     private void call(String name, List<String> arguments) {
         String query = "SELECT " + name + "(" + String.join(", ", arguments) + ") FROM numbers(3)";
-        try (SelectResult result = SelectExecutor.execute(Blocks.query(query), QueryContext.builder(Principal.NODE).build(),
+        try (SelectResult result = SelectExecutor.execute(Blocks.query(query),
+                QueryContext.builder(Principal.NODE).build(),
                 new MemoryTables())) {
             while (result.next() != null) {
                 // any answer will do

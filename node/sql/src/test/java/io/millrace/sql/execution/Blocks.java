@@ -1,9 +1,9 @@
 package io.millrace.sql.execution;
 
-import io.millrace.sql.table.Principal;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
@@ -28,7 +28,8 @@ final class Blocks {
 
     /** All rows of a query as one block. */
     static Block rows(String sql, MemoryTables tables) {
-        try (SelectResult result = SelectExecutor.execute(query(sql), QueryContext.builder(Principal.NODE).build(), tables)) {
+        try (SelectResult result = SelectExecutor.execute(query(sql), QueryContext.builder(Principal.NODE).build(),
+                tables)) {
             List<Block> blocks = new ArrayList<>();
             Block block;
             while ((block = result.next()) != null) {

@@ -1,11 +1,11 @@
 package io.millrace.sql.execution;
 
-import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -23,7 +23,8 @@ class CompiledExpressionsTest {
                     + " 'k' || toString(number) AS key FROM numbers(2)");
 
     private static CompiledExpressions compile(String... texts) {
-        return CompiledExpressions.compile(expressions(texts), BLOCK.schema(), () -> QueryContext.builder(Principal.NODE).build());
+        return CompiledExpressions.compile(expressions(texts), BLOCK.schema(),
+                () -> QueryContext.builder(Principal.NODE).build());
     }
 
     private static List<Expression> expressions(String... texts) {

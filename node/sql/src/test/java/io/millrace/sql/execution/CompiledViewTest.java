@@ -1,12 +1,12 @@
 package io.millrace.sql.execution;
 
-import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.sql.settings.ViewSettings;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.values.column.DictionaryColumn;
@@ -39,7 +39,8 @@ class CompiledViewTest {
     private final MemoryTables tables = new MemoryTables();
 
     private CompiledView view(String sql) {
-        return CompiledView.compile(Blocks.query(sql), QUEUE, tables, () -> QueryContext.builder(Principal.NODE).build());
+        return CompiledView.compile(Blocks.query(sql), QUEUE, tables,
+                () -> QueryContext.builder(Principal.NODE).build());
     }
 
     @Test
@@ -122,7 +123,9 @@ class CompiledViewTest {
         AtomicLong seconds = new AtomicLong(1_600_000_000L);
         CompiledView view = CompiledView.compile(Blocks.query("SELECT toUnixTimestamp(now()) AS t FROM queue LIMIT 1"),
                 QUEUE, tables,
-                () -> QueryContext.builder(Principal.NODE).now(Instant.ofEpochSecond(seconds.incrementAndGet())).build());
+                () -> QueryContext.builder(Principal.NODE)
+                        .now(Instant.ofEpochSecond(seconds.incrementAndGet()))
+                        .build());
         assertThat(Blocks.text(view.apply(BLOCK))).containsExactly("1600000002");
         assertThat(Blocks.text(view.apply(BLOCK))).containsExactly("1600000003");
     }

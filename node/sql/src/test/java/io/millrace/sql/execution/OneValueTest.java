@@ -1,9 +1,9 @@
 package io.millrace.sql.execution;
 
-import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ConstColumn;

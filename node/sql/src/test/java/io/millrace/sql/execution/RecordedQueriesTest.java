@@ -1,11 +1,11 @@
 package io.millrace.sql.execution;
 
-import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;

@@ -1,11 +1,11 @@
 package io.millrace.sql.execution;
 
-import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanPredicate;
 import io.millrace.sql.table.ScanRequest;
@@ -52,7 +52,8 @@ class TableReadingTest {
     }
 
     private ScanRequest scan(String sql) {
-        try (SelectResult result = SelectExecutor.execute(Blocks.query(sql), QueryContext.builder(Principal.NODE).build(), tables)) {
+        try (SelectResult result = SelectExecutor.execute(Blocks.query(sql),
+                QueryContext.builder(Principal.NODE).build(), tables)) {
             while (result.next() != null) {
                 // only the request counts
             }
@@ -165,7 +166,8 @@ class TableReadingTest {
                         columns, List.of(), List.of(), List.of(), null), block, true);
         for (Field each : block.schema().fields()) {
             String sql = "SELECT count() FROM times WHERE " + condition.formatted(each.name());
-            try (SelectResult result = SelectExecutor.execute(Blocks.query(sql), QueryContext.builder(Principal.NODE).build(),
+            try (SelectResult result = SelectExecutor.execute(Blocks.query(sql),
+                    QueryContext.builder(Principal.NODE).build(),
                     times)) {
                 while (result.next() != null) {
                     // only the request counts
@@ -214,8 +216,10 @@ class TableReadingTest {
     @Test
     void countsRowsBeforeTheLimit() {
         try (SelectResult result = SelectExecutor
-                .execute(Blocks.query("SELECT id FROM events ORDER BY id DESC LIMIT 2"), QueryContext.builder(Principal.NODE)
-                        .build(), tables)) {
+                .execute(Blocks.query("SELECT id FROM events ORDER BY id DESC LIMIT 2"),
+                        QueryContext.builder(Principal.NODE)
+                                .build(),
+                        tables)) {
             Block first = result.next();
             assertThat(Blocks.text(first)).containsExactly("4", "3");
             assertThat(result.next()).isNull();

@@ -1,8 +1,8 @@
 package io.millrace.sql.execution;
 
-import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import java.math.BigInteger;
 import java.util.Map;

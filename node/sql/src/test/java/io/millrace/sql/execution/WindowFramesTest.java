@@ -1,6 +1,5 @@
 package io.millrace.sql.execution;
 
-import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import io.millrace.formats.output.OutputFormats;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Statement;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.allowance.MemoryBudget;
@@ -96,7 +96,8 @@ class WindowFramesTest {
     private static String answer(String sql, long limitNs) {
         Query query = ((Statement.SelectStatement) SqlParser.parse(sql).statement()).query();
         try (Allowance allowance = new Allowance(new MemoryBudget(48 << 20), 0, limitNs, false);
-                SelectResult result = SelectExecutor.execute(query, QueryContext.builder(Principal.NODE).allowance(allowance).build(),
+                SelectResult result = SelectExecutor.execute(query,
+                        QueryContext.builder(Principal.NODE).allowance(allowance).build(),
                         new MemoryTables())) {
             BlockEncoder encoder = OutputFormats.encoder("TSV", result.schema(),
                     FormatSettings.defaults(ZoneOffset.UTC));

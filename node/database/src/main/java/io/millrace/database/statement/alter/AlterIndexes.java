@@ -28,7 +28,8 @@ import java.util.Set;
 
 /** MATERIALIZE INDEX and CLEAR INDEX. Commands beside them that change the definition run first. */
 public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTask<DdlStatement> ddl)
-        implements StatementTask<DdlStatement.AlterTable> {
+        implements
+            StatementTask<DdlStatement.AlterTable> {
     @Override
     public boolean takes(DdlStatement.AlterTable statement, QueryContext context) {
         return statement.actions().stream().anyMatch(AlterAction.RewriteIndex.class::isInstance);
@@ -86,7 +87,8 @@ public record AlterIndexes(TargetTables targets, LiveTables tables, StatementTas
                 built.putIfAbsent(partition, rewrite);
             }
         }
-        cleared.forEach((partition, names) -> merges.clearIndexes(names, partition, TargetTables.PATIENCE, context.allowance()));
+        cleared.forEach((partition, names) -> merges.clearIndexes(names, partition, TargetTables.PATIENCE,
+                context.allowance()));
         built.forEach((partition, action) -> {
             long id = merges.mutations()
                     .submit(MutationCommand.rewrite(SqlText.format(action), partition, table.schemaVersion()),

@@ -25,7 +25,8 @@ public record AlterRows(TargetTables targets, DdlService ddl) implements Stateme
     @Override
     public QueryResult run(DdlStatement.AlterTable statement, StatementCall call) {
         QueryContext context = call.context();
-        TableEntry table = MutationSubmission.find(targets, statement.name(), statement.cluster(), ErrorCode.NOT_IMPLEMENTED, context);
+        TableEntry table = MutationSubmission.find(targets, statement.name(), statement.cluster(),
+                ErrorCode.NOT_IMPLEMENTED, context);
         MutationSubmission submission = new MutationSubmission(table, targets, ddl, context);
         statement.actions().forEach(submission::add);
         long sync = context.settings().get(QuerySettings.MUTATIONS_SYNC);

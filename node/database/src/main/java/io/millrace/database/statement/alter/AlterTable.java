@@ -21,7 +21,8 @@ import java.util.Optional;
 
 /** ALTER TABLE of the definition or of parts, with what must come before and after a change of columns or of the TTL. */
 public record AlterTable(TargetTables targets, AlterParts parts, StatementTask<DdlStatement> ddl)
-        implements StatementTask<DdlStatement.AlterTable> {
+        implements
+            StatementTask<DdlStatement.AlterTable> {
     @Override
     public QueryResult run(DdlStatement.AlterTable statement, StatementCall call) {
         QueryContext context = call.context();
@@ -41,7 +42,8 @@ public record AlterTable(TargetTables targets, AlterParts parts, StatementTask<D
         before.ifPresent(old -> targets.appliedCatalog()
                 .attached(name)
                 .filter(now -> now.uuid().equals(old.uuid()))
-                .ifPresent(now -> targets.merges().find(now.uuid())
+                .ifPresent(now -> targets.merges()
+                        .find(now.uuid())
                         .ifPresent(open -> new ColumnRewrite(old, now).run(open, TargetTables.alterSync(context)))));
         return call.done();
     }

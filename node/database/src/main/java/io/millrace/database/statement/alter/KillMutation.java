@@ -33,10 +33,13 @@ public record KillMutation(TargetTables targets) implements StatementTask<Statem
         for (List<String> row : select(statement.where(), context)) {
             String status = statement.mode() == Statement.KillMode.TEST ? "unknown_status"
                     : statuses.computeIfAbsent(row.subList(0, 3), _ -> {
-                        TableEntry table = MutationSubmission.find(targets, QualifiedName.of(row.get(0), row.get(1)), null,
+                        TableEntry table = MutationSubmission.find(targets, QualifiedName.of(row.get(0), row.get(1)),
+                                null,
                                 ErrorCode.NOT_IMPLEMENTED, context);
-                        return targets.mergesOf(table).mutations().kill(Long.parseLong(row.get(2)), MutationSubmission.PATIENCE) ? "waiting"
-                                : "finished";
+                        return targets.mergesOf(table)
+                                .mutations()
+                                .kill(Long.parseLong(row.get(2)), MutationSubmission.PATIENCE) ? "waiting"
+                                        : "finished";
                     });
             answer.add(Stream.concat(Stream.of(status), row.stream()).toList());
         }

@@ -15,7 +15,8 @@ import io.millrace.values.error.UserException;
 import java.util.List;
 
 /** DELETE FROM: a mutation whose rows are hidden at once. */
-public record LightweightDelete(TargetTables targets, DdlService ddl) implements StatementTask<DdlStatement.DeleteFrom> {
+public record LightweightDelete(TargetTables targets,
+        DdlService ddl) implements StatementTask<DdlStatement.DeleteFrom> {
     @Override
     public QueryResult run(DdlStatement.DeleteFrom statement, StatementCall call) {
         QueryContext context = call.context();
@@ -24,7 +25,8 @@ public record LightweightDelete(TargetTables targets, DdlService ddl) implements
             throw new UserException(ErrorCode.SUPPORT_IS_DISABLED,
                     "DELETE FROM is turned off by the setting enable_lightweight_delete");
         }
-        TableEntry table = MutationSubmission.find(targets, statement.name(), statement.cluster(), ErrorCode.BAD_ARGUMENTS, context);
+        TableEntry table = MutationSubmission.find(targets, statement.name(), statement.cluster(),
+                ErrorCode.BAD_ARGUMENTS, context);
         MutationSubmission submission = new MutationSubmission(table, targets, ddl, context);
         submission.add(new AlterAction.DeleteRows(statement.partition(), statement.where()));
         // Shown as ClickHouse shows it.

@@ -53,7 +53,8 @@ final class MutationSubmission {
     }
 
     /** The table itself, or the hidden table of a materialized view. */
-    static TableEntry find(TargetTables targets, QualifiedName written, @Nullable String cluster, ErrorCode refusal, QueryContext context) {
+    static TableEntry find(TargetTables targets, QualifiedName written, @Nullable String cluster, ErrorCode refusal,
+            QueryContext context) {
         QualifiedName name = written.inDatabase(context.currentDatabase());
         TableEntry table = TargetTables.ownRows(name, targets.currentCatalog(name, context));
         if (!table.kind().has(TableKind.Feature.PARTS)) {

@@ -46,7 +46,8 @@ public record OptimizeTable(TargetTables targets, LiveTables tables) implements 
         MergeRule rule = statement.deduplicateBy() == null ? MergeRule.KEEP_ALL
                 : DeduplicateRule.of(columns(statement.deduplicateBy(), table, context), table.meaning(), context);
         boolean skipsMerged = context.settings().get(QuerySettings.OPTIMIZE_SKIP_MERGED_PARTITIONS);
-        boolean hasMerged = targets.merges().find(table.replica().tableId())
+        boolean hasMerged = targets.merges()
+                .find(table.replica().tableId())
                 .orElseThrow(() -> new UserException(ErrorCode.ABORTED,
                         "Table " + statement.name() + " was detached or dropped"))
                 .optimize(new OptimizeRequest(partition, statement.isFinal(), rule, TargetTables.PATIENCE, skipsMerged),

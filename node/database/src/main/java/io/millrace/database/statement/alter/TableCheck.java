@@ -47,7 +47,8 @@ public record TableCheck(TargetTables targets) implements StatementTask<Statemen
     @Override
     public QueryResult run(Statement.CheckTable statement, StatementCall call) {
         QueryContext context = call.context();
-        MergeTreeSource table = targets.mergeTree(call.fullName(statement.name()), targets.appliedCatalog()::require, "CHECK TABLE", context);
+        MergeTreeSource table = targets.mergeTree(call.fullName(statement.name()), targets.appliedCatalog()::require,
+                "CHECK TABLE", context);
         List<Checked> parts = check(table.replica().storage(), choice(statement.parts(), table, context), context);
         if (parts.isEmpty() && statement.parts() instanceof PartitionCommand.NamedPart part) {
             throw new UserException(ErrorCode.NO_SUCH_DATA_PART,
@@ -57,7 +58,8 @@ public record TableCheck(TargetTables targets) implements StatementTask<Statemen
                 : summary(parts));
     }
 
-    private Predicate<PartFact> choice(PartitionCommand.@Nullable Parts parts, MergeTreeSource table, QueryContext context) {
+    private Predicate<PartFact> choice(PartitionCommand.@Nullable Parts parts, MergeTreeSource table,
+            QueryContext context) {
         if (parts == null) {
             return _ -> true;
         }

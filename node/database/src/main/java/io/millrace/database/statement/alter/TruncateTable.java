@@ -32,7 +32,8 @@ public record TruncateTable(TargetTables targets, LiveTables tables) implements 
             targets.awaitReplicas(table, false, TargetTables.alterSync(context));
         } else if (table.kind() != TableKind.MATERIALIZED_VIEW) { // the rows of a view with TO are not its own
             if (!(tables.engine(table.uuid()).orElse(null) instanceof SmallEngine)) {
-                tables.shards().requireOneNodeFor(statement.cluster(), "TRUNCATE of a " + table.engineName() + " table");
+                tables.shards()
+                        .requireOneNodeFor(statement.cluster(), "TRUNCATE of a " + table.engineName() + " table");
             }
             tables.clear(table);
         }

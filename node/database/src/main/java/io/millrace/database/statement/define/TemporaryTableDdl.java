@@ -64,7 +64,10 @@ public record TemporaryTableDdl(CatalogHolder catalog, TableResolver tables, Tab
                 throw missing(name);
             }
         }
-        drop.names().stream().filter(name -> name.database() == null).forEach(name -> call.session().dropTable(name.name()));
+        drop.names()
+                .stream()
+                .filter(name -> name.database() == null)
+                .forEach(name -> call.session().dropTable(name.name()));
     }
 
     private static UserException missing(QualifiedName name) {
@@ -132,7 +135,8 @@ public record TemporaryTableDdl(CatalogHolder catalog, TableResolver tables, Tab
         DdlStatement flat = new NestedColumns(catalog.catalog(), call.session().database(),
                 context.settings()).flatten(plain);
         CatalogStep step = CatalogMachine.propose(Catalog.EMPTY,
-                new Completion(catalog.catalog(), call.session().database(), UUID::randomUUID, types(context)).complete(flat));
+                new Completion(catalog.catalog(), call.session().database(), UUID::randomUUID, types(context))
+                        .complete(flat));
         host.check(Catalog.EMPTY, step);
         return step.next().require(name);
     }
@@ -141,7 +145,11 @@ public record TemporaryTableDdl(CatalogHolder catalog, TableResolver tables, Tab
         return new ColumnTypes() {
             @Override
             public List<DdlStatement.ColumnDefinition> ofQuery(Query query) {
-                return SelectExecutor.describe(query, context, tables).fields().stream().map(LoggedDdl::column).toList();
+                return SelectExecutor.describe(query, context, tables)
+                        .fields()
+                        .stream()
+                        .map(LoggedDdl::column)
+                        .toList();
             }
 
             @Override

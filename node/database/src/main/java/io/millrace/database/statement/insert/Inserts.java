@@ -129,7 +129,8 @@ public final class Inserts implements StatementTask<Statement.Insert> {
     /** The rows of CREATE TABLE … AS SELECT. */
     public void fill(QualifiedName name, Query query, QueryContext context) {
         TableEntry table = catalog.catalog().require(name);
-        fill(tables.inserts().writer(table, options(new Statement.InsertSource.FromQuery(query), context.settings())), query,
+        fill(tables.inserts().writer(table, options(new Statement.InsertSource.FromQuery(query), context.settings())),
+                query,
                 context);
     }
 

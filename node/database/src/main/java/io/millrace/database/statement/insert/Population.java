@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * rows that are inserted while the view is being created are missed.
  */
 public record Population(CatalogHolder catalog, LiveTables tables, StatementTask<DdlStatement> ddl)
-        implements StatementTask<DdlStatement.CreateMaterializedView> {
+        implements
+            StatementTask<DdlStatement.CreateMaterializedView> {
     @Override
     public boolean takes(DdlStatement.CreateMaterializedView statement, QueryContext context) {
         return statement.populate();
@@ -69,8 +70,9 @@ public record Population(CatalogHolder catalog, LiveTables tables, StatementTask
 
     private void fill(TableEntry view, @Nullable Block first, SelectResult rest, QueryContext context) {
         Query query = view.query().orElseThrow();
-        TableWriter writer = tables.inserts().writer(view,
-                Inserts.options(new Statement.InsertSource.FromQuery(query), context.settings()));
+        TableWriter writer = tables.inserts()
+                .writer(view,
+                        Inserts.options(new Statement.InsertSource.FromQuery(query), context.settings()));
         BlockGatherer gathered = new BlockGatherer(SelectExecutor.describe(query, context, tables),
                 context.allowance());
         try {

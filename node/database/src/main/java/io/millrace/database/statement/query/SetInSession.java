@@ -32,7 +32,8 @@ public record SetInSession() implements StatementTask<Statement.SetSettings> {
                 settings = settings.with(List.of(setting));
             }
         }
-        if (call.context().profileLimits().isBinding() && settings.isSet(QuerySettings.READONLY) && settings.get(QuerySettings.READONLY) == 0) {
+        if (call.context().profileLimits().isBinding() && settings.isSet(QuerySettings.READONLY)
+                && settings.get(QuerySettings.READONLY) == 0) {
             throw new UserException(ErrorCode.READONLY,
                     "Cannot modify 'readonly' setting in readonly mode: readonly is set in the user's profile");
         }

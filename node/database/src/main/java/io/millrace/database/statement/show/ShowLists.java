@@ -65,7 +65,8 @@ public record ShowLists(TableResolver tables) {
     }
 
     /** @param matched the column that LIKE looks at */
-    private QueryResult select(StatementCall call, String columns, String table, String condition, String matched, String order,
+    private QueryResult select(StatementCall call, String columns, String table, String condition, String matched,
+            String order,
             Statement.@Nullable ShowFilter filter) {
         String text = "SELECT " + columns + " FROM system." + table + " WHERE " + condition;
         if (filter != null && filter.pattern() != null) {

@@ -26,7 +26,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** SYSTEM STOP, START, PAUSE, CANCEL and REFRESH, and SEEK, which moves a table's positions for the whole cluster. */
-public record ControlConsumers(Supplier<Catalog> catalog, LiveTables tables, Ticker ticker) implements StatementTask<Statement.SystemCommand> {
+public record ControlConsumers(Supplier<Catalog> catalog, LiveTables tables,
+        Ticker ticker) implements StatementTask<Statement.SystemCommand> {
     private static final Duration HALT_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration HALT_PAUSE = Duration.ofMillis(20);
 

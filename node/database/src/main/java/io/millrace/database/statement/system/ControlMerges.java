@@ -13,7 +13,8 @@ import io.millrace.storage.background.TableMerges;
 import java.util.List;
 
 /** SYSTEM STOP and START MERGES, of one table or of all that are open now. As in ClickHouse, a name without merges is no error. */
-public record ControlMerges(CatalogHolder catalog, LiveTables tables, Merges merges) implements StatementTask<Statement.SystemCommand> {
+public record ControlMerges(CatalogHolder catalog, LiveTables tables,
+        Merges merges) implements StatementTask<Statement.SystemCommand> {
     @Override
     public QueryResult run(Statement.SystemCommand command, StatementCall call) {
         tables.shards().requireOneNodeFor(command.cluster(), command.title());

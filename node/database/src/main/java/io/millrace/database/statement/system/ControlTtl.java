@@ -13,7 +13,8 @@ import io.millrace.sql.syntax.SystemAction;
 import java.util.stream.Stream;
 
 /** SYSTEM STOP and START TTL MERGES, of one table or of all that exist now. As in ClickHouse, an unknown name is no error. */
-public record ControlTtl(CatalogHolder catalog, LiveTables tables, Retention retention) implements StatementTask<Statement.SystemCommand> {
+public record ControlTtl(CatalogHolder catalog, LiveTables tables,
+        Retention retention) implements StatementTask<Statement.SystemCommand> {
     @Override
     public QueryResult run(Statement.SystemCommand command, StatementCall call) {
         tables.shards().requireOneNodeFor(command.cluster(), command.title());

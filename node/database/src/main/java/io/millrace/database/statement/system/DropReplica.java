@@ -31,7 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** SYSTEM DROP REPLICA. It changes only ZooKeeper, and may be repeated until it has succeeded. Any thread. */
-public record DropReplica(Supplier<Catalog> catalog, Replicas replicas, Macros macros, Znodes znodes) implements StatementTask<Statement.SystemCommand> {
+public record DropReplica(Supplier<Catalog> catalog, Replicas replicas, Macros macros,
+        Znodes znodes) implements StatementTask<Statement.SystemCommand> {
     private static final Logger LOG = LoggerFactory.getLogger(DropReplica.class);
 
     @Override

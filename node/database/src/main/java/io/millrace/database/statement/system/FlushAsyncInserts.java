@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** SYSTEM FLUSH ASYNC INSERT QUEUE. */
-public record FlushAsyncInserts(CatalogHolder catalog, LiveTables tables, AsyncInserts queues) implements StatementTask<Statement.SystemCommand> {
+public record FlushAsyncInserts(CatalogHolder catalog, LiveTables tables,
+        AsyncInserts queues) implements StatementTask<Statement.SystemCommand> {
     @Override
     public QueryResult run(Statement.SystemCommand command, StatementCall call) {
         QueryContext context = call.context();

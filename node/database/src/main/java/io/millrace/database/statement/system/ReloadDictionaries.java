@@ -18,7 +18,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /** SYSTEM RELOAD DICTIONARY, and DICTIONARIES, which leaves out those that nobody has used yet. */
-public record ReloadDictionaries(CatalogHolder catalog, LiveTables tables) implements StatementTask<Statement.SystemCommand> {
+public record ReloadDictionaries(CatalogHolder catalog,
+        LiveTables tables) implements StatementTask<Statement.SystemCommand> {
     @Override
     public QueryResult run(Statement.SystemCommand command, StatementCall call) {
         QueryContext context = call.context();

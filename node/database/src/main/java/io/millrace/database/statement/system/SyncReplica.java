@@ -18,7 +18,8 @@ import io.millrace.values.error.UserException;
 import java.time.Duration;
 
 /** SYSTEM SYNC REPLICA: waits until all that the table's log has now is applied and here. */
-public record SyncReplica(CatalogHolder catalog, Replicas replicas, Ticker ticker) implements StatementTask<Statement.SystemCommand> {
+public record SyncReplica(CatalogHolder catalog, Replicas replicas,
+        Ticker ticker) implements StatementTask<Statement.SystemCommand> {
     private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration SYNC_PAUSE = Duration.ofMillis(20);
 

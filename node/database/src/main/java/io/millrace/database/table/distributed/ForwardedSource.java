@@ -44,7 +44,8 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
 
     @Override
     public TableSource openedFor(Principal principal) {
-        return new ForwardedSource(definition, destination, new TableOpener(tables.resolver(), principal), fillsMissing, check);
+        return new ForwardedSource(definition, destination, new TableOpener(tables.resolver(), principal), fillsMissing,
+                check);
     }
 
     @Override
@@ -81,7 +82,8 @@ public record ForwardedSource(TableDefinition definition, QualifiedName destinat
     public BlockStream scan(ScanRequest request, QueryContext context) {
         List<TableSource> chain = chain();
         return isStoredAlike(request, chain) ? chain.getLast().scan(request, context)
-                : SelectExecutor.execute(query(request.columns(), chain, request.isFinal()), context, tables.resolver());
+                : SelectExecutor.execute(query(request.columns(), chain, request.isFinal()), context,
+                        tables.resolver());
     }
 
     @Override

@@ -1,12 +1,12 @@
 package io.millrace.database.table.mutation;
 
-import io.millrace.sql.table.Principal;
 import io.millrace.coordination.log.MutationCommand;
 import io.millrace.database.table.definition.NestedArrays;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.table.ColumnDefinition;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
@@ -41,7 +41,10 @@ public final class CompiledMutation {
     CompiledMutation(MutationProgram program, int schemaVersion) {
         this.program = program;
         this.schemaVersion = schemaVersion;
-        QueryContext context = QueryContext.builder(Principal.NODE).serverZone(program.zone()).settings(program.settings()).build();
+        QueryContext context = QueryContext.builder(Principal.NODE)
+                .serverZone(program.zone())
+                .settings(program.settings())
+                .build();
         this.steps = program.steps().stream().map(step -> compile(step, context)).toList();
     }
 

@@ -1,6 +1,5 @@
 package io.millrace.database.table.index;
 
-import io.millrace.sql.table.Principal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordination.log.PartId;
@@ -14,6 +13,7 @@ import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.table.Principal;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.storage.part.ByteWriter;
 import io.millrace.storage.part.IndexRecipe;

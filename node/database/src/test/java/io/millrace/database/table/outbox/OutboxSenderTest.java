@@ -1,8 +1,8 @@
 package io.millrace.database.table.outbox;
 
-import io.millrace.coordination.failpoint.DeclaredFailpoints;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.coordination.failpoint.DeclaredFailpoints;
 import io.millrace.coordination.failure.RetriableException;
 import io.millrace.ingest.produce.TopicTransactions;
 import io.millrace.ingest.produce.TopicTransactions.Progress;

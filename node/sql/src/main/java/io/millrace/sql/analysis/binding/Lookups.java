@@ -61,7 +61,8 @@ public final class Lookups {
     Bound joinGet(Expression.FunctionCall call) {
         Signatures.count(call.name(), call.arguments(), 3, Integer.MAX_VALUE);
         QualifiedName name = tableName(call);
-        TableSource source = analyzer.tables().open(name)
+        TableSource source = analyzer.tables()
+                .open(name)
                 .orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + name + " does not exist"));
         if (!(source instanceof LookupTable table && table.purpose() instanceof LookupTable.Purpose.Joining)) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,

@@ -82,7 +82,9 @@ public final class FromAnalyzer {
 
     /** A view with parameters is called like a function. */
     private boolean isView(FromItem.Function f) {
-        return analyzer.tables().open(QualifiedName.of(analyzer.context().currentDatabase(), f.call().name())).isPresent();
+        return analyzer.tables()
+                .open(QualifiedName.of(analyzer.context().currentDatabase(), f.call().name()))
+                .isPresent();
     }
 
     private FromClause table(FromItem.Table t) {

@@ -1,6 +1,5 @@
 package io.millrace.sql.analysis.from;
 
-import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.analysis.binding.ExpressionBinder;
 import io.millrace.sql.analysis.scope.Analyzer;
 import io.millrace.sql.analysis.scope.PlannedQuery;
@@ -8,6 +7,7 @@ import io.millrace.sql.analysis.scope.QueryLine;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;

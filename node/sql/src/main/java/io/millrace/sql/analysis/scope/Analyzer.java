@@ -1,6 +1,5 @@
 package io.millrace.sql.analysis.scope;
 
-import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.expression.Batch;
 import io.millrace.sql.expression.Bound;
 import io.millrace.sql.expression.Parts;
@@ -15,6 +14,7 @@ import io.millrace.sql.table.KeyedRows;
 import io.millrace.sql.table.LookupTable;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.SizeLimit;
+import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TableResolver;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.Column;
