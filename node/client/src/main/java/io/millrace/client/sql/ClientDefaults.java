@@ -42,9 +42,6 @@ final class ClientDefaults {
         if (line.has("password-file")) {
             values.remove("password");
         }
-        if (!ClientSwitches.isOn(values, "accept-invalid-certificate")) {
-            values.remove("accept-invalid-certificate");
-        }
         if (!line.has("secure") && (line.has("no-secure") || !ClientSwitches.isOn(values, "secure"))) {
             values.keySet().removeAll(Set.of("secure", "ca-certificate", "accept-invalid-certificate"));
         }

@@ -84,13 +84,15 @@ record SqlOptions(String host, int port, String user, PasswordSource password, T
         if (ClientSwitches.isOn(values, "stacktrace")) {
             parameters.put("stacktrace", "1");
         }
+        boolean isSecure = ClientSwitches.isOn(values, "secure");
         return new SqlOptions(values.getOrDefault("host", "127.0.0.1"),
-                port(values.getOrDefault("port", values.containsKey("secure") ? "8443" : "8123")),
+                port(values.getOrDefault("port", isSecure ? "8443" : "8123")),
                 values.getOrDefault("user", Credentials.DEFAULT_USER),
                 new PasswordSource(Optional.ofNullable(values.get("password")),
-                        Optional.ofNullable(values.get("password-file")), values.containsKey("ask-password")),
-                new TlsOptions(values.containsKey("secure"), Optional.ofNullable(values.get("ca-certificate")),
-                        values.containsKey("accept-invalid-certificate")),
+                        Optional.ofNullable(values.get("password-file")),
+                        ClientSwitches.isOn(values, "ask-password")),
+                new TlsOptions(isSecure, Optional.ofNullable(values.get("ca-certificate")),
+                        ClientSwitches.isOn(values, "accept-invalid-certificate")),
                 values.get("database"), values.get("format"),
                 statements, files, parameters, externals, ClientSwitches.of(values),
                 values.containsKey("help"));

@@ -87,6 +87,14 @@ final class SqlOptionsTest {
     }
 
     @Test
+    void aSwitchThatIsGivenAsOffIsOff() {
+        SqlOptions plain = SqlOptions.parse(List.of("--secure=0", "--ask-password=0"));
+        assertThat(plain).isEqualTo(SqlOptions.parse(List.of()));
+        assertThat(SqlOptions.parse(List.of("--secure", "--accept-invalid-certificate=0")))
+                .isEqualTo(SqlOptions.parse(List.of("--secure")));
+    }
+
+    @Test
     void neverPrintsThePassword() {
         assertThat(SqlOptions.parse(List.of("--password=s3cret")).toString()).doesNotContain("s3cret");
         for (String left : List.of("--password", "--password --user bob", "--password -d db", "--ask-password")) {
