@@ -10,6 +10,8 @@ import io.millrace.coordination.znode.ZnodeOp;
 import io.millrace.coordination.znode.Znodes;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,9 +36,14 @@ public final class RetiredLevels {
      */
     public static void lockOut(Znodes znodes, String installationId) {
         // step 1
-        List<KnownWriter> retired = KnownWriter.list(znodes)
-                .stream()
-                .filter(known -> known.formatLevel() < FormatLevel.PREVIOUS)
+        List<KnownWriter> fences = KnownWriter.list(znodes);
+        // A node that was renamed has left a fence under its former name.
+        Set<String> upgraded = fences.stream()
+                .filter(known -> known.formatLevel() >= FormatLevel.PREVIOUS)
+                .map(KnownWriter::installationId)
+                .collect(Collectors.toSet());
+        List<KnownWriter> retired = fences.stream()
+                .filter(known -> !upgraded.contains(known.installationId()))
                 .toList();
         List<NodeInfo> others = Members.live(znodes)
                 .stream()

@@ -99,6 +99,14 @@ final class ClusterLevelTest {
     }
 
     @Test
+    void theFenceUnderANodesFormerNameLocksNobodyOut() throws IOException {
+        startOlder("old-name", 5).expire();
+        startOlder("new-name", 6);
+        start("n2", "other");
+        assertThat(service.dump().get("/cluster/id")).isEqualTo(golden("cluster"));
+    }
+
+    @Test
     void aNodeThatIsGoneForGoodIsForgottenWithItsFence() throws IOException {
         startOlder("n2", 6).expire();
         own.multi(List.of(new ZnodeOp.Delete("/writers/n2", Znodes.ANY_VERSION)));
@@ -129,7 +137,8 @@ final class ClusterLevelTest {
     @Test
     void aRunningNodeOfThePreviousReleaseIsNotLockedOutWithARetiredOne() throws IOException {
         startOlder("old", 5).expire();
-        MemoryZnodes previous = startOlder("previous", 6);
+        MemoryZnodes previous = service.connect();
+        join(previous, "previous", "another", 6);
         assertRefused("lock out old (stopped, format level 5)", "previous (release 0.1.0, format level 6)");
         previous.expire();
         start("new", "other");
