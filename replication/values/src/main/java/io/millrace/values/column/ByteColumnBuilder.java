@@ -4,9 +4,8 @@ import io.millrace.values.allowance.Allowance;
 import java.util.Arrays;
 
 /** Builds a {@link ByteColumn}. */
-public final class ByteColumnBuilder implements ColumnBuilder {
+public final class ByteColumnBuilder extends PrimitiveColumnBuilder {
     private byte[] values;
-    private int rowCount;
     private final byte defaultValue;
 
     public ByteColumnBuilder(int expectedRowCount) {
@@ -15,6 +14,7 @@ public final class ByteColumnBuilder implements ColumnBuilder {
 
     /** {@code defaultValue} is not zero for an Enum. */
     public ByteColumnBuilder(int expectedRowCount, byte defaultValue) {
+        super(Byte.BYTES);
         this.values = new byte[Allowance.arrayLength(Math.max(16, expectedRowCount), 1)];
         this.defaultValue = defaultValue;
     }
@@ -24,11 +24,6 @@ public final class ByteColumnBuilder implements ColumnBuilder {
             values = Arrays.copyOf(values, Allowance.grownLength(rowCount, 0, 1));
         }
         values[rowCount++] = value;
-    }
-
-    @Override
-    public int rowCount() {
-        return rowCount;
     }
 
     @Override
@@ -43,21 +38,6 @@ public final class ByteColumnBuilder implements ColumnBuilder {
         } else {
             append(((ByteColumn) source).valueAt(row));
         }
-    }
-
-    @Override
-    public void truncate(int rowCount) {
-        this.rowCount = Math.min(this.rowCount, rowCount);
-    }
-
-    @Override
-    public void clear() {
-        rowCount = 0;
-    }
-
-    @Override
-    public long sizeBytes() {
-        return rowCount;
     }
 
     @Override

@@ -5,10 +5,8 @@ package io.millrace.values.column;
  * when the column that was built is not used any more: it shares the builder's arrays.
  */
 public sealed interface ColumnBuilder
-        permits ByteColumnBuilder, ShortColumnBuilder, IntColumnBuilder, LongColumnBuilder, FloatColumnBuilder,
-        DoubleColumnBuilder, FixedBytesColumnBuilder, StringColumnBuilder, DictionaryColumnBuilder,
-        NullableColumnBuilder,
-        ArrayColumnBuilder, TupleColumnBuilder {
+        permits PrimitiveColumnBuilder, FixedBytesColumnBuilder, StringColumnBuilder, DictionaryColumnBuilder,
+        NullableColumnBuilder, ArrayColumnBuilder, TupleColumnBuilder {
 
     int rowCount();
 

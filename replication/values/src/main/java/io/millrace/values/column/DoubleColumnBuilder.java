@@ -4,11 +4,11 @@ import io.millrace.values.allowance.Allowance;
 import java.util.Arrays;
 
 /** Builds a {@link DoubleColumn}. */
-public final class DoubleColumnBuilder implements ColumnBuilder {
+public final class DoubleColumnBuilder extends PrimitiveColumnBuilder {
     private double[] values;
-    private int rowCount;
 
     public DoubleColumnBuilder(int expectedRowCount) {
+        super(Double.BYTES);
         this.values = new double[Allowance.arrayLength(Math.max(16, expectedRowCount), 8)];
     }
 
@@ -17,11 +17,6 @@ public final class DoubleColumnBuilder implements ColumnBuilder {
             values = Arrays.copyOf(values, Allowance.grownLength(rowCount, 0, 8));
         }
         values[rowCount++] = value;
-    }
-
-    @Override
-    public int rowCount() {
-        return rowCount;
     }
 
     @Override
@@ -36,21 +31,6 @@ public final class DoubleColumnBuilder implements ColumnBuilder {
         } else {
             append(((DoubleColumn) source).valueAt(row));
         }
-    }
-
-    @Override
-    public void truncate(int rowCount) {
-        this.rowCount = Math.min(this.rowCount, rowCount);
-    }
-
-    @Override
-    public void clear() {
-        rowCount = 0;
-    }
-
-    @Override
-    public long sizeBytes() {
-        return 8L * rowCount;
     }
 
     @Override

@@ -4,11 +4,11 @@ import io.millrace.values.allowance.Allowance;
 import java.util.Arrays;
 
 /** Builds a {@link FloatColumn}. */
-public final class FloatColumnBuilder implements ColumnBuilder {
+public final class FloatColumnBuilder extends PrimitiveColumnBuilder {
     private float[] values;
-    private int rowCount;
 
     public FloatColumnBuilder(int expectedRowCount) {
+        super(Float.BYTES);
         this.values = new float[Allowance.arrayLength(Math.max(16, expectedRowCount), 4)];
     }
 
@@ -17,11 +17,6 @@ public final class FloatColumnBuilder implements ColumnBuilder {
             values = Arrays.copyOf(values, Allowance.grownLength(rowCount, 0, 4));
         }
         values[rowCount++] = value;
-    }
-
-    @Override
-    public int rowCount() {
-        return rowCount;
     }
 
     @Override
@@ -36,21 +31,6 @@ public final class FloatColumnBuilder implements ColumnBuilder {
         } else {
             append(((FloatColumn) source).valueAt(row));
         }
-    }
-
-    @Override
-    public void truncate(int rowCount) {
-        this.rowCount = Math.min(this.rowCount, rowCount);
-    }
-
-    @Override
-    public void clear() {
-        rowCount = 0;
-    }
-
-    @Override
-    public long sizeBytes() {
-        return 4L * rowCount;
     }
 
     @Override

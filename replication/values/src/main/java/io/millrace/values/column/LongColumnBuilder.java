@@ -4,11 +4,11 @@ import io.millrace.values.allowance.Allowance;
 import java.util.Arrays;
 
 /** Builds a {@link LongColumn}. */
-public final class LongColumnBuilder implements ColumnBuilder {
+public final class LongColumnBuilder extends PrimitiveColumnBuilder {
     private long[] values;
-    private int rowCount;
 
     public LongColumnBuilder(int expectedRowCount) {
+        super(Long.BYTES);
         this.values = new long[Allowance.arrayLength(Math.max(16, expectedRowCount), 8)];
     }
 
@@ -17,11 +17,6 @@ public final class LongColumnBuilder implements ColumnBuilder {
             values = Arrays.copyOf(values, Allowance.grownLength(rowCount, 0, 8));
         }
         values[rowCount++] = value;
-    }
-
-    @Override
-    public int rowCount() {
-        return rowCount;
     }
 
     @Override
@@ -36,21 +31,6 @@ public final class LongColumnBuilder implements ColumnBuilder {
         } else {
             append(((LongColumn) source).valueAt(row));
         }
-    }
-
-    @Override
-    public void truncate(int rowCount) {
-        this.rowCount = Math.min(this.rowCount, rowCount);
-    }
-
-    @Override
-    public void clear() {
-        rowCount = 0;
-    }
-
-    @Override
-    public long sizeBytes() {
-        return 8L * rowCount;
     }
 
     @Override

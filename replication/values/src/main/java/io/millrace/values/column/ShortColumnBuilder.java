@@ -4,9 +4,8 @@ import io.millrace.values.allowance.Allowance;
 import java.util.Arrays;
 
 /** Builds a {@link ShortColumn}. */
-public final class ShortColumnBuilder implements ColumnBuilder {
+public final class ShortColumnBuilder extends PrimitiveColumnBuilder {
     private short[] values;
-    private int rowCount;
     private final short defaultValue;
 
     public ShortColumnBuilder(int expectedRowCount) {
@@ -15,6 +14,7 @@ public final class ShortColumnBuilder implements ColumnBuilder {
 
     /** {@code defaultValue} is not zero for an Enum. */
     public ShortColumnBuilder(int expectedRowCount, short defaultValue) {
+        super(Short.BYTES);
         this.values = new short[Allowance.arrayLength(Math.max(16, expectedRowCount), 2)];
         this.defaultValue = defaultValue;
     }
@@ -24,11 +24,6 @@ public final class ShortColumnBuilder implements ColumnBuilder {
             values = Arrays.copyOf(values, Allowance.grownLength(rowCount, 0, 2));
         }
         values[rowCount++] = value;
-    }
-
-    @Override
-    public int rowCount() {
-        return rowCount;
     }
 
     @Override
@@ -43,21 +38,6 @@ public final class ShortColumnBuilder implements ColumnBuilder {
         } else {
             append(((ShortColumn) source).valueAt(row));
         }
-    }
-
-    @Override
-    public void truncate(int rowCount) {
-        this.rowCount = Math.min(this.rowCount, rowCount);
-    }
-
-    @Override
-    public void clear() {
-        rowCount = 0;
-    }
-
-    @Override
-    public long sizeBytes() {
-        return 2L * rowCount;
     }
 
     @Override
