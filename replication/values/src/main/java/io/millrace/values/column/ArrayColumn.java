@@ -2,42 +2,20 @@ package io.millrace.values.column;
 
 import io.millrace.values.allowance.Allowance;
 
-/** Arrays: row count + 1 offsets into a column of elements. */
-public final class ArrayColumn implements Column {
-    private final int[] offsets;
-    private final int offset;
-    private final int rowCount;
-    private final Column elements;
-
-    /** Takes ownership; row r is {@code elements[offsets[offset + r], offsets[offset + r + 1])}. */
-    public ArrayColumn(int[] offsets, int offset, int rowCount, Column elements) {
+/**
+ * Arrays: row count + 1 offsets into a column of elements.
+ *
+ * <p>Takes ownership of {@code offsets}, and nobody may write them; row r is {@code elements[offsets[offset + r], offsets[offset + r + 1])}.
+ *
+ * @param elements of all rows, also of rows outside this view
+ */
+@SuppressWarnings("ArrayRecordComponent") // see Column
+public record ArrayColumn(int[] offsets, int offset, int rowCount, Column elements) implements Column {
+    public ArrayColumn {
         if (offset < 0 || rowCount < 0 || offset + rowCount + 1 > offsets.length) {
             throw new IllegalArgumentException(
                     "offset=" + offset + " rowCount=" + rowCount + " offsets=" + offsets.length);
         }
-        this.offsets = offsets;
-        this.offset = offset;
-        this.rowCount = rowCount;
-        this.elements = elements;
-    }
-
-    @Override
-    public int rowCount() {
-        return rowCount;
-    }
-
-    /** The backing elements of all rows, also of rows outside this view. */
-    public Column elements() {
-        return elements;
-    }
-
-    /** The backing offsets; do not write. Row r starts at {@code offsets()[offset() + r]}. */
-    public int[] offsets() {
-        return offsets;
-    }
-
-    public int offset() {
-        return offset;
     }
 
     public int startAt(int row) {

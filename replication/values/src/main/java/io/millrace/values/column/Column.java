@@ -2,7 +2,8 @@ package io.millrace.values.column;
 
 /**
  * Values of one physical shape, immutable once built, safe to share between threads. The meaning (sign, unit, zone) is the
- * type's. Slices are views that share arrays; {@code gather} copies.
+ * type's. Slices are views that share arrays; {@code gather} copies. {@code equals} does not look into arrays: values are compared by a
+ * {@code RowComparator}.
  */
 public sealed interface Column
         permits ByteColumn, ShortColumn, IntColumn, LongColumn, FloatColumn, DoubleColumn, FixedBytesColumn,

@@ -1,31 +1,20 @@
 package io.millrace.values.column;
 
-/** One value for every row: literals, and virtual columns of one source. */
-public final class ConstColumn implements Column {
-    private final Column single;
-    private final int rowCount;
-
-    /** {@code single} has one row and is not itself a ConstColumn. */
-    public ConstColumn(Column single, int rowCount) {
+/**
+ * One value for every row: literals, and virtual columns of one source.
+ *
+ * @param single has one row and is not itself a ConstColumn
+ */
+public record ConstColumn(Column single, int rowCount) implements Column {
+    public ConstColumn {
         if (single.rowCount() != 1 || single instanceof ConstColumn) {
             throw new IllegalArgumentException("a constant needs one plain row, got rowCount=" + single.rowCount());
         }
-        this.single = single;
-        this.rowCount = rowCount;
-    }
-
-    public Column single() {
-        return single;
     }
 
     /** The same values as a plain column of {@code single}'s shape. */
     public Column copyFull() {
         return rowCount == 1 ? single : single.gather(new int[rowCount], rowCount);
-    }
-
-    @Override
-    public int rowCount() {
-        return rowCount;
     }
 
     @Override

@@ -3,56 +3,28 @@ package io.millrace.values.column;
 /**
  * LowCardinality: a dictionary without duplicates and one code per row. Over Nullable the dictionary's entry 0 stands for NULL
  * and holds a default. The dictionary may hold entries that no row uses, and its order means nothing.
+ *
+ * <p>Takes ownership of {@code codes}, and nobody may write them; row 0 is at {@code offset}.
+ *
+ * @param dictionary of the plain inner shape (never a NullableColumn)
+ * @param isNullable whether code 0 means NULL
  */
-public final class DictionaryColumn implements Column {
-    private final Column dictionary;
-    private final boolean nullable;
-    private final int[] codes;
-    private final int offset;
-    private final int rowCount;
-
-    /** Takes ownership; {@code dictionary} is of the plain inner shape (never a NullableColumn). */
-    public DictionaryColumn(Column dictionary, boolean nullable, int[] codes, int offset, int rowCount) {
+@SuppressWarnings("ArrayRecordComponent") // see Column
+public record DictionaryColumn(Column dictionary, boolean isNullable, int[] codes, int offset,
+        int rowCount) implements Column {
+    public DictionaryColumn {
         if (offset < 0 || rowCount < 0 || offset + rowCount > codes.length) {
             throw new IllegalArgumentException("offset=" + offset + " rowCount=" + rowCount + " codes=" + codes.length);
         }
-        this.dictionary = dictionary;
-        this.nullable = nullable;
-        this.codes = codes;
-        this.offset = offset;
-        this.rowCount = rowCount;
-    }
-
-    @Override
-    public int rowCount() {
-        return rowCount;
-    }
-
-    public Column dictionary() {
-        return dictionary;
-    }
-
-    /** Whether code 0 means NULL. */
-    public boolean isNullable() {
-        return nullable;
     }
 
     public int codeAt(int row) {
         return codes[offset + row];
     }
 
-    /** The backing codes; do not write. Row 0 is at {@link #offset()}. */
-    public int[] codes() {
-        return codes;
-    }
-
-    public int offset() {
-        return offset;
-    }
-
     @Override
     public boolean isNull(int row) {
-        return nullable && codes[offset + row] == 0;
+        return isNullable && codes[offset + row] == 0;
     }
 
     /** The same values without the dictionary: the inner shape, inside a NullableColumn when nullable. */
@@ -60,7 +32,7 @@ public final class DictionaryColumn implements Column {
         int[] rows = new int[rowCount];
         System.arraycopy(codes, offset, rows, 0, rowCount);
         Column flat = dictionary.gather(rows, rowCount);
-        if (!nullable) {
+        if (!isNullable) {
             return flat;
         }
         byte[] nulls = new byte[rowCount];
@@ -72,7 +44,7 @@ public final class DictionaryColumn implements Column {
 
     @Override
     public DictionaryColumn slice(int fromRow, int endRowExclusive) {
-        return new DictionaryColumn(dictionary, nullable, codes, offset + fromRow, endRowExclusive - fromRow);
+        return new DictionaryColumn(dictionary, isNullable, codes, offset + fromRow, endRowExclusive - fromRow);
     }
 
     /** Shares the dictionary. */
@@ -82,7 +54,7 @@ public final class DictionaryColumn implements Column {
         for (int i = 0; i < count; i++) {
             out[i] = codes[offset + rows[i]];
         }
-        return new DictionaryColumn(dictionary, nullable, out, 0, count);
+        return new DictionaryColumn(dictionary, isNullable, out, 0, count);
     }
 
     @Override

@@ -6,40 +6,21 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 
-/** Values of {@code width} bytes each. */
-public final class FixedBytesColumn implements Column {
+/**
+ * Values of {@code width} bytes each.
+ *
+ * <p>Takes ownership of {@code bytes}, and nobody may write them; row r is {@code bytes[(offset + r) * width, +width)}.
+ */
+@SuppressWarnings("ArrayRecordComponent") // see Column
+public record FixedBytesColumn(byte[] bytes, int width, int offset, int rowCount) implements Column {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    private final byte[] bytes;
-    private final int width;
-    private final int offset;
-    private final int rowCount;
-
-    /** Takes ownership; row r is {@code bytes[(offset + r) * width, +width)}. */
-    public FixedBytesColumn(byte[] bytes, int width, int offset, int rowCount) {
+    public FixedBytesColumn {
         if (width < 1 || offset < 0 || rowCount < 0 || (long) (offset + rowCount) * width > bytes.length) {
             throw new IllegalArgumentException(
                     "width=" + width + " offset=" + offset + " rowCount=" + rowCount + " bytes="
                             + bytes.length);
         }
-        this.bytes = bytes;
-        this.width = width;
-        this.offset = offset;
-        this.rowCount = rowCount;
-    }
-
-    @Override
-    public int rowCount() {
-        return rowCount;
-    }
-
-    public int width() {
-        return width;
-    }
-
-    /** The backing bytes; do not write. */
-    public byte[] bytes() {
-        return bytes;
     }
 
     public int startAt(int row) {

@@ -2,26 +2,19 @@ package io.millrace.values.column;
 
 import io.millrace.values.allowance.Allowance;
 
-/** 32-bit values. */
-public final class IntColumn implements Column {
-    private final int[] values;
-    private final int offset;
-    private final int rowCount;
-
-    /** Takes ownership of {@code values}; only {@code [offset, offset + rowCount)} is used. */
-    public IntColumn(int[] values, int offset, int rowCount) {
+/**
+ * 32-bit values.
+ *
+ * <p>Takes ownership of {@code values}; only {@code [offset, offset + rowCount)} is used. Loops over many rows may read that array, and
+ * nobody may write it.
+ */
+@SuppressWarnings("ArrayRecordComponent") // see Column
+public record IntColumn(int[] values, int offset, int rowCount) implements Column {
+    public IntColumn {
         if (offset < 0 || rowCount < 0 || offset + rowCount > values.length) {
             throw new IllegalArgumentException(
                     "offset=" + offset + " rowCount=" + rowCount + " length=" + values.length);
         }
-        this.values = values;
-        this.offset = offset;
-        this.rowCount = rowCount;
-    }
-
-    @Override
-    public int rowCount() {
-        return rowCount;
     }
 
     public int valueAt(int row) {
@@ -31,15 +24,6 @@ public final class IntColumn implements Column {
     /** The value zero-extended. */
     public long unsignedAt(int row) {
         return Integer.toUnsignedLong(values[offset + row]);
-    }
-
-    /** The backing array, for loops over many rows; do not write. Row 0 is at {@link #offset()}. */
-    public int[] values() {
-        return values;
-    }
-
-    public int offset() {
-        return offset;
     }
 
     @Override

@@ -3,39 +3,23 @@ package io.millrace.values.column;
 import io.millrace.values.allowance.Allowance;
 import java.util.Arrays;
 
-/** 64-bit values. */
-public final class LongColumn implements Column {
-    private final long[] values;
-    private final int offset;
-    private final int rowCount;
-
-    /** Takes ownership of {@code values}; only {@code [offset, offset + rowCount)} is used. */
-    public LongColumn(long[] values, int offset, int rowCount) {
+/**
+ * 64-bit values.
+ *
+ * <p>Takes ownership of {@code values}; only {@code [offset, offset + rowCount)} is used. Loops over many rows may read that array, and
+ * nobody may write it.
+ */
+@SuppressWarnings("ArrayRecordComponent") // see Column
+public record LongColumn(long[] values, int offset, int rowCount) implements Column {
+    public LongColumn {
         if (offset < 0 || rowCount < 0 || offset + rowCount > values.length) {
             throw new IllegalArgumentException(
                     "offset=" + offset + " rowCount=" + rowCount + " length=" + values.length);
         }
-        this.values = values;
-        this.offset = offset;
-        this.rowCount = rowCount;
-    }
-
-    @Override
-    public int rowCount() {
-        return rowCount;
     }
 
     public long valueAt(int row) {
         return values[offset + row];
-    }
-
-    /** The backing array, for loops over many rows; do not write. Row 0 is at {@link #offset()}. */
-    public long[] values() {
-        return values;
-    }
-
-    public int offset() {
-        return offset;
     }
 
     @Override

@@ -1,38 +1,22 @@
 package io.millrace.values.column;
 
-/** A mask (1 = NULL) beside the values; at NULLs the value is a default that means nothing. */
-public final class NullableColumn implements Column {
-    private final byte[] nulls;
-    private final int offset;
-    private final Column values;
-
-    /** Takes ownership; {@code values} row r belongs to {@code nulls[offset + r]}. */
-    public NullableColumn(byte[] nulls, int offset, Column values) {
+/**
+ * A mask (1 = NULL) beside the values; at NULLs the value is a default that means nothing.
+ *
+ * <p>Takes ownership of {@code nulls}, and nobody may write them; {@code values} row r belongs to {@code nulls[offset + r]}.
+ */
+@SuppressWarnings("ArrayRecordComponent") // see Column
+public record NullableColumn(byte[] nulls, int offset, Column values) implements Column {
+    public NullableColumn {
         if (offset < 0 || offset + values.rowCount() > nulls.length) {
             throw new IllegalArgumentException(
                     "offset=" + offset + " rowCount=" + values.rowCount() + " nulls=" + nulls.length);
         }
-        this.nulls = nulls;
-        this.offset = offset;
-        this.values = values;
     }
 
     @Override
     public int rowCount() {
         return values.rowCount();
-    }
-
-    public Column values() {
-        return values;
-    }
-
-    /** The backing mask; do not write. Row 0 is at {@link #offset()}. */
-    public byte[] nulls() {
-        return nulls;
-    }
-
-    public int offset() {
-        return offset;
     }
 
     @Override

@@ -4,42 +4,18 @@ import io.millrace.values.allowance.Allowance;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Byte strings: one array of bytes and row count + 1 offsets into it. Bytes need not be valid UTF-8. */
-public final class StringColumn implements Column {
-    private final byte[] bytes;
-    private final int[] offsets;
-    private final int offset;
-    private final int rowCount;
-
-    /** Takes ownership; row r is {@code bytes[offsets[offset + r], offsets[offset + r + 1])}. */
-    public StringColumn(byte[] bytes, int[] offsets, int offset, int rowCount) {
+/**
+ * Byte strings: one array of bytes and row count + 1 offsets into it. Bytes need not be valid UTF-8.
+ *
+ * <p>Takes ownership of both arrays, and nobody may write them; row r is {@code bytes[offsets[offset + r], offsets[offset + r + 1])}.
+ */
+@SuppressWarnings("ArrayRecordComponent") // see Column
+public record StringColumn(byte[] bytes, int[] offsets, int offset, int rowCount) implements Column {
+    public StringColumn {
         if (offset < 0 || rowCount < 0 || offset + rowCount + 1 > offsets.length) {
             throw new IllegalArgumentException(
                     "offset=" + offset + " rowCount=" + rowCount + " offsets=" + offsets.length);
         }
-        this.bytes = bytes;
-        this.offsets = offsets;
-        this.offset = offset;
-        this.rowCount = rowCount;
-    }
-
-    @Override
-    public int rowCount() {
-        return rowCount;
-    }
-
-    /** The backing bytes; do not write. */
-    public byte[] bytes() {
-        return bytes;
-    }
-
-    /** The backing offsets; do not write. Row r starts at {@code offsets()[offset() + r]}. */
-    public int[] offsets() {
-        return offsets;
-    }
-
-    public int offset() {
-        return offset;
     }
 
     public int startAt(int row) {
