@@ -11,12 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Avro and AvroConfluent. */
 final class AvroReader extends RowReader {
-    private final FieldReaders fields;
     private final AvroColumns columns;
     private final AvroRows rows;
 
     private AvroReader(Schema schema, FormatSettings settings, Function<AvroColumns, AvroRows> framing) {
-        this.fields = new FieldReaders(schema, settings);
+        super(new FieldReaders(schema, settings));
         this.columns = new AvroColumns(schema, settings, fields::appendOmitted);
         this.rows = framing.apply(columns);
     }
@@ -32,7 +31,7 @@ final class AvroReader extends RowReader {
 
     @Override
     void bind(BlockBuilder target) {
-        fields.bind(target);
+        super.bind(target);
         columns.bind(target::column);
     }
 

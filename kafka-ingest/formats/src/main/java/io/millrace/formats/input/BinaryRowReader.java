@@ -15,6 +15,10 @@ abstract class BinaryRowReader extends RowReader {
     /** {@link #readRow} sets this as early as it can. */
     int rowEnd;
 
+    BinaryRowReader(FieldReaders fields) {
+        super(fields);
+    }
+
     /** As {@link #row}, but may also throw {@link UserException}. */
     abstract int readRow(byte[] b, int p, int end, long rowNumber);
 

@@ -11,19 +11,18 @@ import org.jspecify.annotations.Nullable;
 final class CapnProtoReader extends BinaryRowReader {
     private final Schema schema;
     private final FormatSettings settings;
-    private final FieldReaders fields;
     private @Nullable CapnRowInput rows;
     private long generation = -1;
 
     CapnProtoReader(Schema schema, FormatSettings settings) {
+        super(new FieldReaders(schema, settings));
         this.schema = schema;
         this.settings = settings;
-        this.fields = new FieldReaders(schema, settings);
     }
 
     @Override
     void bind(BlockBuilder target) {
-        fields.bind(target);
+        super.bind(target);
         if (rows != null) {
             rows.bind(target::column);
         }

@@ -19,14 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Formats that store data by column. Waits for the whole input, because a file's index is at its end. */
 final class ColumnarReader extends RowReader {
-    private final FieldReaders fields;
     private final ColumnarRows rows;
     private final Function<ByteBuffer, ColumnarFile> format;
     private @Nullable ColumnarFile file;
 
     private ColumnarReader(Schema schema, FormatSettings settings, ColumnarRows.Matching matching,
             Function<ByteBuffer, ColumnarFile> format) {
-        this.fields = new FieldReaders(schema, settings);
+        super(new FieldReaders(schema, settings));
         this.rows = new ColumnarRows(schema, settings, matching, fields::appendOmitted);
         this.format = format;
     }
@@ -54,7 +53,7 @@ final class ColumnarReader extends RowReader {
 
     @Override
     void bind(BlockBuilder target) {
-        fields.bind(target);
+        super.bind(target);
         rows.bind(target::column);
     }
 

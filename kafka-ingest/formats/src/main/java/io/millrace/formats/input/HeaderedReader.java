@@ -19,7 +19,6 @@ import java.util.List;
 
 /** Formats with the fields of a row in a fixed order, which a header of names, and one of types, may tell. */
 abstract class HeaderedReader extends RowReader {
-    final FieldReaders fields;
     private final FormatSettings settings;
     private final boolean names;
     private final boolean types;
@@ -32,7 +31,7 @@ abstract class HeaderedReader extends RowReader {
     private int reading;
 
     HeaderedReader(Schema schema, FormatSettings settings, boolean names, boolean types) {
-        this.fields = new FieldReaders(schema, settings);
+        super(new FieldReaders(schema, settings));
         this.settings = settings;
         this.names = names;
         this.types = types;
@@ -86,11 +85,6 @@ abstract class HeaderedReader extends RowReader {
     /** Whether a first line that holds only column names is taken for a header. */
     boolean detectsHeader() {
         return false;
-    }
-
-    @Override
-    void bind(BlockBuilder target) {
-        fields.bind(target);
     }
 
     @Override

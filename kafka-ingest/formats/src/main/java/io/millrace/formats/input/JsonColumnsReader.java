@@ -17,7 +17,6 @@ import java.util.List;
 
 /** JSONColumns, JSONCompactColumns and JSONColumnsWithMetadata. One call of {@link #row} takes a whole document. */
 final class JsonColumnsReader extends RowReader {
-    private final FieldReaders fields;
     private final FormatSettings settings;
     private final ColumnNames names;
     private final JsonEnvelope envelope;
@@ -27,17 +26,12 @@ final class JsonColumnsReader extends RowReader {
     private int rowCount;
 
     JsonColumnsReader(Schema schema, FormatSettings settings, JsonColumnsKind kind) {
-        this.fields = new FieldReaders(schema, settings);
+        super(new FieldReaders(schema, settings));
         this.settings = settings;
         this.names = new ColumnNames(schema, settings);
         this.envelope = new JsonEnvelope(settings);
         this.kind = kind;
         this.present = new boolean[schema.size()];
-    }
-
-    @Override
-    void bind(BlockBuilder target) {
-        fields.bind(target);
     }
 
     @Override

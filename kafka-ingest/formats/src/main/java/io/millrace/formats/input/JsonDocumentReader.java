@@ -24,17 +24,17 @@ final class JsonDocumentReader extends RowReader {
     private boolean isDocument;
 
     JsonDocumentReader(Schema schema, FormatSettings settings, boolean compact, boolean strings) {
+        this(schema, settings, compact ? new JsonCompactReader(schema, settings, false, false, strings)
+                : new JsonEachRowReader(schema, settings, strings));
+    }
+
+    private JsonDocumentReader(Schema schema, FormatSettings settings, RowReader rows) {
+        super(rows.fields);
         this.schema = schema;
         this.names = new ColumnNames(schema, settings);
         this.settings = settings;
-        this.rows = compact ? new JsonCompactReader(schema, settings, false, false, strings)
-                : new JsonEachRowReader(schema, settings, strings);
+        this.rows = rows;
         this.envelope = new JsonEnvelope(settings);
-    }
-
-    @Override
-    void bind(BlockBuilder target) {
-        rows.bind(target);
     }
 
     @Override

@@ -18,7 +18,6 @@ import io.millrace.values.type.Schema;
  * pass without a lookup.
  */
 final class JsonEachRowReader extends RowReader {
-    private final FieldReaders fields;
     private final ReadContext context;
     private final ValueReader[] readers;
     private final boolean[] nullAsDefault;
@@ -47,8 +46,8 @@ final class JsonEachRowReader extends RowReader {
 
     /** @param strings each value is its text in a JSON string */
     JsonEachRowReader(Schema schema, FormatSettings settings, boolean strings) {
+        super(new FieldReaders(schema, settings));
         this.strings = strings;
-        this.fields = new FieldReaders(schema, settings);
         this.context = fields.context;
         this.readers = new ValueReader[schema.size()];
         this.nullAsDefault = new boolean[schema.size()];
@@ -63,11 +62,6 @@ final class JsonEachRowReader extends RowReader {
             readers[i] = fields.get(i);
             nullAsDefault[i] = fields.isNullAsDefault(i);
         }
-    }
-
-    @Override
-    void bind(BlockBuilder target) {
-        fields.bind(target);
     }
 
     @Override

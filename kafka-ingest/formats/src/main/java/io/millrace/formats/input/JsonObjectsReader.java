@@ -16,14 +16,14 @@ final class JsonObjectsReader extends RowReader {
     private boolean isEmpty;
 
     JsonObjectsReader(Schema schema, FormatSettings settings) {
-        this.rows = new JsonEachRowReader(schema, settings);
-        this.envelope = new JsonEnvelope(settings);
-        this.nameColumn = ObjectNameColumn.find(schema, settings);
+        this(schema, settings, new JsonEachRowReader(schema, settings));
     }
 
-    @Override
-    void bind(BlockBuilder target) {
-        rows.bind(target);
+    private JsonObjectsReader(Schema schema, FormatSettings settings, JsonEachRowReader rows) {
+        super(rows.fields);
+        this.rows = rows;
+        this.envelope = new JsonEnvelope(settings);
+        this.nameColumn = ObjectNameColumn.find(schema, settings);
     }
 
     @Override

@@ -29,18 +29,12 @@ final class NativeReader extends RowReader {
     private static final Pattern ZONE = Pattern.compile("(?<=DateTime)\\('[^']*'\\)|(?<=DateTime64\\(\\d), '[^']*'");
 
     private final Schema schema;
-    private final FieldReaders fields;
     private final boolean skipUnknown;
 
     NativeReader(Schema schema, FormatSettings settings) {
+        super(new FieldReaders(schema, settings));
         this.schema = schema;
-        this.fields = new FieldReaders(schema, settings);
         this.skipUnknown = settings.isOn(FormatSetting.INPUT_FORMAT_SKIP_UNKNOWN_FIELDS);
-    }
-
-    @Override
-    void bind(BlockBuilder target) {
-        fields.bind(target);
     }
 
     @Override

@@ -16,7 +16,6 @@ import org.jspecify.annotations.Nullable;
 final class ProtobufReader extends BinaryRowReader {
     private final ProtobufFraming framing;
     private final ProtobufInputs inputs;
-    private final FieldReaders fields;
     private final ProtobufWire wire = new ProtobufWire();
     private IntFunction<ColumnBuilder> columns;
     // Bytes left in the list before and after row listRow. Both are kept, because a stream may try a row again.
@@ -27,15 +26,15 @@ final class ProtobufReader extends BinaryRowReader {
     private byte @Nullable [] idInHeader;
 
     ProtobufReader(Schema schema, FormatSettings settings, ProtobufFraming framing) {
+        super(new FieldReaders(schema, settings));
         this.framing = framing;
         this.inputs = new ProtobufInputs(schema, settings, framing);
-        this.fields = new FieldReaders(schema, settings);
         this.columns = fields.target()::column;
     }
 
     @Override
     void bind(BlockBuilder target) {
-        fields.bind(target);
+        super.bind(target);
         columns = target::column;
         inputs.rebind(columns);
     }

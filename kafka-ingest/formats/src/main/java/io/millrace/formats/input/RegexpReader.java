@@ -18,13 +18,12 @@ import java.util.Arrays;
 
 /** Regexp: each line is a row, each group a column. RE2 needs linear time, so no message can stall a consumer. */
 final class RegexpReader extends RowReader {
-    private final FieldReaders fields;
     private final Matcher matcher;
     private final EscapingRule rule;
     private final boolean skipsUnmatched;
 
     RegexpReader(Schema schema, FormatSettings settings) {
-        this.fields = new FieldReaders(schema, settings);
+        super(new FieldReaders(schema, settings));
         this.matcher = compile(settings.text(FormatSetting.FORMAT_REGEXP)).matcher(new byte[0]);
         this.rule = EscapingRule.named(settings.text(FormatSetting.FORMAT_REGEXP_ESCAPING_RULE)).requireReadable();
         this.skipsUnmatched = settings.isOn(FormatSetting.FORMAT_REGEXP_SKIP_UNMATCHED);
@@ -39,11 +38,6 @@ final class RegexpReader extends RowReader {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "The format Regexp needs the setting format_regexp");
         }
         return LinearPatterns.compile(text, "format_regexp", ErrorCode.BAD_ARGUMENTS);
-    }
-
-    @Override
-    void bind(BlockBuilder target) {
-        fields.bind(target);
     }
 
     @Override

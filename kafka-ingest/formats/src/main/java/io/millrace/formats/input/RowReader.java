@@ -11,14 +11,21 @@ abstract class RowReader {
     /** What {@link #row} returns when there are no more; the position is then {@link #at}. */
     static final int NO_ROW = -1;
 
+    final FieldReaders fields;
     /** Where {@link #row} stopped without a row. */
     int at;
 
     /** Whether more bytes may come behind {@code end}. */
     boolean mayContinue;
 
+    RowReader(FieldReaders fields) {
+        this.fields = fields;
+    }
+
     /** Directs rows to {@code target}; called whenever the target changes. */
-    abstract void bind(BlockBuilder target);
+    void bind(BlockBuilder target) {
+        fields.bind(target);
+    }
 
     /** Reads what stands before the first row; resets all state of the previous message. */
     abstract int prefix(byte[] b, int p, int end);

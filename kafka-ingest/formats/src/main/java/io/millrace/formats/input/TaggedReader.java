@@ -8,11 +8,10 @@ import io.millrace.values.type.Schema;
 
 /** MsgPack and BSONEachRow. */
 final class TaggedReader extends BinaryRowReader {
-    private final FieldReaders fields;
     private final TaggedRows rows;
 
     private TaggedReader(Schema schema, FormatSettings settings, TaggedRows rows) {
-        this.fields = new FieldReaders(schema, settings);
+        super(new FieldReaders(schema, settings));
         this.rows = rows;
     }
 
@@ -33,7 +32,7 @@ final class TaggedReader extends BinaryRowReader {
 
     @Override
     void bind(BlockBuilder target) {
-        fields.bind(target);
+        super.bind(target);
         for (int i = 0; i < fields.size(); i++) {
             rows.bind(i, target.column(i));
         }

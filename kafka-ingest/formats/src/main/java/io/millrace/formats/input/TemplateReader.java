@@ -13,7 +13,6 @@ import java.util.List;
 
 /** Template and TemplateIgnoreSpaces. */
 final class TemplateReader extends RowReader {
-    private final FieldReaders fields;
     private final TemplateLayout layout;
     private final List<TextTemplate.Slot> slots;
     private final RuleScanner.Stop[] stops;
@@ -21,7 +20,7 @@ final class TemplateReader extends RowReader {
     private final boolean[] present;
 
     TemplateReader(Schema schema, FormatSettings settings, boolean ignoresSpaces) {
-        this.fields = new FieldReaders(schema, settings);
+        super(new FieldReaders(schema, settings));
         this.layout = TemplateLayout.of(schema, settings, ignoresSpaces);
         this.slots = layout.row().slots();
         this.afterData = layout.result().slots().get(layout.dataSlot()).after();
@@ -48,11 +47,6 @@ final class TemplateReader extends RowReader {
 
     private static RuleScanner.Stop stop(TextTemplate.Slot slot) {
         return new RuleScanner.Stop(slot.after(), Delimiter.EMPTY);
-    }
-
-    @Override
-    void bind(BlockBuilder target) {
-        fields.bind(target);
     }
 
     @Override

@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 
 /** TSKV: {@code name=value} separated by tabs, in any order. */
 final class TskvReader extends RowReader {
-    private final FieldReaders fields;
     private final boolean skipUnknown;
     private final byte[] nullText;
     private final JsonKeys keys;
@@ -20,16 +19,11 @@ final class TskvReader extends RowReader {
     private long serial;
 
     TskvReader(Schema schema, FormatSettings settings) {
-        this.fields = new FieldReaders(schema, settings);
+        super(new FieldReaders(schema, settings));
         this.skipUnknown = settings.isOn(FormatSetting.INPUT_FORMAT_SKIP_UNKNOWN_FIELDS);
         this.nullText = settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION).getBytes(StandardCharsets.UTF_8);
         this.seenInRow = new long[schema.size()];
         this.keys = new JsonKeys(new ColumnNames(schema, settings));
-    }
-
-    @Override
-    void bind(BlockBuilder target) {
-        fields.bind(target);
     }
 
     @Override

@@ -17,17 +17,11 @@ final class ValuesReader extends RowReader {
     private static final String NULL = "null";
     private static final String DEFAULT = "default";
 
-    private final FieldReaders fields;
     private final @Nullable ValuesExpressionFallback fallback;
 
     ValuesReader(Schema schema, FormatSettings settings, @Nullable ValuesExpressionFallback fallback) {
-        this.fields = new FieldReaders(schema, settings);
+        super(new FieldReaders(schema, settings));
         this.fallback = settings.isOn(FormatSetting.INPUT_FORMAT_VALUES_INTERPRET_EXPRESSIONS) ? fallback : null;
-    }
-
-    @Override
-    void bind(BlockBuilder target) {
-        fields.bind(target);
     }
 
     @Override

@@ -21,7 +21,6 @@ final class WholeTextReader extends RowReader {
         JSON_OBJECT, LINE, MESSAGE
     }
 
-    private final FieldReaders fields;
     private final Unit unit;
     private final boolean parsesObjects;
     private boolean inBrackets;
@@ -32,7 +31,7 @@ final class WholeTextReader extends RowReader {
     }
 
     private WholeTextReader(FieldReaders fields, Unit unit, boolean parsesObjects) {
-        this.fields = fields;
+        super(fields);
         this.unit = unit;
         this.parsesObjects = parsesObjects;
     }
@@ -69,11 +68,6 @@ final class WholeTextReader extends RowReader {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     only + " but the column type is " + schema.field(0).type().text());
         }
-    }
-
-    @Override
-    void bind(BlockBuilder target) {
-        fields.bind(target);
     }
 
     @Override

@@ -42,14 +42,4 @@ final class AvroConfluentEncoder implements BlockEncoder {
             writer.write(block, row, out);
         }
     }
-
-    @Override
-    public void end(OutputStatistics statistics, ByteSink out) {
-        // The last row is the end.
-    }
-
-    @Override
-    public String contentType() {
-        return "application/octet-stream";
-    }
 }

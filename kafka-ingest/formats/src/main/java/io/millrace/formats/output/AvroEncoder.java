@@ -28,9 +28,4 @@ final class AvroEncoder implements BlockEncoder {
     public void end(OutputStatistics statistics, ByteSink out) {
         file.flush(out);
     }
-
-    @Override
-    public String contentType() {
-        return "application/octet-stream";
-    }
 }

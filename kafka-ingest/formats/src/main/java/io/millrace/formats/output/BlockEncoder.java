@@ -8,15 +8,17 @@ import io.millrace.values.type.Block;
  * anew. A single row is written as a slice of a block. Owned by one thread.
  */
 public interface BlockEncoder {
-    /** What stands before the first row. */
-    void begin(ByteSink out);
+    /** What stands before the first row, if anything does. */
+    default void begin(ByteSink out) {}
 
     /** Rows; a format may hold some back until {@link #end}. */
     void write(Block block, ByteSink out);
 
-    /** What stands after the last row. */
-    void end(OutputStatistics statistics, ByteSink out);
+    /** What stands after the last row, if anything does. */
+    default void end(OutputStatistics statistics, ByteSink out) {}
 
-    /** For HTTP, e.g. {@code application/json; charset=UTF-8}. */
-    String contentType();
+    /** For HTTP, e.g. {@code application/json; charset=UTF-8}. The default is that of the binary formats. */
+    default String contentType() {
+        return "application/octet-stream";
+    }
 }

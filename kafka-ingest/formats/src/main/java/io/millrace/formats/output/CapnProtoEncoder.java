@@ -33,14 +33,4 @@ final class CapnProtoEncoder implements BlockEncoder {
     public void write(Block block, ByteSink out) {
         rows.write(block, out);
     }
-
-    @Override
-    public void end(OutputStatistics statistics, ByteSink out) {
-        // The last row is the end.
-    }
-
-    @Override
-    public String contentType() {
-        return "application/octet-stream";
-    }
 }

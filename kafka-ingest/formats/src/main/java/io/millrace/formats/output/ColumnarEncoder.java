@@ -5,13 +5,7 @@ import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.Block;
 
 /** Formats that store data by column. */
-final class ColumnarEncoder implements BlockEncoder {
-    private final ColumnarWriter file;
-
-    ColumnarEncoder(ColumnarWriter file) {
-        this.file = file;
-    }
-
+record ColumnarEncoder(ColumnarWriter file) implements BlockEncoder {
     @Override
     public void begin(ByteSink out) {
         file.begin(out);
@@ -25,10 +19,5 @@ final class ColumnarEncoder implements BlockEncoder {
     @Override
     public void end(OutputStatistics statistics, ByteSink out) {
         file.end(out);
-    }
-
-    @Override
-    public String contentType() {
-        return "application/octet-stream";
     }
 }

@@ -47,11 +47,6 @@ final class MarkdownEncoder implements BlockEncoder {
     }
 
     @Override
-    public void end(OutputStatistics statistics, ByteSink out) {
-        // The last row is the end.
-    }
-
-    @Override
     public String contentType() {
         return "text/markdown; charset=UTF-8";
     }

@@ -59,11 +59,6 @@ public final class NativeEncoder implements BlockEncoder {
     }
 
     @Override
-    public void begin(ByteSink out) {
-        // Blocks only.
-    }
-
-    @Override
     public void write(Block block, ByteSink out) {
         for (int from = 0; from < block.rowCount(); from += MAX_ROWS) {
             writeWhole(block.slice(from, Math.min(block.rowCount(), from + MAX_ROWS)), out);
@@ -184,15 +179,5 @@ public final class NativeEncoder implements BlockEncoder {
         for (int r = 0; r < c.rowCount(); r++) {
             writer.binary(c, r, out);
         }
-    }
-
-    @Override
-    public void end(OutputStatistics statistics, ByteSink out) {
-        // The last block is the end.
-    }
-
-    @Override
-    public String contentType() {
-        return "application/octet-stream";
     }
 }

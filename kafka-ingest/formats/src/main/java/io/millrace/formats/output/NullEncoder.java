@@ -6,17 +6,7 @@ import io.millrace.values.type.Block;
 /** Null: nothing at all. */
 final class NullEncoder implements BlockEncoder {
     @Override
-    public void begin(ByteSink out) {
-        // Nothing.
-    }
-
-    @Override
     public void write(Block block, ByteSink out) {
-        // Nothing.
-    }
-
-    @Override
-    public void end(OutputStatistics statistics, ByteSink out) {
         // Nothing.
     }
 

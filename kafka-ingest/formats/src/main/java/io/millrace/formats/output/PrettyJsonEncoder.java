@@ -26,11 +26,6 @@ final class PrettyJsonEncoder implements BlockEncoder {
     }
 
     @Override
-    public void begin(ByteSink out) {
-        // There is no header.
-    }
-
-    @Override
     public void write(Block block, ByteSink out) {
         writers.start(block);
         for (int row = 0; row < block.rowCount(); row++) {
@@ -55,11 +50,6 @@ final class PrettyJsonEncoder implements BlockEncoder {
                 out.put(value.array()[at]);
             }
         }
-    }
-
-    @Override
-    public void end(OutputStatistics statistics, ByteSink out) {
-        // There is no footer.
     }
 
     @Override

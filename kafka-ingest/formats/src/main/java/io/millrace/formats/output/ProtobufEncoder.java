@@ -100,9 +100,4 @@ final class ProtobufEncoder implements BlockEncoder {
             out.put(list.array(), 0, list.length());
         }
     }
-
-    @Override
-    public String contentType() {
-        return "application/octet-stream";
-    }
 }

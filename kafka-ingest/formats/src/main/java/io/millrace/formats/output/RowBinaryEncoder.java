@@ -51,14 +51,4 @@ public final class RowBinaryEncoder implements BlockEncoder {
             }
         }
     }
-
-    @Override
-    public void end(OutputStatistics statistics, ByteSink out) {
-        // The last row is the end.
-    }
-
-    @Override
-    public String contentType() {
-        return "application/octet-stream";
-    }
 }

@@ -39,11 +39,6 @@ final class ValuesEncoder implements BlockEncoder {
     }
 
     @Override
-    public void end(OutputStatistics statistics, ByteSink out) {
-        // The last tuple is the end.
-    }
-
-    @Override
     public String contentType() {
         return "text/plain; charset=UTF-8";
     }
