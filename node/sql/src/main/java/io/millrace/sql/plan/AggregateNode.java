@@ -9,16 +9,9 @@ import java.util.List;
  * rows; with keys there are as many as combinations came.
  */
 public record AggregateNode(PlanNode input, List<Bound> keys, List<AggregateCall> calls, Layout layout,
-        boolean oneGroup)
-        implements
-            PlanNode {
+        boolean oneGroup) implements UnaryNode {
     public AggregateNode {
         keys = List.copyOf(keys);
         calls = List.copyOf(calls);
-    }
-
-    @Override
-    public List<PlanNode> inputs() {
-        return List.of(input);
     }
 }

@@ -9,13 +9,8 @@ import java.util.List;
  *
  * @param keepEmpty rows with empty arrays stay, with the element's default (LEFT ARRAY JOIN)
  */
-public record ArrayJoinNode(PlanNode input, List<Bound> arrays, Layout layout, boolean keepEmpty) implements PlanNode {
+public record ArrayJoinNode(PlanNode input, List<Bound> arrays, Layout layout, boolean keepEmpty) implements UnaryNode {
     public ArrayJoinNode {
         arrays = List.copyOf(arrays);
-    }
-
-    @Override
-    public List<PlanNode> inputs() {
-        return List.of(input);
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.sql.plan;
 
 import io.millrace.sql.expression.Bound;
-import io.millrace.sql.expression.Layout;
 import io.millrace.sql.fill.FillAxis;
 import java.util.List;
 import java.util.Map;
@@ -14,21 +13,11 @@ import java.util.Map;
  * @param interpolations the values of an added row, from the row before it; other columns take their defaults
  */
 public record FillNode(PlanNode input, List<Bound.Slot> prefix, List<Bound.Slot> keys, List<FillAxis> axes,
-        Map<Bound.Slot, Bound> interpolations) implements PlanNode {
+        Map<Bound.Slot, Bound> interpolations) implements UnaryNode {
     public FillNode {
         prefix = List.copyOf(prefix);
         keys = List.copyOf(keys);
         axes = List.copyOf(axes);
         interpolations = Map.copyOf(interpolations);
-    }
-
-    @Override
-    public Layout layout() {
-        return input.layout();
-    }
-
-    @Override
-    public List<PlanNode> inputs() {
-        return List.of(input);
     }
 }

@@ -15,14 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param having which groups count for the totals; it does not filter the output
  */
 public record GroupingNode(AggregateNode input, List<List<Integer>> sets, List<List<Integer>> groupings,
-        boolean keepsEmptySet, boolean hasTotals, @Nullable Bound having, Layout layout) implements PlanNode {
+        boolean keepsEmptySet, boolean hasTotals, @Nullable Bound having, Layout layout) implements UnaryNode {
     public GroupingNode {
         sets = List.copyOf(sets);
         groupings = List.copyOf(groupings);
-    }
-
-    @Override
-    public List<PlanNode> inputs() {
-        return List.of(input);
     }
 }

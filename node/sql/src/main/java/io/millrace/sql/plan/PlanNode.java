@@ -5,9 +5,7 @@ import java.util.List;
 
 /** A step of a query. Immutable; may be run any number of times. */
 public sealed interface PlanNode
-        permits AggregateNode, ArrayJoinNode, FillNode, FilterNode, GroupingNode, JoinNode, LimitByNode, LimitNode,
-        PasteNode, ProjectNode, RecursionNode, ScanNode, SetFilterNode, SettingsNode, SortNode, TiesNode, UnionNode,
-        ValuesNode, WindowNode {
+        permits UnaryNode, JoinNode, PasteNode, RecursionNode, ScanNode, SetFilterNode, UnionNode, ValuesNode {
     /** What the operator's batches have. */
     Layout layout();
 

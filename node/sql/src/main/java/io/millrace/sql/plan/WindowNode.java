@@ -7,7 +7,7 @@ import java.util.List;
 
 /** Sorts by both lists of keys and computes window functions. The layout has the input's slots, then one for each call. */
 public record WindowNode(PlanNode input, List<OrderColumn> partitionBy, List<OrderColumn> orderBy, List<Call> calls,
-        Layout layout) implements PlanNode {
+        Layout layout) implements UnaryNode {
     /** A function over expressions of the input. */
     public record Call(WindowFunction function, List<Bound> arguments) {
         public Call {
@@ -19,10 +19,5 @@ public record WindowNode(PlanNode input, List<OrderColumn> partitionBy, List<Ord
         partitionBy = List.copyOf(partitionBy);
         orderBy = List.copyOf(orderBy);
         calls = List.copyOf(calls);
-    }
-
-    @Override
-    public List<PlanNode> inputs() {
-        return List.of(input);
     }
 }
