@@ -70,15 +70,6 @@ public abstract class Accumulator {
         addRows(arguments, groups, rowCount, groupCount);
     }
 
-    /** Merges each group {@code g} of another accumulator of the same function into {@code groups[g]}. */
-    public final void mergeAll(Accumulator other, int[] groups, int groupCount) {
-        reserve(groupCount);
-        other.reserve(groups.length);
-        for (int g = 0; g < groups.length; g++) {
-            merge(groups[g], other, g);
-        }
-    }
-
     /** Merges each row of a column of states into its group. */
     public final void addStates(Column states, int[] groups, int rowCount, int groupCount) {
         reserve(groupCount);

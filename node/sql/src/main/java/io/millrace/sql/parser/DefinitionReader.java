@@ -111,7 +111,7 @@ final class DefinitionReader {
         List<DdlStatement.KeyElement> keyColumns = new ArrayList<>();
         for (TableElementContext element : context == null ? List.<TableElementContext> of() : context.tableElement()) {
             if (element instanceof PrimaryKeyElementContext key) {
-                refuseSecond(primaryKey, "PRIMARY KEY");
+                SyntaxErrors.refuseSecond(primaryKey, "PRIMARY KEY");
                 primaryKey = key(key.aliasedExpression());
             } else if (element instanceof ColumnElementContext column && column.columnDefinition()
                     .columnClause()
@@ -124,7 +124,7 @@ final class DefinitionReader {
         if (keyColumns.isEmpty()) {
             return primaryKey;
         }
-        refuseSecond(primaryKey, "PRIMARY KEY");
+        SyntaxErrors.refuseSecond(primaryKey, "PRIMARY KEY");
         // As ClickHouse writes it.
         return new DdlStatement.Key(keyColumns,
                 keyColumns.size() == 1 ? DdlStatement.KeyForm.TUPLE : DdlStatement.KeyForm.PARENTHESES);
@@ -186,26 +186,26 @@ final class DefinitionReader {
         for (ColumnClauseContext clause : clauses) {
             switch (clause) {
                 case ColumnNullabilityContext written -> {
-                    refuseSecond(nullable, "NULL");
+                    SyntaxErrors.refuseSecond(nullable, "NULL");
                     nullable = written.NOT() == null;
                 }
                 case ColumnDefaultContext written -> {
-                    refuseSecond(kind, "DEFAULT");
+                    SyntaxErrors.refuseSecond(kind, "DEFAULT");
                     kind = DefaultKind.valueOf(written.getStart().getText().toUpperCase(Locale.ROOT));
                     value = tree.expressions().read(written.expression());
                 }
                 case ColumnEphemeralContext written -> {
-                    refuseSecond(kind, "DEFAULT");
+                    SyntaxErrors.refuseSecond(kind, "DEFAULT");
                     kind = DefaultKind.EPHEMERAL;
                     value = written.expression() == null ? null : tree.expressions().read(written.expression());
                 }
                 case ColumnCommentContext written -> {
-                    refuseSecond(comment, "COMMENT");
+                    SyntaxErrors.refuseSecond(comment, "COMMENT");
                     comment = DdlReader.text(written.STRING());
                 }
                 case ColumnCodecContext written -> codecs = tree.expressions().list(written.expressionList());
                 case ColumnTtlContext written -> {
-                    refuseSecond(ttl, "TTL");
+                    SyntaxErrors.refuseSecond(ttl, "TTL");
                     ttl = tree.expressions().read(written.expression());
                 }
                 case ColumnPrimaryKeyContext written -> {
@@ -215,12 +215,6 @@ final class DefinitionReader {
             }
         }
         return new ColumnDefinition(name, type, nullable, kind, value, comment, codecs, ttl);
-    }
-
-    private static void refuseSecond(@Nullable Object first, String clause) {
-        if (first != null) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: " + clause + " is written twice");
-        }
     }
 
     Engine engine(EngineContext context) {
@@ -239,23 +233,23 @@ final class DefinitionReader {
         for (StorageClauseContext clause : clauses) {
             switch (clause) {
                 case EngineClauseContext written -> {
-                    refuseSecond(engine, "ENGINE");
+                    SyntaxErrors.refuseSecond(engine, "ENGINE");
                     engine = engine(written.engine());
                 }
                 case PartitionByClauseContext written -> {
-                    refuseSecond(partitionBy, "PARTITION BY");
+                    SyntaxErrors.refuseSecond(partitionBy, "PARTITION BY");
                     partitionBy = key(written.aliasedExpression());
                 }
                 case PrimaryKeyClauseContext written -> {
-                    refuseSecond(primaryKey, "PRIMARY KEY");
+                    SyntaxErrors.refuseSecond(primaryKey, "PRIMARY KEY");
                     primaryKey = key(written.aliasedExpression());
                 }
                 case OrderByKeyClauseContext written -> {
-                    refuseSecond(orderBy, "ORDER BY");
+                    SyntaxErrors.refuseSecond(orderBy, "ORDER BY");
                     orderBy = key(written.aliasedExpression());
                 }
                 case SampleByClauseContext written -> {
-                    refuseSecond(sampleBy, "SAMPLE BY");
+                    SyntaxErrors.refuseSecond(sampleBy, "SAMPLE BY");
                     sampleBy = expression(written.aliasedExpression());
                 }
                 case TtlClauseContext written -> ttl = ttl(written.ttlElement());

@@ -175,23 +175,24 @@ final class QueryReader {
         for (LimitClauseContext clause : context.limitClause()) {
             switch (clause) {
                 case LimitByContext limitBy -> {
-                    refuseSecond(by, context.distinctOn() == null ? "LIMIT BY" : "DISTINCT ON or LIMIT BY");
+                    SyntaxErrors.refuseSecond(by,
+                            context.distinctOn() == null ? "LIMIT BY" : "DISTINCT ON or LIMIT BY");
                     List<Expression> pair = pair(limitBy.expression(), limitBy.COMMA() != null);
                     by = new LimitBy(pair.getFirst(), pair.size() == 1 ? null : pair.get(1),
                             expressions().list(limitBy.expressionList()));
                 }
                 case LimitContext plain -> {
-                    refuseSecond(limit, context.top() == null ? "LIMIT" : "TOP or LIMIT");
+                    SyntaxErrors.refuseSecond(limit, context.top() == null ? "LIMIT" : "TOP or LIMIT");
                     List<Expression> pair = pair(plain.expression(), plain.COMMA() != null);
                     limit = pair.getFirst();
                     withTies = plain.TIES() != null;
                     if (pair.size() == 2) {
-                        refuseSecond(offset, "OFFSET");
+                        SyntaxErrors.refuseSecond(offset, "OFFSET");
                         offset = pair.get(1);
                     }
                 }
                 case FetchContext fetch -> {
-                    refuseSecond(limit, "LIMIT or FETCH");
+                    SyntaxErrors.refuseSecond(limit, "LIMIT or FETCH");
                     if (context.ORDER() == null) {
                         throw new UserException(ErrorCode.OFFSET_FETCH_WITHOUT_ORDER_BY, "FETCH needs ORDER BY");
                     }
@@ -199,7 +200,7 @@ final class QueryReader {
                     withTies = fetch.TIES() != null;
                 }
                 case OffsetContext plain -> {
-                    refuseSecond(offset, "OFFSET");
+                    SyntaxErrors.refuseSecond(offset, "OFFSET");
                     offset = expressions().read(plain.expression());
                 }
                 default -> throw LiteralReader.unknown(clause);
@@ -209,12 +210,6 @@ final class QueryReader {
             throw new UserException(ErrorCode.WITH_TIES_WITHOUT_ORDER_BY, "WITH TIES needs ORDER BY");
         }
         return new Limits(by, limit, offset, withTies);
-    }
-
-    private static void refuseSecond(@Nullable Object first, String clause) {
-        if (first != null) {
-            throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: " + clause + " is written twice");
-        }
     }
 
     private List<Expression> pair(List<ExpressionContext> contexts, boolean offsetFirst) {

@@ -40,6 +40,12 @@ final class SyntaxErrors {
                         + place(SecretText.cover(text), semicolon, null).stripTrailing());
     }
 
+    static void refuseSecond(@Nullable Object first, String clause) {
+        if (first != null) {
+            throw new UserException(ErrorCode.SYNTAX_ERROR, "Syntax error: " + clause + " is written twice");
+        }
+    }
+
     static UserException notSupported(String what) {
         return new UserException(ErrorCode.NOT_IMPLEMENTED, what + " is not supported");
     }

@@ -38,26 +38,26 @@ final class DdlText {
             case DdlStatement.CreateFunction create -> {
                 out.text(create.orReplace() ? "CREATE OR REPLACE FUNCTION " : "CREATE FUNCTION ");
                 out.text((create.ifNotExists() ? "IF NOT EXISTS " : "") + SqlText.identifier(create.name()));
-                cluster(create.cluster());
+                out.onCluster(create.cluster());
                 out.text(" AS " + SqlText.format(create.lambda()));
             }
             case DdlStatement.DropFunction drop -> {
                 out.text("DROP FUNCTION " + (drop.ifExists() ? "IF EXISTS " : "") + SqlText.identifier(drop.name()));
-                cluster(drop.cluster());
+                out.onCluster(drop.cluster());
             }
             case DdlStatement.CreateNamedCollection create -> createNamedCollection(create);
             case DdlStatement.AlterNamedCollection alter -> {
                 out.text("ALTER NAMED COLLECTION ")
                         .text(alter.ifExists() ? "IF EXISTS " : "")
                         .text(SqlText.identifier(alter.name()));
-                cluster(alter.cluster());
+                out.onCluster(alter.cluster());
                 out.text(collectionChanges(alter));
             }
             case DdlStatement.DropNamedCollection drop -> {
                 out.text("DROP NAMED COLLECTION ")
                         .text(drop.ifExists() ? "IF EXISTS " : "")
                         .text(SqlText.identifier(drop.name()));
-                cluster(drop.cluster());
+                out.onCluster(drop.cluster());
             }
             case DdlStatement.Drop drop -> {
                 out.text("DROP ")
@@ -65,7 +65,7 @@ final class DdlText {
                         .text(drop.kind().name())
                         .text(drop.ifExists() ? " IF EXISTS " : " ");
                 out.joined(drop.names(), name -> out.text(SqlText.name(name)));
-                cluster(drop.cluster());
+                out.onCluster(drop.cluster());
                 out.text(drop.sync() ? " SYNC" : "");
             }
             case DdlStatement.Detach detach -> {
@@ -73,7 +73,7 @@ final class DdlText {
                         .text(detach.kind().name())
                         .text(detach.ifExists() ? " IF EXISTS " : " ")
                         .text(SqlText.name(detach.name()));
-                cluster(detach.cluster());
+                out.onCluster(detach.cluster());
                 out.text(detach.permanently() ? " PERMANENTLY" : "").text(detach.sync() ? " SYNC" : "");
             }
             case DdlStatement.Attach attach -> {
@@ -81,20 +81,20 @@ final class DdlText {
                         .text(attach.kind().name())
                         .text(attach.ifNotExists() ? " IF NOT EXISTS " : " ")
                         .text(SqlText.name(attach.name()));
-                cluster(attach.cluster());
+                out.onCluster(attach.cluster());
             }
             case DdlStatement.Truncate truncate -> {
                 out.text("TRUNCATE TABLE ")
                         .text(truncate.ifExists() ? "IF EXISTS " : "")
                         .text(SqlText.name(truncate.name()));
-                cluster(truncate.cluster());
+                out.onCluster(truncate.cluster());
                 out.text(truncate.sync() ? " SYNC" : "");
             }
             case DdlStatement.Rename rename -> {
                 out.text("RENAME TABLE ");
                 out.joined(rename.pairs(),
                         pair -> out.text(SqlText.name(pair.from())).text(" TO ").text(SqlText.name(pair.to())));
-                cluster(rename.cluster());
+                out.onCluster(rename.cluster());
             }
             case DdlStatement.Undrop undrop -> {
                 out.text("UNDROP TABLE ");
@@ -105,11 +105,11 @@ final class DdlText {
                         .text(SqlText.name(exchange.left()))
                         .text(" AND ")
                         .text(SqlText.name(exchange.right()));
-                cluster(exchange.cluster());
+                out.onCluster(exchange.cluster());
             }
             case DdlStatement.Optimize optimize -> {
                 out.text("OPTIMIZE TABLE ").text(SqlText.name(optimize.name()));
-                cluster(optimize.cluster());
+                out.onCluster(optimize.cluster());
                 if (optimize.partition() != null) {
                     out.text(" ");
                     partition(optimize.partition());
@@ -122,13 +122,13 @@ final class DdlText {
             }
             case DdlStatement.AlterTable alter -> {
                 out.text("ALTER TABLE ").text(SqlText.name(alter.name()));
-                cluster(alter.cluster());
+                out.onCluster(alter.cluster());
                 AlterText actions = new AlterText(out, queries, this);
                 out.below(alter.actions(), actions::write);
             }
             case DdlStatement.DeleteFrom delete -> {
                 out.text("DELETE FROM ").text(SqlText.name(delete.name()));
-                cluster(delete.cluster());
+                out.onCluster(delete.cluster());
                 if (delete.partition() != null) {
                     out.text(" IN ");
                     partition(delete.partition());
@@ -143,7 +143,7 @@ final class DdlText {
         out.text("CREATE DATABASE ")
                 .text(create.ifNotExists() ? "IF NOT EXISTS " : "")
                 .text(SqlText.identifier(create.name()));
-        cluster(create.cluster());
+        out.onCluster(create.cluster());
         if (create.engine() != null) {
             engine(create.engine());
         }
@@ -218,7 +218,7 @@ final class DdlText {
         out.text("CREATE NAMED COLLECTION ")
                 .text(create.ifNotExists() ? "IF NOT EXISTS " : "")
                 .text(SqlText.identifier(create.name()));
-        cluster(create.cluster());
+        out.onCluster(create.cluster());
         out.text(" AS ");
         out.text(collectionEntries(create.entries()));
     }
@@ -228,18 +228,12 @@ final class DdlText {
         if (uuid != null) {
             out.text(" UUID ").text(SqlText.string(uuid.toString()));
         }
-        cluster(cluster);
+        out.onCluster(cluster);
     }
 
     private void as(Query query) {
         out.line().text("AS ");
         queries.write(query);
-    }
-
-    private void cluster(@Nullable String cluster) {
-        if (cluster != null) {
-            out.text(" ON CLUSTER ").text(SqlText.identifier(cluster));
-        }
     }
 
     private void comment(@Nullable String comment) {

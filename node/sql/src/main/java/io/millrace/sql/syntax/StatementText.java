@@ -123,17 +123,11 @@ final class StatementText {
 
     private void kill(Statement.Kill kill) {
         out.text("KILL ").text(kill.target().name());
-        cluster(kill.cluster());
+        out.onCluster(kill.cluster());
         out.text(" WHERE ");
         queries.expressions().element(kill.where());
         if (kill.mode() != KillMode.ASYNC || kill.target() == KillTarget.MUTATION) {
             out.text(" ").text(kill.mode().name());
-        }
-    }
-
-    private void cluster(@Nullable String cluster) {
-        if (cluster != null) {
-            out.text(" ON CLUSTER ").text(SqlText.identifier(cluster));
         }
     }
 
@@ -165,7 +159,7 @@ final class StatementText {
 
     private void system(SystemCommand command) {
         out.text(command.title());
-        cluster(command.cluster());
+        out.onCluster(command.cluster());
         boolean textFirst = command.argument() != null && command.action().words().startsWith("DROP");
         if (textFirst && command.argument() != null) {
             out.text(" ").text(SqlText.string(command.argument()));

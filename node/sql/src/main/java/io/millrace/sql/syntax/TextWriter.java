@@ -2,6 +2,7 @@ package io.millrace.sql.syntax;
 
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Text with indentation of four spaces. Owned by one call of {@link SqlText}. */
 final class TextWriter {
@@ -30,6 +31,12 @@ final class TextWriter {
     TextWriter line() {
         out.append('\n').repeat(' ', 4 * indent);
         return this;
+    }
+
+    void onCluster(@Nullable String cluster) {
+        if (cluster != null) {
+            text(" ON CLUSTER ").text(SqlText.identifier(cluster));
+        }
     }
 
     /** {@code content} one step further to the right. */

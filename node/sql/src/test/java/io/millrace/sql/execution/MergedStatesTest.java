@@ -120,7 +120,7 @@ class MergedStatesTest {
         int[] reversed = IntStream.range(0, GROUPS).map(g -> GROUPS - 1 - g).toArray();
         for (int i = 1; i < CUTS.length; i++) {
             Accumulator piece = fed(function, rows, CUTS[i - 1], CUTS[i], row -> reversed[row % 3]);
-            merged.mergeAll(piece, reversed, GROUPS);
+            mergeAll(merged, piece, reversed);
             states.add(piece.states(GROUPS));
         }
         Column written = Casts.of(StringType.STRING, type, ZoneOffset.UTC).apply(Columns.concat(type, states));
@@ -184,11 +184,20 @@ class MergedStatesTest {
         Accumulator whole = function.newAccumulator();
         int[] groups = ColumnShapes.sequence(GROUPS);
         whole.addStates(fed(function, rows, 0, 30_000, row -> 0).states(GROUPS), groups, GROUPS, GROUPS);
-        whole.mergeAll(fed(function, rows, 30_000, 60_000, row -> 0), groups, GROUPS);
-        whole.mergeAll(fed(function, rows, 60_000, 130_000, row -> 0), groups, GROUPS);
+        mergeAll(whole, fed(function, rows, 30_000, 60_000, row -> 0), groups);
+        mergeAll(whole, fed(function, rows, 60_000, 130_000, row -> 0), groups);
         whole.addStates(fed(function, rows, 130_000, 200_000, row -> 0).states(GROUPS), groups, GROUPS, GROUPS);
         assertThat(whole.sizeBytes(GROUPS)).isLessThan(100_000);
         assertThat(DoubleInput.of(whole.result(GROUPS), function.type()).at(0)).isBetween(99_000.0, 101_000.0);
+    }
+
+    /** Merges each group {@code g} of {@code other} into {@code groups[g]}. */
+    private static void mergeAll(Accumulator into, Accumulator other, int[] groups) {
+        into.reserve(GROUPS);
+        other.reserve(groups.length);
+        for (int g = 0; g < groups.length; g++) {
+            into.merge(groups[g], other, g);
+        }
     }
 
     /** With long fractions rounded: their last digits depend on the order of additions. */
