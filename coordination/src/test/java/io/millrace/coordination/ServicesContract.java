@@ -390,7 +390,7 @@ public abstract class ServicesContract extends ServicesFixture {
                 .hasMessageContaining("n1");
         Ephemerals keeper = ephemerals(znodes);
         Hold alive = registry.showAlive(keeper, "r1", new ReplicaOwner("n1", "inst", "run"));
-        registry.showAlive(keeper, "r/2", new ReplicaOwner("n2", "inst2", "run"));
+        Hold second = registry.showAlive(keeper, "r/2", new ReplicaOwner("n2", "inst2", "run"));
         registry.publishApplied(mine, "r1", 17, "aa");
         registry.publishApplied(mine, "r/2", 12, "bb");
         assertThat(registry.list()).containsExactly(new ReplicaStatus("r/2", new ReplicaState("n2", 12, "bb"), true),
@@ -401,8 +401,9 @@ public abstract class ServicesContract extends ServicesFixture {
         alive.close();
         assertThat(registry.list().getLast().isAlive()).isFalse();
         assertThat(registry.find("r1").orElseThrow().isAlive()).isFalse();
-        registry.remove("r/2");
-        registry.remove("r/2");
+        second.close();
+        registry.removeStopped("r/2");
+        registry.removeStopped("r/2");
         assertThat(registry.lowestAppliedOfLive()).isEmpty();
         assertThatThrownBy(() -> registry.publishApplied(mine, "r/2", 13, "")).isInstanceOf(ConflictException.class);
         znodes.failNext(MultiFault.LOST_AFTER_APPLY);

@@ -50,11 +50,6 @@ record TopicResult(String name, long rows, long payloadBytes, double wallSeconds
         return rows / Math.max(0.01, nodeCpuSeconds);
     }
 
-    /** The start of the process charged to this topic alone. */
-    double rowsPerCpuSecondSinceStart() {
-        return rows / Math.max(0.01, nodeCpuSecondsSinceStart);
-    }
-
     double perMillionRows(double seconds) {
         return seconds * 1e6 / rows;
     }

@@ -17,9 +17,6 @@ public interface Meters {
     /** Durations: recorded in nanoseconds, shown in seconds. The name ends in {@code _seconds}. */
     Histogram durations(String name, String help, String... labels);
 
-    /** Sizes, of bytes or rows: the name ends in the unit. */
-    Histogram sizes(String name, String help, String... labels);
-
     /** One value, asked for when somebody looks. {@link Double#NaN} means that it is not known now, and is not shown. */
     void gauge(String name, String help, DoubleSupplier value);
 

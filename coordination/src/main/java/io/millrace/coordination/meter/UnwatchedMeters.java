@@ -10,12 +10,7 @@ final class UnwatchedMeters implements Meters {
 
     @Override
     public Histogram durations(String name, String help, String... labels) {
-        return Histogram.ofDurations();
-    }
-
-    @Override
-    public Histogram sizes(String name, String help, String... labels) {
-        return Histogram.ofSizes();
+        return new Histogram();
     }
 
     @Override

@@ -139,25 +139,6 @@ public final class ReplicaRegistry {
     }
 
     /**
-     * Removes a replica, for good. Harmless to repeat.
-     *
-     * @throws RetriableException perhaps not removed; call again
-     */
-    public void remove(String replica) {
-        for (String path : List.of(alive(replica), path(replica))) {
-            try {
-                znodes.multi(List.of(new ZnodeOp.Delete(path, Znodes.ANY_VERSION)));
-            } catch (ZnodeConflictException e) {
-                if (e.kind() != Kind.NO_NODE) {
-                    throw new RetriableException("replica " + replica + " of " + table + " is alive again", e);
-                }
-            } catch (UnknownOutcomeException e) {
-                throw new RetriableException("replica " + replica + " of " + table + " may not be removed yet", e);
-            }
-        }
-    }
-
-    /**
      * Removes a replica unless it is alive. Harmless to repeat.
      *
      * @throws ConflictException  it is alive

@@ -10,16 +10,6 @@ public record ChildCounts(int changes, int present) {
     /** Of a znode that was just created. */
     public static final ChildCounts NONE = new ChildCounts(0, 0);
 
-    /** After one more child was created. */
-    public ChildCounts created() {
-        return new ChildCounts(changes + 1, present + 1);
-    }
-
-    /** After a child was deleted. */
-    public ChildCounts deleted() {
-        return new ChildCounts(changes + 1, present - 1);
-    }
-
     /**
      * How many children were ever created. ZooKeeper takes the same count for the next sequential name, so every such child has a lower
      * number.

@@ -18,9 +18,4 @@ public record Znode(String text, int version, long writtenTxn, long writtenAtMs,
         Objects.requireNonNull(text, "text");
         Objects.requireNonNull(children, "children");
     }
-
-    /** With other children. */
-    public Znode with(ChildCounts counts) {
-        return new Znode(text, version, writtenTxn, writtenAtMs, ephemeralOwner, counts);
-    }
 }

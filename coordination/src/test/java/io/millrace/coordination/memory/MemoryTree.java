@@ -224,7 +224,7 @@ final class MemoryTree {
                     write(node, null);
                     Node parent = Objects.requireNonNull(node.parent);
                     Znode over = Objects.requireNonNull(parent.now());
-                    write(parent, over.with(over.children().deleted()));
+                    write(parent, afterChildChange(over, -1));
                     paths.add(op.path());
                 }
             }
@@ -251,7 +251,7 @@ final class MemoryTree {
                 byPath.put(path, node);
                 parent.children.put(node.name(), node);
             }
-            write(parent, under.with(under.children().created()));
+            write(parent, afterChildChange(under, 1));
             parent.nextSequence++;
             long owner = create.mode() == ZnodeOp.CreateMode.EPHEMERAL ? session : 0;
             write(node, new Znode(create.text(), 0, txn, nowMs, owner, ChildCounts.NONE));
@@ -330,5 +330,11 @@ final class MemoryTree {
     private static String tenDigits(int number) {
         String digits = Integer.toString(number);
         return number < 0 ? String.format("%010d", number) : "0".repeat(10 - digits.length()) + digits;
+    }
+
+    private static Znode afterChildChange(Znode parent, int addedCount) {
+        ChildCounts before = parent.children();
+        return new Znode(parent.text(), parent.version(), parent.writtenTxn(), parent.writtenAtMs(),
+                parent.ephemeralOwner(), new ChildCounts(before.changes() + 1, before.present() + addedCount));
     }
 }

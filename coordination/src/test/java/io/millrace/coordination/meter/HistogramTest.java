@@ -8,23 +8,23 @@ import org.junit.jupiter.api.Test;
 final class HistogramTest {
     @Test
     void countsAValueInTheFirstBucketThatHoldsIt() {
-        Histogram sizes = Histogram.ofSizes();
-        sizes.record(0);
-        sizes.record(1);
-        sizes.record(2);
-        sizes.record(10);
-        sizes.record(11);
+        Histogram durations = new Histogram();
+        durations.record(0);
+        durations.record(500_000);
+        durations.record(500_001);
+        durations.record(1_000_000);
+        durations.record(1_000_001);
 
-        assertThat(sizes.bound(0)).isEqualTo(1);
-        assertThat(sizes.count(0)).isEqualTo(2);
-        assertThat(sizes.count(1)).isEqualTo(2);
-        assertThat(sizes.count(2)).isEqualTo(1);
-        assertThat(sizes.sum()).isEqualTo(24);
+        assertThat(durations.bound(0)).isEqualTo(0.0005);
+        assertThat(durations.count(0)).isEqualTo(2);
+        assertThat(durations.count(1)).isEqualTo(2);
+        assertThat(durations.count(2)).isEqualTo(1);
+        assertThat(durations.sum()).isEqualTo(0.003000002);
     }
 
     @Test
     void recordsNanosecondsAndShowsSeconds() {
-        Histogram durations = Histogram.ofDurations();
+        Histogram durations = new Histogram();
         durations.record(TimeUnit.MILLISECONDS.toNanos(1500));
 
         int bucket = 0;
@@ -38,7 +38,7 @@ final class HistogramTest {
 
     @Test
     void countsWhatIsAboveAllBoundsAndTakesTheTimeOfAClockThatIsAheadAsZero() {
-        Histogram durations = Histogram.ofDurations();
+        Histogram durations = new Histogram();
         durations.record(TimeUnit.DAYS.toNanos(3));
         durations.record(-5);
 

@@ -7,29 +7,25 @@ import java.util.List;
 final class Fragments {
     private final byte[] bytes;
     private final int[] starts; // one more than there are pieces
-    private final int longestBytes;
 
-    private Fragments(byte[] bytes, int[] starts, int longestBytes) {
+    private Fragments(byte[] bytes, int[] starts) {
         this.bytes = bytes;
         this.starts = starts;
-        this.longestBytes = longestBytes;
     }
 
     /** Pieces that are JSON text already: the inside of a string with its escapes. */
     static Fragments ofJson(List<String> pieces) {
         int[] starts = new int[pieces.size() + 1];
         byte[][] encoded = new byte[pieces.size()][];
-        int longest = 0;
         for (int i = 0; i < encoded.length; i++) {
             encoded[i] = pieces.get(i).getBytes(StandardCharsets.UTF_8);
             starts[i + 1] = starts[i] + encoded[i].length;
-            longest = Math.max(longest, encoded[i].length);
         }
         byte[] all = new byte[starts[encoded.length]];
         for (int i = 0; i < encoded.length; i++) {
             System.arraycopy(encoded[i], 0, all, starts[i], encoded[i].length);
         }
-        return new Fragments(all, starts, longest);
+        return new Fragments(all, starts);
     }
 
     static Fragments ofJson(String... pieces) {
@@ -38,10 +34,6 @@ final class Fragments {
 
     int count() {
         return starts.length - 1;
-    }
-
-    int longestBytes() {
-        return longestBytes;
     }
 
     int copy(int piece, byte[] into, int at) {

@@ -71,7 +71,6 @@ public final class LocalCluster implements AutoCloseable {
             int rpcPort = ports.next();
             int transferPort = ports.next();
             Path config = layout.writeConfig(name, httpPort, rpcPort, transferPort, zooKeeperPort,
-                    builder.sessionTimeoutMs,
                     "tcp_port: " + tcpPort + "\n" + builder.nodeYaml);
             LocalProcess process = new LocalProcess(name,
                     layout.command(builder.nodeHeapMb, builder.nodeJvmOptions, LocalLayout.NODE_MAIN,
@@ -292,7 +291,6 @@ public final class LocalCluster implements AutoCloseable {
         private final Path directory;
         private int nodeCount = 3;
         private int nodeHeapMb;
-        private int sessionTimeoutMs = 10_000;
         private int preferredHttpPort;
         private int preferredTcpPort;
         private int preferredBrokerPort;
@@ -315,12 +313,6 @@ public final class LocalCluster implements AutoCloseable {
         /** Heap of each node; what a quarter of the machine's memory allows if it is not set. */
         public Builder nodeHeapMb(int heapMb) {
             nodeHeapMb = heapMb;
-            return this;
-        }
-
-        /** ZooKeeper's session timeout of the nodes. */
-        public Builder sessionTimeoutMs(int timeoutMs) {
-            sessionTimeoutMs = timeoutMs;
             return this;
         }
 

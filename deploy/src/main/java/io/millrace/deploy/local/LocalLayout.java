@@ -84,7 +84,6 @@ final class LocalLayout {
 
     /** Writes the configuration of a node and returns the file. */
     Path writeConfig(String name, int httpPort, int rpcPort, int transferPort, int zooKeeperPort,
-            int sessionTimeoutMs,
             String more) throws IOException {
         Path home = data(name);
         Path file = home.resolve("config.yaml");
@@ -100,7 +99,7 @@ final class LocalLayout {
                 interserver_http_port: %d
                 zookeeper:
                   root: /millrace
-                  session_timeout_ms: %d
+                  session_timeout_ms: 10000
                   node:
                     - host: %s
                       port: %d
@@ -112,7 +111,7 @@ final class LocalLayout {
                   log: %s
                 %s""".formatted(quoted(name), quoted(home.resolve("data").toString()), LocalCluster.HOST, httpPort,
                 rpcPort,
-                LocalCluster.HOST, transferPort, sessionTimeoutMs, LocalCluster.HOST, zooKeeperPort,
+                LocalCluster.HOST, transferPort, LocalCluster.HOST, zooKeeperPort,
                 quoted(name),
                 quoted(log(name).toString()), more);
         Files.writeString(file, yaml, StandardCharsets.UTF_8);

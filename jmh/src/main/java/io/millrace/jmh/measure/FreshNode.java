@@ -149,11 +149,6 @@ public final class FreshNode implements AutoCloseable {
         return process.usage();
     }
 
-    /** Of the node's ZooKeeper. */
-    public ProcessUsage zooKeeperUsage() throws IOException {
-        return ProcessUsage.of(files.zooKeeper().pid());
-    }
-
     /** Ends the node, then its ZooKeeper. */
     @Override
     public void close() {

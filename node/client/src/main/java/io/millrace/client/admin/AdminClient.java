@@ -91,11 +91,6 @@ public final class AdminClient implements AutoCloseable {
         return new AdminClient(host, host + ":" + port, timeout, tls.isPresent(), builder.build());
     }
 
-    /** {@code host:port}. */
-    public String address() {
-        return address;
-    }
-
     public ListMembersResponse members(ListMembersRequest request) {
         return call(stub -> stub.listMembers(request));
     }
@@ -152,7 +147,7 @@ public final class AdminClient implements AutoCloseable {
             } catch (StatusRuntimeException e) {
                 if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
                     throw new AdminCallException(Kind.REFUSED, "the node at " + address + " has no failpoints; they are"
-                            + " for tests, and need test.failpoints: true in its configuration", null, e);
+                            + " for tests, and need test.failpoints: true in its configuration", e);
                 }
                 throw e;
             }
@@ -177,15 +172,13 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private AdminCallException unreachable(String why, Exception e) {
-        return new AdminCallException(Kind.UNREACHABLE, "cannot reach the admin RPC at " + address + ": " + why, null,
-                e);
+        return new AdminCallException(Kind.UNREACHABLE, "cannot reach the admin RPC at " + address + ": " + why, e);
     }
 
     private AdminCallException failure(StatusRuntimeException e) {
         Metadata trailers = e.getTrailers();
         if (trailers != null && trailers.containsKey(ErrorTrailers.ANSWERED)) {
-            return new AdminCallException(Kind.REFUSED, String.valueOf(e.getStatus().getDescription()),
-                    trailers.get(ErrorTrailers.NAME), e);
+            return new AdminCallException(Kind.REFUSED, String.valueOf(e.getStatus().getDescription()), e);
         }
         return unreachable(why(e.getStatus()), e);
     }

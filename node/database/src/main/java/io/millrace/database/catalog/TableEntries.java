@@ -1,8 +1,6 @@
 package io.millrace.database.catalog;
 
-import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
-import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.TypeName;
 import io.millrace.values.error.ErrorCode;
@@ -149,10 +147,5 @@ final class TableEntries {
             default -> throw new IllegalStateException("not a table: " + t.create());
         };
         return new TableEntry(create, t.kind(), t.columns(), t.nextColumnId(), t.schemaVersion(), t.isDetached());
-    }
-
-    /** A literal or identifier of an engine's argument, as text. */
-    static String argumentText(Expression argument) {
-        return Settings.text(argument);
     }
 }

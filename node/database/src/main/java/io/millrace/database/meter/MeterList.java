@@ -29,21 +29,12 @@ public final class MeterList implements Meters {
 
     @Override
     public Histogram durations(String name, String help, String... labels) {
-        return histogram(name, help, Histogram::ofDurations, labels);
-    }
-
-    @Override
-    public Histogram sizes(String name, String help, String... labels) {
-        return histogram(name, help, Histogram::ofSizes, labels);
-    }
-
-    private Histogram histogram(String name, String help, Supplier<Histogram> make, String... labels) {
         MeterFamily family = families.computeIfAbsent(name,
                 _ -> new MeterFamily.Histograms(name, help, new ConcurrentHashMap<>()));
         if (!(family instanceof MeterFamily.Histograms histograms)) {
             throw taken(name);
         }
-        return one(histograms.byLabels(), labels, make);
+        return one(histograms.byLabels(), labels, Histogram::new);
     }
 
     private static <T> T one(Map<List<String>, T> byLabels, String[] labels, Supplier<T> make) {

@@ -49,11 +49,6 @@ public final class TargetColumns {
         this.nested = new NestedArrays(table.columns());
     }
 
-    /** All stored columns, in the table's order. */
-    Schema stored() {
-        return stored;
-    }
-
     /**
      * What comes in: an insert, or a view, always has the same schema.
      *

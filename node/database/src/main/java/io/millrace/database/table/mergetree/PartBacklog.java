@@ -11,12 +11,11 @@ final class PartBacklog {
     private volatile boolean isEnforced;
     private int inheritedCount;
 
-    /** Takes note of the size of the fullest partition, and returns how many of its parts count. */
-    int observe(int partCount, int limit) {
-        return observe(partCount, limit, limit);
-    }
-
-    /** @param insertLimit of this insert; what is inherited goes by the table's limit */
+    /**
+     * Takes note of the size of the fullest partition, and returns how many of its parts count.
+     *
+     * @param insertLimit of this insert; what is inherited goes by the table's limit
+     */
     int observe(int partCount, int limit, int insertLimit) {
         if (!isEnforced && partCount < insertLimit) {
             return 0;
