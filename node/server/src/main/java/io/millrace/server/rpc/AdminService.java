@@ -180,7 +180,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                         .build());
     }
 
-    private static <T> void answer(String call, StreamObserver<T> observer, Supplier<T> body) {
+    static <T> void answer(String call, StreamObserver<T> observer, Supplier<T> body) {
         T response;
         try {
             response = body.get();

@@ -39,23 +39,17 @@ final class FailpointService extends FailpointControlGrpc.FailpointControlImplBa
     }
 
     private void answer(String call, StreamObserver<ListFailpointsResponse> observer, Runnable change) {
-        ListFailpointsResponse response;
-        try {
+        AdminService.answer(call, observer, () -> {
             try {
                 change.run();
             } catch (IllegalArgumentException e) {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, String.valueOf(e.getMessage()), e);
             }
-            response = ListFailpointsResponse.newBuilder()
+            return ListFailpointsResponse.newBuilder()
                     .setNode(node)
                     .addAllFailpoints(failpoints.list().stream().map(FailpointService::message).toList())
                     .build();
-        } catch (RuntimeException e) {
-            observer.onError(CallErrors.toStatus(call, e));
-            return;
-        }
-        observer.onNext(response);
-        observer.onCompleted();
+        });
     }
 
     private static Failpoint message(FailpointState state) {

@@ -6,6 +6,7 @@ import io.millrace.database.session.QueryResult;
 import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.table.LiveTables;
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.distributed.ShardCheck;
 import io.millrace.database.table.mergetree.DeduplicateRule;
 import io.millrace.database.table.mergetree.MergeTreeSource;
@@ -78,8 +79,7 @@ public record OptimizeTable(TargetTables targets, LiveTables tables) implements 
                 case Expression.Asterisk _,Expression.ColumnsMatching _,Expression.ColumnsListed _ -> {
                     FromItem from = FromItem.Table
                             .of(QualifiedName.of(table.definition().database(), table.definition().name()));
-                    Query select = new Query.Select(List.of(), false, List.of(each), from, null, null, null, null,
-                            List.of(), null, null, null, List.of());
+                    Query select = SmallRows.select(List.of(each), from, null);
                     SelectExecutor.describe(select, context, tables).fields().forEach(field -> names.add(field.name()));
                 }
                 default -> throw new UserException(ErrorCode.SYNTAX_ERROR,

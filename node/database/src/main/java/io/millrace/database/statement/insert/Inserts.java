@@ -12,6 +12,8 @@ import io.millrace.database.statement.StatementTask;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
 import io.millrace.database.table.asyncinsert.AsyncWriter;
+import io.millrace.database.table.definition.SmallRows;
+import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.database.table.insert.InsertWriter;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.database.table.mergetree.InsertLimits;
@@ -267,8 +269,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
             throw new UserException(ErrorCode.INCORRECT_DATA, "The INSERT has the columns " + wanted
                     + ", but a block has " + sent.fields().stream().map(Field::name).toList());
         }
-        return new Block(new Schema(wanted.stream().map(name -> sent.field(sent.indexOf(name))).toList()),
-                wanted.stream().map(block::column).toList(), block.rowCount());
+        return SmallRows.pick(block, wanted);
     }
 
     private static void fromBlocks(Supplier<@Nullable Block> blocks, Function<Schema, SelectedColumns> conversion,
@@ -353,7 +354,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
             write(all, omitted, writer);
             return;
         }
-        if (omitted != null && hasOmitted(omitted, all.schema().size())) {
+        if (omitted != null && TargetColumns.hasOmitted(omitted, all.schema().size())) {
             write(all, omitted, writer); // the mask speaks of rows of the whole block
             return;
         }
@@ -369,15 +370,6 @@ public final class Inserts implements StatementTask<Statement.Insert> {
             write(full.build(), omitted, writer);
             context.allowance().nextBatch();
         }
-    }
-
-    private static boolean hasOmitted(OmittedMask omitted, int columnCount) {
-        for (int i = 0; i < columnCount; i++) {
-            if (omitted.hasOmitted(i)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** Tracks omitted cells of columns that have a DEFAULT; null when there is none. */

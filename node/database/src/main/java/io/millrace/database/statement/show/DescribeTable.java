@@ -7,13 +7,12 @@ import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.system.ShownCodecs;
 import io.millrace.database.system.TextRows;
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.function.tuple.Subcolumn;
 import io.millrace.sql.settings.QuerySettings;
-import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
-import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.ColumnDefinition;
@@ -48,7 +47,7 @@ public record DescribeTable(CatalogHolder catalog, TableResolver tables) impleme
                     .map(table -> ofColumns(table.definition(), Optional.empty()))
                     .orElseGet(() -> ofTable(t.name().inDatabase(context.currentDatabase()), context));
             case FromItem.QuerySource q -> ofSchema(SelectExecutor.describe(q.query(), context, tables));
-            default -> ofSchema(SelectExecutor.describe(all(statement.source()), context, tables));
+            default -> ofSchema(SelectExecutor.describe(SmallRows.selectAll(statement.source()), context, tables));
         };
         List<List<String>> rows = Stream
                 .concat(columns.stream(),
@@ -72,12 +71,6 @@ public record DescribeTable(CatalogHolder catalog, TableResolver tables) impleme
                 return new Described(name + "." + path, part, part, "", "", comment, codecs, ttl);
             });
         }
-    }
-
-    private static Query all(FromItem from) {
-        return new Query.Select(List.of(), false, List.of(new Expression.Asterisk(List.of(), List.of())), from, null,
-                null, null,
-                null, List.of(), null, null, null, List.of());
     }
 
     private List<Described> ofTable(QualifiedName name, QueryContext context) {

@@ -16,13 +16,17 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Builds the queries, blocks and streams that the sources of this package need. */
+/** Builds the queries, blocks and streams that tables and statements need. */
 public final class SmallRows {
     private SmallRows() {}
 
     public static Query select(List<Expression> columns, FromItem from, @Nullable Expression where) {
         return new Query.Select(List.of(), false, columns, from, null, where, null, null, List.of(), null, null, null,
                 List.of());
+    }
+
+    public static Query selectAll(FromItem from) {
+        return select(List.of(new Expression.Asterisk(List.of(), List.of())), from, null);
     }
 
     public static Expression cast(Expression value, DataType type) {
@@ -36,6 +40,10 @@ public final class SmallRows {
     public static Block pick(Block block, Schema wanted) {
         return new Block(wanted, wanted.fields().stream().map(field -> block.column(field.name())).toList(),
                 block.rowCount());
+    }
+
+    public static Block pick(Block block, List<String> names) {
+        return pick(block, schema(block.schema(), names));
     }
 
     public static Block filter(Block block, IntPredicate isKept) {

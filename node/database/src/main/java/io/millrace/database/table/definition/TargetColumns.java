@@ -109,7 +109,8 @@ public final class TargetColumns {
         return complete;
     }
 
-    private static boolean hasOmitted(OmittedMask omitted, int columnCount) {
+    /** Whether a cell of the first columns wants its DEFAULT. */
+    public static boolean hasOmitted(OmittedMask omitted, int columnCount) {
         for (int i = 0; i < columnCount; i++) {
             if (omitted.hasOmitted(i)) {
                 return true;

@@ -5,10 +5,9 @@ import io.millrace.database.catalog.Catalog;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.ViewSources;
 import io.millrace.database.system.SystemTables;
-import io.millrace.sql.syntax.Expression;
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
-import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
@@ -55,18 +54,12 @@ record MaterializedViewEngine(TableEntry entry) implements TableEngine {
 
     @Override
     public TableSource rows() {
-        return new NoRows(describe(), entry.target().map(MaterializedViewEngine::all), entry.target());
+        return new NoRows(describe(), entry.target().map(name -> SmallRows.selectAll(FromItem.Table.of(name))),
+                entry.target());
     }
 
     @Override
     public TableWrite write(Block rows, List<SourceRange> ranges, long maxPartitions) {
         throw new IllegalStateException("rows must go to the target of " + entry.name());
-    }
-
-    private static Query all(QualifiedName target) {
-        return new Query.Select(List.of(), false, List.of(new Expression.Asterisk(List.of(), List.of())),
-                FromItem.Table.of(target), null, null, null, null, List.of(), null, null,
-                null,
-                List.of());
     }
 }

@@ -6,13 +6,13 @@ import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.OlderBlocks;
 import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.definition.StoredCast;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableSource;
-import io.millrace.values.column.Column;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
@@ -110,7 +110,7 @@ public final class MemoryEngine implements TableEngine {
                 OlderBlocks older = new OlderBlocks(entry, server);
                 List<Block> picked = kept.blocks()
                         .stream()
-                        .map(each -> pick(older.fit(each.block(), each.table()), request.columns()))
+                        .map(each -> SmallRows.pick(older.fit(each.block(), each.table()), request.columns()))
                         .toList();
                 picked.forEach(block -> context.addRead(block.rowCount(), block.sizeBytes()));
                 Schema schema = new Schema(request.columns()
@@ -126,12 +126,5 @@ public final class MemoryEngine implements TableEngine {
                 return Optional.of(kept.blocks().stream().mapToLong(each -> each.block().rowCount()).sum());
             }
         };
-    }
-
-    private static Block pick(Block block, List<String> columns) {
-        Schema schema = new Schema(
-                columns.stream().map(name -> block.schema().field(block.schema().indexOf(name))).toList());
-        List<Column> picked = columns.stream().map(block::column).toList();
-        return new Block(schema, picked, block.rowCount());
     }
 }

@@ -6,6 +6,7 @@ import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
@@ -109,9 +110,6 @@ record ViewEngine(TableEntry entry, ServerDefaults server, TableResolver resolve
             columns.add(new Expression.Aliased(
                     new Expression.Cast(value, SqlParser.parseType(column.type().text())), column.name()));
         }
-        return new Query.Select(List.of(), false, columns,
-                new FromItem.QuerySource(written, INNER), null, null, null, null,
-                List.of(),
-                null, null, null, List.of());
+        return SmallRows.select(columns, new FromItem.QuerySource(written, INNER), null);
     }
 }

@@ -5,6 +5,7 @@ import io.millrace.coordination.ledger.LedgerKey;
 import io.millrace.coordination.ledger.LedgerState;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.KafkaServices;
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.outbox.OutboxTopic;
 import io.millrace.ingest.consume.KafkaTableReader;
 import io.millrace.ingest.produce.KafkaInsert;
@@ -24,18 +25,15 @@ import io.millrace.sql.table.BlockStream;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.ScanRequest;
 import io.millrace.storage.replica.ReplicaContext;
-import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
-import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -194,11 +192,7 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
         }
         KafkaTableReader reader = KafkaTableReader.open(settings, config, table, columns, Set.copyOf(request.columns()),
                 formats, kafka.ledgers(), ANSWER_TIMEOUT);
-        List<Field> wanted = new ArrayList<>();
-        for (String name : request.columns()) {
-            wanted.add(reader.schema().field(reader.schema().indexOf(name)));
-        }
-        Schema schema = new Schema(wanted);
+        Schema schema = SmallRows.schema(reader.schema(), request.columns());
         return new BlockStream() {
             @Override
             public Schema schema() {
@@ -217,8 +211,7 @@ public final class KafkaAccess implements OutboxTopic, AutoCloseable {
                     return null;
                 }
                 context.addRead(block.rowCount(), block.sizeBytes());
-                List<Column> picked = request.columns().stream().map(block::column).toList();
-                return new Block(schema, picked, block.rowCount());
+                return SmallRows.pick(block, schema);
             }
 
             @Override

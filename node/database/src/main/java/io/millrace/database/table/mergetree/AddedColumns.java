@@ -4,6 +4,7 @@ import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.database.table.definition.ExpressionTraits;
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.database.table.definition.StoredCast;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.function.Trait;
@@ -169,8 +170,7 @@ public final class AddedColumns {
             }
         }
         wanted.forEach(name -> compute(name, columns, block.rowCount()));
-        Schema schema = new Schema(
-                wanted.stream().map(name -> block.schema().field(block.schema().indexOf(name))).toList());
+        Schema schema = SmallRows.schema(block.schema(), wanted);
         return new Block(schema, wanted.stream().map(columns::get).toList(), block.rowCount());
     }
 

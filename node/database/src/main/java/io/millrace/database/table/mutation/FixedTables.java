@@ -1,6 +1,7 @@
 package io.millrace.database.table.mutation;
 
 import io.millrace.coordination.codec.Fields;
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.TypeName;
@@ -36,12 +37,8 @@ final class FixedTables implements TableResolver {
     private record Rows(TableDefinition definition, Block block) implements TableSource {
         @Override
         public BlockStream scan(ScanRequest request, QueryContext context) {
-            Schema schema = new Schema(request.columns()
-                    .stream()
-                    .map(name -> block.schema().field(block.schema().indexOf(name)))
-                    .toList());
-            return BlockStream.of(schema, List
-                    .of(new Block(schema, request.columns().stream().map(block::column).toList(), block.rowCount())));
+            Block picked = SmallRows.pick(block, request.columns());
+            return BlockStream.of(picked.schema(), List.of(picked));
         }
     }
 
