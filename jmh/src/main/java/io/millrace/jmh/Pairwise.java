@@ -72,10 +72,7 @@ final class Pairwise {
         List<Sample> theirs = new ArrayList<>();
         try (Teardown teardown = new Teardown()) {
             Scratch scratch = teardown.add(Scratch.of(options.node.keep));
-            LocalCluster services = teardown.add(LocalCluster.in(scratch.sub("services"))
-                    .nodes(0)
-                    .classPath(options.node.distribution().mainJar().toString())
-                    .build());
+            LocalCluster services = options.node.services(scratch, teardown);
             train(options.node.distribution(), teardown);
             train(other, teardown);
             services.startServices(System.err::println);
@@ -142,13 +139,9 @@ final class Pairwise {
 
     private static void row(TextTable table, String what, List<Sample> ours, List<Sample> theirs,
             ToDoubleFunction<Sample> figure) {
-        table.row(List.of(what, spread(ours, figure).text(Numbers::decimal),
-                spread(theirs, figure).text(Numbers::decimal),
+        table.row(List.of(what, Spread.of(ours, figure).text(Numbers::decimal),
+                Spread.of(theirs, figure).text(Numbers::decimal),
                 ratio(ours, theirs, figure).text(each -> String.format(Locale.ROOT, "%.3f", each))));
-    }
-
-    private static Spread spread(List<Sample> samples, ToDoubleFunction<Sample> figure) {
-        return Spread.of(samples.stream().map(figure::applyAsDouble).toList());
     }
 
     static Spread ratio(List<Sample> ours, List<Sample> theirs, ToDoubleFunction<Sample> figure) {

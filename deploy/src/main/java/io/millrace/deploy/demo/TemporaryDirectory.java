@@ -1,5 +1,6 @@
 package io.millrace.deploy.demo;
 
+import io.millrace.deploy.local.FileTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -10,8 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Comparator;
-import java.util.stream.Stream;
 
 /**
  * A directory that goes when the demo ends. A demo that was killed cannot delete its own; since it held a lock in it, which died with it, the next
@@ -75,10 +74,8 @@ final class TemporaryDirectory {
     }
 
     private static void delete(Path directory) throws IOException {
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path each : (Iterable<Path>) all.sorted(Comparator.reverseOrder())::iterator) {
-                Files.deleteIfExists(each);
-            }
+        try {
+            FileTree.delete(directory);
         } catch (NoSuchFileException gone) {
             // somebody else removed it, which is just as well
         } catch (UncheckedIOException unwalkable) {

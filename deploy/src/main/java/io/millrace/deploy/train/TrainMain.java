@@ -3,6 +3,7 @@ package io.millrace.deploy.train;
 import io.millrace.deploy.cli.CommandException;
 import io.millrace.deploy.cli.Tool;
 import io.millrace.deploy.local.AotCache;
+import io.millrace.deploy.local.FileTree;
 import io.millrace.deploy.local.LocalCluster;
 import io.millrace.deploy.local.LocalNode;
 import io.millrace.storage.rocks.NativeLibrary;
@@ -13,9 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -72,7 +71,7 @@ public final class TrainMain {
         } finally {
             Files.deleteIfExists(unfinished);
             Files.deleteIfExists(lock);
-            delete(directory);
+            FileTree.delete(directory);
         }
     }
 
@@ -102,16 +101,8 @@ public final class TrainMain {
         try (DirectoryStream<Path> all = Files.newDirectoryStream(cache.getParent(), "*.{aot,lib}")) {
             for (Path each : all) {
                 if (!each.equals(cache) && !each.equals(libraries)) {
-                    delete(each);
+                    FileTree.delete(each);
                 }
-            }
-        }
-    }
-
-    private static void delete(Path directory) throws IOException {
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path each : (Iterable<Path>) all.sorted(Comparator.reverseOrder())::iterator) {
-                Files.deleteIfExists(each);
             }
         }
     }

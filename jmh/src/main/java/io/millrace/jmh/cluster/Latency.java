@@ -19,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.ToDoubleFunction;
 
 /** From produce to visible, on the node that ingests and on all replicas. See {@code jmh/README.md}. */
 public final class Latency {
@@ -112,8 +111,8 @@ public final class Latency {
         rounds.forEach(round -> table.row(round.cells()));
         table.lines().forEach(System.out::println);
         System.out.println();
-        Spread first = spread(rounds, Round::firstNodeP99);
-        Spread all = spread(rounds, Round::allNodesP99);
+        Spread first = Spread.of(rounds, Round::firstNodeP99);
+        Spread all = Spread.of(rounds, Round::allNodesP99);
         TextTable targets = TextTable.markdown(List.of("p99 of produce to visible, ms", "target", "median", "least",
                 "most", "met"));
         Optional<String> shortfall = SentRate.shortfall(rounds.stream().map(Round::rate).toList());
@@ -139,10 +138,6 @@ public final class Latency {
         String met = figure.median() > target ? "no" : isRateHeld ? "yes" : "rate not held";
         table.row(List.of(what, "<= " + Numbers.whole(target), Numbers.whole(figure.median()),
                 Numbers.whole(figure.least()), Numbers.whole(figure.most()), met));
-    }
-
-    private static Spread spread(List<Round> rounds, ToDoubleFunction<Round> figure) {
-        return Spread.of(rounds.stream().map(figure::applyAsDouble).toList());
     }
 
     private List<Round> measure() throws IOException, InterruptedException {

@@ -38,10 +38,7 @@ public final class Compare {
             ClickHouse clickHouse = options.engines().stream().anyMatch(Engine::isClickHouse)
                     ? ClickHouse.installed(Compare::note, teardown)
                     : null;
-            LocalCluster services = teardown.add(LocalCluster.in(scratch.sub("services"))
-                    .nodes(0)
-                    .classPath(options.node.distribution().mainJar().toString())
-                    .build());
+            LocalCluster services = options.node.services(scratch, teardown);
             services.startServices(Compare::note);
             for (Workload workload : options.workloads()) {
                 CompareRounds rounds = new CompareRounds(options, workload, clickHouse, services.bootstrap(), scratch,
@@ -95,7 +92,7 @@ public final class Compare {
     /** A dash where nothing is counted. */
     private static String cell(List<Measured> rounds, ToDoubleFunction<Measured> figure,
             Function<Double, String> format) {
-        Spread spread = Spread.of(rounds.stream().map(figure::applyAsDouble).toList());
+        Spread spread = Spread.of(rounds, figure);
         return spread.most() == 0 ? "-" : spread.text(format::apply);
     }
 

@@ -26,10 +26,7 @@ public final class ManyTables {
         Findings findings = new Findings();
         try (Teardown teardown = new Teardown()) {
             Scratch scratch = teardown.add(Scratch.of(options.node.keep));
-            LocalCluster services = teardown.add(LocalCluster.in(scratch.sub("services"))
-                    .nodes(0)
-                    .classPath(options.node.distribution().mainJar().toString())
-                    .build());
+            LocalCluster services = options.node.services(scratch, teardown);
             services.startServices(ManyTables::note);
             if (options.tables > 0) {
                 try (FreshNode node = FreshNode.start(options.node.fresh(), options.nodeYaml(), scratch.sub("tables"),

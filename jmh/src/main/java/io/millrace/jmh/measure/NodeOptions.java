@@ -1,5 +1,7 @@
 package io.millrace.jmh.measure;
 
+import io.millrace.deploy.local.LocalCluster;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +32,15 @@ public final class NodeOptions {
 
     public Distribution distribution() {
         return Distribution.at(distribution);
+    }
+
+    /** A broker and a ZooKeeper without nodes, not started yet; {@code teardown} ends them. */
+    public LocalCluster services(Scratch scratch, Teardown teardown) throws IOException {
+        return teardown.add(
+                LocalCluster.in(scratch.sub("services"))
+                        .nodes(0)
+                        .classPath(distribution().mainJar().toString())
+                        .build());
     }
 
     /** For nodes that the script starts. */

@@ -1,11 +1,10 @@
 package io.millrace.jmh.measure;
 
+import io.millrace.deploy.local.FileTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,10 +44,8 @@ public record Scratch(Path directory, boolean isKept) implements AutoCloseable {
         if (!Files.exists(directory)) {
             return;
         }
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path each : (Iterable<Path>) all.sorted(Comparator.reverseOrder())::iterator) {
-                Files.deleteIfExists(each);
-            }
+        try {
+            FileTree.delete(directory);
         } catch (NoSuchFileException gone) {
             // what we wanted
         }

@@ -3,6 +3,7 @@ package io.millrace.jmh.measure;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.DoubleFunction;
+import java.util.function.ToDoubleFunction;
 
 /** The least, the middle and the most of one figure over several rounds. */
 public record Spread(double least, double median, double most) {
@@ -15,6 +16,10 @@ public record Spread(double least, double median, double most) {
         int half = sorted.size() / 2;
         double median = sorted.size() % 2 == 1 ? sorted.get(half) : (sorted.get(half - 1) + sorted.get(half)) / 2;
         return new Spread(sorted.getFirst(), median, sorted.getLast());
+    }
+
+    public static <T> Spread of(List<T> rounds, ToDoubleFunction<T> figure) {
+        return of(rounds.stream().map(figure::applyAsDouble).toList());
     }
 
     public Spread times(double factor) {

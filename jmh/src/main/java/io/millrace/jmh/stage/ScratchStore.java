@@ -1,6 +1,7 @@
 package io.millrace.jmh.stage;
 
 import io.millrace.coordination.log.PartFact;
+import io.millrace.deploy.local.FileTree;
 import io.millrace.storage.part.SortKey;
 import io.millrace.storage.rocks.StoreOptions;
 import io.millrace.storage.store.PartStore;
@@ -15,10 +16,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /** A store with one table in a directory that goes when it is closed. Owned by one thread. */
 final class ScratchStore implements AutoCloseable {
@@ -79,10 +78,8 @@ final class ScratchStore implements AutoCloseable {
         discard();
         table.close();
         store.close();
-        try (Stream<Path> all = Files.walk(directory)) {
-            for (Path each : (Iterable<Path>) all.sorted(Comparator.reverseOrder())::iterator) {
-                Files.deleteIfExists(each);
-            }
+        try {
+            FileTree.delete(directory);
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

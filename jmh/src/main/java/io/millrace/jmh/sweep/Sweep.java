@@ -25,10 +25,7 @@ public final class Sweep {
         List<Reading> readings;
         try (Teardown teardown = new Teardown()) {
             Scratch scratch = teardown.add(Scratch.of(options.node.keep));
-            LocalCluster services = teardown.add(LocalCluster.in(scratch.sub("services"))
-                    .nodes(0)
-                    .classPath(options.node.distribution().mainJar().toString())
-                    .build());
+            LocalCluster services = options.node.services(scratch, teardown);
             services.startServices(System.err::println);
             readings = new SweepRun(options, services, scratch, teardown, System.err::println).run();
         }
@@ -67,6 +64,6 @@ public final class Sweep {
     }
 
     private static String cell(List<Reading> rounds, ToDoubleFunction<Reading> figure, DoubleFunction<String> format) {
-        return Spread.of(rounds.stream().map(figure::applyAsDouble).toList()).text(format);
+        return Spread.of(rounds, figure).text(format);
     }
 }
