@@ -23,20 +23,8 @@ import java.util.function.Consumer;
  * Fills topics, then lets one node read them one after the other. The node starts when all topics are full, so that nothing but the
  * reading happens while it is measured. Owned by one thread; somebody else closes the cluster.
  */
-final class EndToEndRun {
+record EndToEndRun(EndToEndOptions options, EncodedEvents events, LocalCluster cluster, Consumer<String> progress) {
     private static final String DATABASE = "bench";
-
-    private final EndToEndOptions options;
-    private final EncodedEvents events;
-    private final LocalCluster cluster;
-    private final Consumer<String> progress;
-
-    EndToEndRun(EndToEndOptions options, EncodedEvents events, LocalCluster cluster, Consumer<String> progress) {
-        this.options = options;
-        this.events = events;
-        this.cluster = cluster;
-        this.progress = progress;
-    }
 
     List<TopicResult> run() throws IOException, InterruptedException {
         cluster.startServices(progress);

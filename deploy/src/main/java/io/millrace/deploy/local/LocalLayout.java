@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Files and command lines of a local cluster. Immutable. */
-final class LocalLayout {
+record LocalLayout(Path directory, Path java, String classPath) {
     static final String NODE_MAIN = "io.millrace.server.main.Main";
     private static final String OLDER_NODE_MAIN = "io.millrace.node.main.Main";
     /** As the start script has them. */
@@ -18,16 +18,6 @@ final class LocalLayout {
             "-XX:Tier4CompileThreshold=150000", "-XX:Tier4BackEdgeThreshold=400000",
             "-XX:+UseCountedLoopSafepoints", "-XX:LoopStripMiningIter=1000");
     private static final long SERIAL_GC_MAX_HEAP_MB = 8192;
-
-    private final Path directory;
-    private final Path java;
-    private final String classPath;
-
-    LocalLayout(Path directory, Path java, String classPath) {
-        this.directory = directory;
-        this.java = java;
-        this.classPath = classPath;
-    }
 
     Path data(String name) {
         return directory.resolve(name);
@@ -83,7 +73,7 @@ final class LocalLayout {
     }
 
     /** Writes the configuration of a node and returns the file. */
-    Path writeConfig(String name, int httpPort, int rpcPort, int transferPort, int zooKeeperPort,
+    Path writeConfig(String name, int httpPort, int rpcPort, int transferPort, int zooKeeperPort, int sessionTimeoutMs,
             String more) throws IOException {
         Path home = data(name);
         Path file = home.resolve("config.yaml");
@@ -99,7 +89,7 @@ final class LocalLayout {
                 interserver_http_port: %d
                 zookeeper:
                   root: /millrace
-                  session_timeout_ms: 10000
+                  session_timeout_ms: %d
                   node:
                     - host: %s
                       port: %d
@@ -110,10 +100,8 @@ final class LocalLayout {
                   level: information
                   log: %s
                 %s""".formatted(quoted(name), quoted(home.resolve("data").toString()), LocalCluster.HOST, httpPort,
-                rpcPort,
-                LocalCluster.HOST, transferPort, LocalCluster.HOST, zooKeeperPort,
-                quoted(name),
-                quoted(log(name).toString()), more);
+                rpcPort, LocalCluster.HOST, transferPort, sessionTimeoutMs, LocalCluster.HOST, zooKeeperPort,
+                quoted(name), quoted(log(name).toString()), more);
         Files.writeString(file, yaml, StandardCharsets.UTF_8);
         return file;
     }

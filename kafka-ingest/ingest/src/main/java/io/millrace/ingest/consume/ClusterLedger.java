@@ -23,17 +23,7 @@ import java.util.function.Supplier;
  * </ol>
  * So a write of 2 is either seen in 1, or comes later and sees the ledger of 1. Owned by the consumer's thread.
  */
-final class ClusterLedger {
-    private final Ledgers ledgers;
-    private final ConsumerLog log;
-    private final String owner;
-
-    ClusterLedger(Ledgers ledgers, ConsumerLog log, String owner) {
-        this.ledgers = ledgers;
-        this.log = log;
-        this.owner = owner;
-    }
-
+record ClusterLedger(Ledgers ledgers, ConsumerLog log, String owner) {
     /**
      * Makes the ledger {@code key} by what the shared one says.
      *

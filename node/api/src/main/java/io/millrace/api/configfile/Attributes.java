@@ -14,19 +14,12 @@ import java.util.function.Function;
  * What attributes do to an element of one file, in XML and YAML alike: {@code from_env} takes the text from the environment,
  * {@code from_file} from another file, as secrets are mounted, {@code incl} the content from the file of {@code include_from};
  * {@code replace} and {@code remove} say how the element is laid over those of earlier files.
+ *
+ * @param included what {@code incl="NAME"} stands for
  */
-final class Attributes {
+record Attributes(Path file, Function<String, Optional<ConfigNode>> included) {
     /** Of one element among others of its name, and of ClickHouse's copy of the configuration. */
     private static final Set<String> MEANINGLESS = Set.of("index", "id", "optional", "hide_in_preprocessed");
-
-    private final Path file;
-    private final Function<String, Optional<ConfigNode>> included;
-
-    /** @param included what {@code incl="NAME"} stands for */
-    Attributes(Path file, Function<String, Optional<ConfigNode>> included) {
-        this.file = file;
-        this.included = included;
-    }
 
     /** @param text the element's own, for attributes that do not replace it */
     ConfigNode apply(String element, Map<String, String> attributes, String text, List<ConfigNode> ownChildren) {

@@ -20,14 +20,8 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
 /** Configuration written in XML, with {@link Attributes}. Owned by one call. */
-final class XmlText {
+record XmlText(Attributes attributes) {
     private static final Set<String> ROOTS = Set.of("clickhouse", "yandex", "millrace");
-
-    private final Attributes attributes;
-
-    private XmlText(Attributes attributes) {
-        this.attributes = attributes;
-    }
 
     /** @param included what {@code incl="NAME"} stands for */
     static ConfigNode read(Path file, String rootName, Function<String, Optional<ConfigNode>> included)

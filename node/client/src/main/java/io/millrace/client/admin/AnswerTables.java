@@ -26,15 +26,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Answers as tables. With {@code isAll} the first column is the node that answered. */
-final class AnswerTables {
-    private final PrintStream out;
-    private final boolean isAll;
-
-    AnswerTables(PrintStream out, boolean isAll) {
-        this.out = out;
-        this.isAll = isAll;
-    }
-
+record AnswerTables(PrintStream out, boolean isAll) {
     void members(List<ListMembersResponse> answers) {
         TextTable table = table("name", "", "alive", "release", "started (UTC)", "http", "transfer", "rpc", "macros",
                 "instance");

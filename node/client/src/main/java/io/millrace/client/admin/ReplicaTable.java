@@ -12,13 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The replicas of one table. Every node tells of all, and most of its own: of many answers, a replica's own node is believed. */
-final class ReplicaTable {
-    private final PrintStream out;
-
-    ReplicaTable(PrintStream out) {
-        this.out = out;
-    }
-
+record ReplicaTable(PrintStream out) {
     void print(List<ListReplicasResponse> answers) {
         Map<String, Replica> byName = new TreeMap<>();
         for (ListReplicasResponse answer : answers) {

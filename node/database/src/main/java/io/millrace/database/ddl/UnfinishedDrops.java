@@ -12,13 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Remembers dropped tables until their data is deleted, so that a crash leaves none behind. Owned by the thread {@code ddl}. */
-final class UnfinishedDrops {
-    private final CatalogStore store;
-
-    UnfinishedDrops(CatalogStore store) {
-        this.store = store;
-    }
-
+record UnfinishedDrops(CatalogStore store) {
     /** Called before the step is stored. */
     void begin(CatalogStep step) {
         List<TableEntry> dropped = droppedBy(step);

@@ -40,30 +40,14 @@ import java.util.stream.Stream;
  * Reads a block from Kafka again and runs the views that lead to one table. Nothing is written. The log does not say which Kafka table
  * and settings made a part, or what {@code now()} was, so all likely ones are offered and the checksum decides. Used once, by one thread.
  */
-final class ViewReplay {
+record ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, TableResolver resolver,
+        ServerDefaults server, String nodeName, UUID target) {
     private static final Duration BROKER_TIMEOUT = Duration.ofSeconds(10);
     /** The views ran shortly before the commit, by a clock that may differ a little from ZooKeeper's. */
     private static final List<Integer> SECONDS_FROM_COMMIT = IntStream.rangeClosed(-30, 3)
             .boxed()
             .sorted(Comparator.comparingInt(Math::abs))
             .toList();
-
-    private final Catalog catalog;
-    private final Function<TableEntry, TableEngine> engines;
-    private final TableResolver resolver;
-    private final ServerDefaults server;
-    private final String nodeName;
-    private final UUID target;
-
-    ViewReplay(Catalog catalog, Function<TableEntry, TableEngine> engines, TableResolver resolver,
-            ServerDefaults server, String nodeName, UUID target) {
-        this.catalog = catalog;
-        this.engines = engines;
-        this.resolver = resolver;
-        this.server = server;
-        this.nodeName = nodeName;
-        this.target = target;
-    }
 
     /** See {@link BlockReplay}. */
     boolean run(List<SourceRange> ranges, Instant committedAt, Predicate<InsertRows> taker) {

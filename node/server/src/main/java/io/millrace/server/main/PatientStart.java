@@ -17,21 +17,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Steps of the start that must wait for something: for ZooKeeper, or for room on the disk. Each is tried until it is done, and
  * whoever asks meanwhile is told why not yet. Used by the thread {@code startup}.
+ *
+ * @param waitingFor told what the start waits for, whenever that changes
  */
-final class PatientStart {
+record PatientStart(Ticker ticker, BooleanSupplier isStopping, Consumer<String> waitingFor) {
     private static final Logger LOG = LoggerFactory.getLogger(PatientStart.class);
     private static final Duration PAUSE = Duration.ofSeconds(1);
-
-    private final Ticker ticker;
-    private final BooleanSupplier isStopping;
-    private final Consumer<String> waitingFor;
-
-    /** @param waitingFor told what the start waits for, whenever that changes */
-    PatientStart(Ticker ticker, BooleanSupplier isStopping, Consumer<String> waitingFor) {
-        this.ticker = ticker;
-        this.isStopping = isStopping;
-        this.waitingFor = waitingFor;
-    }
 
     /** The same for a step that needs ZooKeeper; empty if the node is in rescue mode, or enters it meanwhile. */
     <T> Optional<T> unlessRescued(RescueMode rescue, String trouble, Supplier<T> step) {

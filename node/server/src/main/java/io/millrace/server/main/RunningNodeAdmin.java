@@ -41,19 +41,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The node as its admin RPC sees it. Stateless; any thread. */
-final class RunningNodeAdmin implements AdminSource {
+record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker) implements AdminSource {
     private static final Comparator<TableEntry> BY_NAME = Comparator.comparing(TableEntry::database)
             .thenComparing(entry -> entry.name().name());
-
-    private final RunningNode node;
-    private final Ledgers ledgers;
-    private final Ticker ticker;
-
-    RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker) {
-        this.node = node;
-        this.ledgers = ledgers;
-        this.ticker = ticker;
-    }
 
     @Override
     public String nodeName() {

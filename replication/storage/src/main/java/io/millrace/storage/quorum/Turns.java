@@ -13,22 +13,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Lets the inserts with {@code insert_quorum_parallel = 0} into one table one at a time. For any thread. */
-final class Turns {
+record Turns(TableReplica replica, QuorumMarks marks, Copies copies, Ticker ticker) {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     /** A commit follows its turn at once, so it is among the next entries. */
     private static final int SEARCHED_ENTRIES = 200;
-
-    private final TableReplica replica;
-    private final QuorumMarks marks;
-    private final Copies copies;
-    private final Ticker ticker;
-
-    Turns(TableReplica replica, QuorumMarks marks, Copies copies, Ticker ticker) {
-        this.replica = replica;
-        this.marks = marks;
-        this.copies = copies;
-        this.ticker = ticker;
-    }
 
     /** Waits briefly for the previous insert. Returns false if that still lacks its copies. */
     boolean take(String token, int copyCount) {

@@ -238,13 +238,7 @@ public final class Replicas implements AutoCloseable {
     }
 
     /** A reference to a part, given back once. */
-    private static final class HeldPart implements ServedFile {
-        private final StoredPart part;
-
-        HeldPart(StoredPart part) {
-            this.part = part;
-        }
-
+    private record HeldPart(StoredPart part) implements ServedFile {
         @Override
         public Optional<Path> file() {
             return part.file();

@@ -17,11 +17,7 @@ import java.util.Optional;
  * The steps of cloning: a replica to which the log no longer reaches back takes part set and applied index of a live one. Used by the
  * replica's owner thread {@code replica-<table>} alone. Durable: the old state or the new one.
  */
-final class StateClone {
-    private final AppliedState state;
-    private final FetchQueue fetches;
-    private final Failpoints failpoints;
-
+record StateClone(AppliedState state, FetchQueue fetches, Failpoints failpoints) {
     /** What came of a try. */
     sealed interface Outcome {
         /** The state is the peer's now; what is not here is still to be queued. */
@@ -29,12 +25,6 @@ final class StateClone {
 
         /** The state is as before; to be tried again. */
         record NotNow(String why) implements Outcome {}
-    }
-
-    StateClone(AppliedState state, FetchQueue fetches, Failpoints failpoints) {
-        this.state = state;
-        this.fetches = fetches;
-        this.failpoints = failpoints;
     }
 
     Outcome attempt(TableReplica table) {

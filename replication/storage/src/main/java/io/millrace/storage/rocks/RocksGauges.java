@@ -8,14 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What RocksDB tells of itself without being made to count. Any thread, inside the store's gate. */
-final class RocksGauges {
+record RocksGauges(Database database) {
     private static final Logger LOG = LoggerFactory.getLogger(RocksGauges.class);
-
-    private final Database database;
-
-    private RocksGauges(Database database) {
-        this.database = database;
-    }
 
     /** @param gate lets a question in, or answers {@link Double#NaN} when the store is closed */
     static void register(Database database, Meters meters, UnaryOperator<DoubleSupplier> gate) {

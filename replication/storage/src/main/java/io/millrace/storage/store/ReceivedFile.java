@@ -16,17 +16,10 @@ import java.util.UUID;
  * A part's file that came from elsewhere: nothing of it is believed before its bytes and blocks are checked. That its content is
  * what its checksum says follows from the bytes: they are those that the writer wrote, hashed and named in the log together
  * with the content's checksum. To decode them all once more would cost a replica more than everything else it does.
+ *
+ * @param directory where the file is
  */
-final class ReceivedFile {
-    private final Medium medium;
-    private final PartDirectory directory;
-
-    /** @param directory where the file is */
-    ReceivedFile(Medium medium, PartDirectory directory) {
-        this.medium = medium;
-        this.directory = directory;
-    }
-
+record ReceivedFile(Medium medium, PartDirectory directory) {
     /** @throws CorruptionException when it is not the part that the fact describes */
     PartManifest verify(UUID tableId, PartFact expected) {
         verifyBytes(expected);

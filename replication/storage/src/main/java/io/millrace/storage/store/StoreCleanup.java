@@ -11,18 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Makes files and records agree at start, before anybody else uses the store. */
-final class StoreCleanup {
+record StoreCleanup(PartStore store, Medium medium, Quarantine quarantine) {
     private static final Logger LOG = LoggerFactory.getLogger(StoreCleanup.class);
-
-    private final PartStore store;
-    private final Medium medium;
-    private final Quarantine quarantine;
-
-    StoreCleanup(PartStore store, Medium medium, Quarantine quarantine) {
-        this.store = store;
-        this.medium = medium;
-        this.quarantine = quarantine;
-    }
 
     void run() {
         store.reach(OpenFailpoints.CLEAR_BEFORE);

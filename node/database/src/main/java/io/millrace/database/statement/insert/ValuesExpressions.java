@@ -27,14 +27,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Expressions in VALUES: finds where one ends, computes it without any column, appends it. Owned by one INSERT. */
-final class ValuesExpressions implements ValuesExpressionFallback {
+record ValuesExpressions(QueryContext context) implements ValuesExpressionFallback {
     private static final Schema NOTHING = new Schema(List.of());
-
-    private final QueryContext context;
-
-    ValuesExpressions(QueryContext context) {
-        this.context = context;
-    }
 
     @Override
     public boolean append(byte[] source, int from, int endExclusive, Field field, ColumnBuilder to) {

@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Rewrites the expressions of one mutation so that they need only stored columns and fixed tables. Owned by the statement's thread. */
-final class ExpressionFixer {
+record ExpressionFixer(TableEntry table, QueryContext context, TableResolver tables, FixedTables constants) {
     private static final SettingValues WHOLE_RESULT = SettingValues.DEFAULTS.with(QuerySettings.LIMIT, "0")
             .with(QuerySettings.OFFSET, "0")
             .with(QuerySettings.MAX_RESULT_ROWS, "0")
@@ -46,18 +46,6 @@ final class ExpressionFixer {
     private static final Set<String> MEMBERSHIPS = Set.of("in", "notIn", "globalIn", "globalNotIn");
     /** In memory. The log entry has a lower limit, on packed values. */
     private static final long MAX_SET_BYTES = 8 << 20;
-
-    private final TableEntry table;
-    private final QueryContext context;
-    private final TableResolver tables;
-    private final FixedTables constants;
-
-    ExpressionFixer(TableEntry table, QueryContext context, TableResolver tables, FixedTables constants) {
-        this.table = table;
-        this.context = context;
-        this.tables = tables;
-        this.constants = constants;
-    }
 
     Expression fix(Expression expression) {
         return fix(expression, Set.of());
