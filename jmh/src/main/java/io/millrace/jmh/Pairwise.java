@@ -35,10 +35,8 @@ final class Pairwise {
     /**
      * One build in one round.
      *
-     * @param cold
-     *            CPU seconds since the process started, until the first topic was read
-     * @param warm
-     *            CPU seconds a topic of the topics after that; those of the first where there is but one
+     * @param cold CPU seconds since the process started, until the first topic was read
+     * @param warm CPU seconds a topic of the topics after that; those of the first where there is but one
      */
     record Sample(double cold, double warm, double wallSeconds, long diskBytes, long peakBytes) {
         String json() {

@@ -8,28 +8,17 @@ import java.util.stream.Collectors;
 /**
  * One topic read to its end.
  *
- * @param name
- *            {@code cold} for the first topic of a process, {@code warm} for later ones
- * @param payloadBytes
- *            sum of the messages' sizes
- * @param wallSeconds
- *            from sending CREATE MATERIALIZED VIEW until a query counts all rows
- * @param steadyRowsPerSecond
- *            between a tenth and nine tenths of the rows
- * @param nodeCpuSeconds
- *            of the node's process over the same time
- * @param nodeCpuSecondsSinceStart
- *            of the node's process since it was started
- * @param brokerCpuSeconds
- *            of the broker's process over the same time
- * @param nodePeakBytes
- *            most resident memory of the node so far
- * @param partCount
- *            active parts of the table at the end
- * @param diskBytes
- *            of these parts
- * @param threadCpuSeconds
- *            of the node over the same time, by thread
+ * @param name {@code cold} for the first topic of a process, {@code warm} for later ones
+ * @param payloadBytes sum of the messages' sizes
+ * @param wallSeconds from sending CREATE MATERIALIZED VIEW until a query counts all rows
+ * @param steadyRowsPerSecond between a tenth and nine tenths of the rows
+ * @param nodeCpuSeconds of the node's process over the same time
+ * @param nodeCpuSecondsSinceStart of the node's process since it was started
+ * @param brokerCpuSeconds of the broker's process over the same time
+ * @param nodePeakBytes most resident memory of the node so far
+ * @param partCount active parts of the table at the end
+ * @param diskBytes of these parts
+ * @param threadCpuSeconds of the node over the same time, by thread
  */
 record TopicResult(String name, long rows, long payloadBytes, double wallSeconds, double steadyRowsPerSecond,
         double nodeCpuSeconds, double nodeCpuSecondsSinceStart, double brokerCpuSeconds, long nodePeakBytes,

@@ -41,8 +41,7 @@ public final class Broker implements AutoCloseable {
     /**
      * Formats the directory if it is new, starts the broker and waits until it answers.
      *
-     * @throws CommandException
-     *             if a port is taken, or it does not answer within a minute
+     * @throws CommandException if a port is taken, or it does not answer within a minute
      */
     public static Broker start(BrokerSettings settings) throws IOException, InterruptedException {
         // Kafka would end the process with a stack trace; a sentence is better

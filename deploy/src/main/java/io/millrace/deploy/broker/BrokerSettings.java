@@ -7,16 +7,11 @@ import java.util.Properties;
 /**
  * What the broker is started with.
  *
- * @param host
- *            address it listens on and tells to clients
- * @param port
- *            for clients
- * @param controllerPort
- *            for the controller, that is for the process itself
- * @param directory
- *            where logs and metadata are kept; formatted when empty
- * @param extra
- *            Kafka's own settings, by Kafka's names, that win over what is chosen here
+ * @param host address it listens on and tells to clients
+ * @param port for clients
+ * @param controllerPort for the controller, that is for the process itself
+ * @param directory where logs and metadata are kept; formatted when empty
+ * @param extra Kafka's own settings, by Kafka's names, that win over what is chosen here
  */
 public record BrokerSettings(String host, int port, int controllerPort, Path directory, Map<String, String> extra) {
     static final int NODE_ID = 1;

@@ -41,8 +41,7 @@ final class Demo {
     /**
      * Runs steps 1 to 5.
      *
-     * @throws CommandException
-     *             saying which step failed and why, if one did
+     * @throws CommandException saying which step failed and why, if one did
      */
     void run() throws IOException, InterruptedException {
         screen.heading("Starting ZooKeeper, Kafka and " + options.nodeCount

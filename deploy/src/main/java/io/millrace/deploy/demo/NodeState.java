@@ -6,20 +6,13 @@ import java.util.List;
 /**
  * What one node says about the tutorial's tables.
  *
- * @param rowCount
- *            rows of {@code github} that it has
- * @param consumedCount
- *            messages that its consumers read and committed
- * @param partitions
- *            topic partitions that its consumers own, ascending
- * @param consumerCount
- *            consumers it has
- * @param partCount
- *            active parts of {@code github}
- * @param digest
- *            sums over its rows, equal on nodes that have the same rows
- * @param exceptions
- *            what its consumers last complained about
+ * @param rowCount rows of {@code github} that it has
+ * @param consumedCount messages that its consumers read and committed
+ * @param partitions topic partitions that its consumers own, ascending
+ * @param consumerCount consumers it has
+ * @param partCount active parts of {@code github}
+ * @param digest sums over its rows, equal on nodes that have the same rows
+ * @param exceptions what its consumers last complained about
  */
 record NodeState(String name, long rowCount, long consumedCount, List<Integer> partitions, int consumerCount,
         long partCount,

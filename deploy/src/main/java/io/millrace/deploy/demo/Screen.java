@@ -56,10 +56,8 @@ final class Screen {
     /**
      * Replaces the live lines.
      *
-     * @param lines
-     *            for a terminal
-     * @param plain
-     *            the same in one line, for anything else
+     * @param lines for a terminal
+     * @param plain the same in one line, for anything else
      */
     void live(List<String> lines, String plain, long nowNs) {
         if (terminal) {

@@ -20,10 +20,8 @@ public final class SqlOverHttp implements AutoCloseable {
      * Runs one statement.
      *
      * @return the answer's body
-     * @throws SqlException
-     *             with ClickHouse's error text, if the node refuses it
-     * @throws IOException
-     *             if the node cannot be reached or does not answer in time
+     * @throws SqlException with ClickHouse's error text, if the node refuses it
+     * @throws IOException if the node cannot be reached or does not answer in time
      */
     public String run(URI node, String database, String statement, Duration timeout)
             throws IOException, InterruptedException {

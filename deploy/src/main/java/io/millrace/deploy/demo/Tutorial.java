@@ -13,12 +13,9 @@ public record Tutorial(List<Statement> statements) {
     /**
      * One statement.
      *
-     * @param title
-     *            its first words, for the screen
-     * @param database
-     *            where it runs
-     * @param sql
-     *            without a semicolon
+     * @param title its first words, for the screen
+     * @param database where it runs
+     * @param sql without a semicolon
      */
     public record Statement(String title, String database, String sql) {}
 

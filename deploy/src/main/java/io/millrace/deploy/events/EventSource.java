@@ -15,8 +15,7 @@ public interface EventSource {
      * Writes event {@code index} into {@code into} from position {@code at}. The named sources allocate nothing.
      *
      * @return the position after the last byte written
-     * @throws IllegalArgumentException
-     *             if the index is negative or less than {@link #maxBytes} bytes are left
+     * @throws IllegalArgumentException if the index is negative or less than {@link #maxBytes} bytes are left
      */
     int write(long index, byte[] into, int at);
 
@@ -30,8 +29,7 @@ public interface EventSource {
     /**
      * The source of that name.
      *
-     * @throws IllegalArgumentException
-     *             if there is none
+     * @throws IllegalArgumentException if there is none
      */
     static EventSource named(String name, long seed) {
         return switch (name) {

@@ -5,14 +5,10 @@ import java.util.zip.CRC32C;
 /**
  * One message that the broker acknowledged, as its producer knows it.
  *
- * @param partition
- *            topic partition
- * @param offset
- *            the offset that the broker gave it
- * @param eventIndex
- *            index of the event in its source
- * @param crc32c
- *            CRC-32C of the body
+ * @param partition topic partition
+ * @param offset the offset that the broker gave it
+ * @param eventIndex index of the event in its source
+ * @param crc32c CRC-32C of the body
  */
 public record Expected(int partition, long offset, long eventIndex, int crc32c) {
 

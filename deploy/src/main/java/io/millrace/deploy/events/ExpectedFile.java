@@ -29,8 +29,7 @@ public final class ExpectedFile {
     /**
      * Hands every line of the file to {@code each}.
      *
-     * @throws IOException
-     *             if the file cannot be read or is not such a file, or its last line was cut off
+     * @throws IOException if the file cannot be read or is not such a file, or its last line was cut off
      */
     public static void read(Path file, Consumer<Expected> each) throws IOException {
         try (Stream<String> lines = Files.lines(file, StandardCharsets.US_ASCII)) {

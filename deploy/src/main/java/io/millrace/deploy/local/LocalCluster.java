@@ -30,6 +30,7 @@ import java.util.function.Consumer;
  */
 public final class LocalCluster implements AutoCloseable {
     static final String HOST = "127.0.0.1";
+    private static final int SESSION_TIMEOUT_MS = 10_000;
     private static final int SERVICE_HEAP_MB = 512;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final int POLL_MS = 100;
@@ -70,7 +71,7 @@ public final class LocalCluster implements AutoCloseable {
             int tcpPort = ports.prefer(builder.preferredTcpPort == 0 ? 0 : builder.preferredTcpPort + i);
             int rpcPort = ports.next();
             int transferPort = ports.next();
-            Path config = layout.writeConfig(name, httpPort, rpcPort, transferPort, zooKeeperPort,
+            Path config = layout.writeConfig(name, httpPort, rpcPort, transferPort, zooKeeperPort, SESSION_TIMEOUT_MS,
                     "tcp_port: " + tcpPort + "\n" + builder.nodeYaml);
             LocalProcess process = new LocalProcess(name,
                     layout.command(builder.nodeHeapMb, builder.nodeJvmOptions, LocalLayout.NODE_MAIN,
@@ -120,8 +121,7 @@ public final class LocalCluster implements AutoCloseable {
     /**
      * Waits until a node answers to {@code GET /ping}.
      *
-     * @throws CommandException
-     *             with the end of its log, if it ends or does not answer in time
+     * @throws CommandException with the end of its log, if it ends or does not answer in time
      */
     public void awaitReady(LocalNode node) throws InterruptedException, IOException {
         try (HttpClient http = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build()) {

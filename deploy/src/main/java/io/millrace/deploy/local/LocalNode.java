@@ -10,22 +10,14 @@ import java.util.Optional;
 /**
  * A node of a local cluster.
  *
- * @param name
- *            of the node, also its replica name
- * @param httpPort
- *            of the SQL interface
- * @param tcpPort
- *            of the native protocol
- * @param rpcPort
- *            of the admin RPC
- * @param transferPort
- *            of the transfer of parts
- * @param config
- *            its configuration file
- * @param log
- *            its log
- * @param process
- *            the process
+ * @param name of the node, also its replica name
+ * @param httpPort of the SQL interface
+ * @param tcpPort of the native protocol
+ * @param rpcPort of the admin RPC
+ * @param transferPort of the transfer of parts
+ * @param config its configuration file
+ * @param log its log
+ * @param process the process
  */
 public record LocalNode(String name, int httpPort, int tcpPort, int rpcPort, int transferPort, Path config, Path log,
         LocalProcess process) {

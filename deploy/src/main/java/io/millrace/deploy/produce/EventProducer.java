@@ -37,18 +37,12 @@ public final class EventProducer {
     /**
      * What to send where.
      *
-     * @param from
-     *            index of the first event
-     * @param count
-     *            how many
-     * @param ratePerSecond
-     *            events a second, 0 for as many as go
-     * @param compression
-     *            of the client: none, lz4, zstd, snappy, gzip
-     * @param expectedFile
-     *            where the producer's record goes, if anywhere
-     * @param patience
-     *            how long one event may take to be acknowledged
+     * @param from index of the first event
+     * @param count how many
+     * @param ratePerSecond events a second, 0 for as many as go
+     * @param compression of the client: none, lz4, zstd, snappy, gzip
+     * @param expectedFile where the producer's record goes, if anywhere
+     * @param patience how long one event may take to be acknowledged
      */
     public record Plan(String bootstrap, String topic, int partitions, long from, long count, long ratePerSecond,
             String compression,
@@ -80,8 +74,7 @@ public final class EventProducer {
      * Sends all events and waits for their acknowledgements. {@code progress} hears the number acknowledged now and then, on the calling
      * thread.
      *
-     * @throws CommandException
-     *             if any event was not acknowledged
+     * @throws CommandException if any event was not acknowledged
      */
     public void run(LongConsumer progress) throws IOException, InterruptedException {
         Path file = plan.expectedFile();

@@ -35,8 +35,7 @@ public final class Topics {
      * Creates a topic with one replica, or makes sure that the one that exists has as many partitions.
      *
      * @return whether it was created
-     * @throws CommandException
-     *             if the broker cannot be reached, or the topic has another number of partitions
+     * @throws CommandException if the broker cannot be reached, or the topic has another number of partitions
      */
     public static boolean ensure(String bootstrap, String topic, int partitions) throws InterruptedException {
         Found found = find(bootstrap, topic, partitions);
@@ -50,8 +49,7 @@ public final class Topics {
     /**
      * The topic as it is; one that does not exist is created with one replica and {@code partitionsIfNew}.
      *
-     * @throws CommandException
-     *             if the broker cannot be reached
+     * @throws CommandException if the broker cannot be reached
      */
     static Found find(String bootstrap, String topic, int partitionsIfNew) throws InterruptedException {
         try (Admin admin = Admin.create(Map.of(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, bootstrap,

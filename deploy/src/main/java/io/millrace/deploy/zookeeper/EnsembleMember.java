@@ -25,10 +25,8 @@ final class EnsembleMember extends QuorumPeerMain {
     /**
      * Starts to look for the others; returns at once.
      *
-     * @param id
-     *            its place in {@code servers}, from 1
-     * @param servers
-     *            all servers, each {@code host:peer port:election port;client port}
+     * @param id its place in {@code servers}, from 1
+     * @param servers all servers, each {@code host:peer port:election port;client port}
      */
     static EnsembleMember start(int id, List<String> servers, Path directory) throws IOException {
         System.setProperty("zookeeper.admin.enableServer", "false");

@@ -6,10 +6,8 @@ import java.util.List;
 /**
  * From produce to visible, message by message.
  *
- * @param firstNode
- *            until the first node showed it, which is the one that ingested it
- * @param allNodes
- *            until the last node showed it
+ * @param firstNode until the first node showed it, which is the one that ingested it
+ * @param allNodes until the last node showed it
  */
 record Delays(Percentiles firstNode, Percentiles allNodes) {
     /** Of messages whose numbers are those of {@code sentNs}. */

@@ -39,8 +39,7 @@ public final class Latency {
     /**
      * One round.
      *
-     * @param nodeCpu
-     *            cores kept busy by all nodes together
+     * @param nodeCpu cores kept busy by all nodes together
      */
     private record Round(int number, int messages, SentRate rate, Delays delays, double nodeCpu) {
         private double ms(Percentiles of, double percent) {

@@ -8,8 +8,7 @@ import java.util.Optional;
 /**
  * Whether a producer kept the rate it was to have. One that fell behind asked less of the nodes than the figures claim.
  *
- * @param perSecond
- *            messages handed to the client, from the first to the last
+ * @param perSecond messages handed to the client, from the first to the last
  */
 record SentRate(double perSecond, int wantedPerSecond) {
     /** A few percent are the pauses of the producer's own process, which it makes up for. */

@@ -27,8 +27,7 @@ final class Visibility {
     /**
      * When each of the first {@code messageCount} messages was first seen.
      *
-     * @throws IllegalStateException
-     *             if not all were
+     * @throws IllegalStateException if not all were
      */
     long[] seenNs(int messageCount) {
         long[] seen = new long[messageCount];

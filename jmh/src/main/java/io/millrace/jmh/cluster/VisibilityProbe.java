@@ -49,8 +49,7 @@ final class VisibilityProbe implements AutoCloseable {
     /**
      * Waits until all rows were seen.
      *
-     * @throws IOException
-     *             if they were not within that time, or the node did not answer
+     * @throws IOException if they were not within that time, or the node did not answer
      */
     Visibility await(long timeoutMs) throws IOException, InterruptedException {
         thread.join(timeoutMs);

@@ -19,8 +19,7 @@ import java.util.function.Consumer;
  * ClickHouse as the npm package {@code chdb}, which holds the whole engine as a library, in a Node.js process. It is installed into a build
  * directory; nothing else depends on it.
  *
- * @param directory
- *            where the package and the scripts are
+ * @param directory where the package and the scripts are
  */
 record ClickHouse(Path directory) {
     private static final int SETTLE_MS = 500;

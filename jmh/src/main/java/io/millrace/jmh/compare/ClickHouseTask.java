@@ -13,10 +13,8 @@ import java.util.stream.IntStream;
 /**
  * What {@code ingest.js} is to do.
  *
- * @param setup
- *            statements before anything is measured
- * @param start
- *            the statement that sets the reading going
+ * @param setup statements before anything is measured
+ * @param start the statement that sets the reading going
  */
 record ClickHouseTask(List<String> setup, String start, long rows) {
     static final String TARGET = "events";

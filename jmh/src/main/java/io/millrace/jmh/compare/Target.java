@@ -11,16 +11,11 @@ import java.util.function.ToDoubleFunction;
 /**
  * One line of the table of targets: Millrace in relation to something else, round by round.
  *
- * @param what
- *            what is compared
- * @param wanted
- *            the target
- * @param isAtMost
- *            whether less is better
- * @param figure
- *            over all rounds
- * @param basis
- *            {@code measured}, or from what it is derived
+ * @param what what is compared
+ * @param wanted the target
+ * @param isAtMost whether less is better
+ * @param figure over all rounds
+ * @param basis {@code measured}, or from what it is derived
  */
 record Target(Workload workload, String what, double wanted, boolean isAtMost, Spread figure, String basis) {
     /**

@@ -8,22 +8,14 @@ import java.util.List;
 /**
  * What ZooKeeper had to do.
  *
- * @param logEntries
- *            in each shard's log at the beginning
- * @param seconds
- *            that the cluster idled, and then that it ingested
- * @param blocks
- *            committed while it ingested
- * @param start
- *            requests of all nodes until all run
- * @param idle
- *            requests while nothing was ingested
- * @param busy
- *            requests while it ingested
- * @param idleZnodes
- *            before the first block
- * @param busyZnodes
- *            after the last
+ * @param logEntries in each shard's log at the beginning
+ * @param seconds that the cluster idled, and then that it ingested
+ * @param blocks committed while it ingested
+ * @param start requests of all nodes until all run
+ * @param idle requests while nothing was ingested
+ * @param busy requests while it ingested
+ * @param idleZnodes before the first block
+ * @param busyZnodes after the last
  */
 record GrowthFigures(int nodes, int replicas, int topicPartitions, int logEntries, int seconds, long blocks,
         Requests start, Requests idle, Requests busy, long idleZnodes, long busyZnodes) {

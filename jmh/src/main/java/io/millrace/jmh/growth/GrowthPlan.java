@@ -3,20 +3,13 @@ package io.millrace.jmh.growth;
 /**
  * A cluster to be simulated.
  *
- * @param nodes
- *            in all
- * @param replicas
- *            of a shard: so many nodes share one log; as many as nodes for one shard
- * @param topicPartitions
- *            spread over all nodes
- * @param logEntries
- *            in each shard's log before anything is counted; a thousand to two thousand are kept
- * @param flushMs
- *            each node commits a block as often
- * @param cycleMs
- *            no replica looks at its log more often
- * @param seconds
- *            simulated
+ * @param nodes in all
+ * @param replicas of a shard: so many nodes share one log; as many as nodes for one shard
+ * @param topicPartitions spread over all nodes
+ * @param logEntries in each shard's log before anything is counted; a thousand to two thousand are kept
+ * @param flushMs each node commits a block as often
+ * @param cycleMs no replica looks at its log more often
+ * @param seconds simulated
  */
 record GrowthPlan(int nodes, int replicas, int topicPartitions, int logEntries, int flushMs, int cycleMs,
         int seconds) {

@@ -21,14 +21,10 @@ import java.util.function.Consumer;
 /**
  * The same with real nodes and a real ZooKeeper, which counts its requests itself.
  *
- * @param idlePerSecond
- *            requests while nothing was ingested, pings included
- * @param operationsABlock
- *            requests for one block beyond these, with its share of the merges
- * @param blocks
- *            committed
- * @param idleZnodes
- *            before the first block
+ * @param idlePerSecond requests while nothing was ingested, pings included
+ * @param operationsABlock requests for one block beyond these, with its share of the merges
+ * @param blocks committed
+ * @param idleZnodes before the first block
  */
 record MeasuredCluster(int nodes, int topicPartitions, long blocks, double blocksPerSecond, double idlePerSecond,
         double operationsABlock, long idleZnodes, double znodesABlock) {

@@ -3,14 +3,10 @@ package io.millrace.jmh.growth;
 /**
  * What a client, or all of them, asked of ZooKeeper.
  *
- * @param reads
- *            of one znode's value or existence
- * @param listings
- *            of a znode's children
- * @param names
- *            in the answers to these
- * @param writes
- *            transactions
+ * @param reads of one znode's value or existence
+ * @param listings of a znode's children
+ * @param names in the answers to these
+ * @param writes transactions
  */
 record Requests(long reads, long listings, long names, long writes) {
     static final Requests NONE = new Requests(0, 0, 0, 0);

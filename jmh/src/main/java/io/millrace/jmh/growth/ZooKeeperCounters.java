@@ -10,10 +10,8 @@ import java.nio.charset.StandardCharsets;
 /**
  * What a ZooKeeper server has counted, by its command {@code srvr}.
  *
- * @param received
- *            requests, pings included
- * @param znodes
- *            in its tree
+ * @param received requests, pings included
+ * @param znodes in its tree
  */
 record ZooKeeperCounters(long received, long znodes) {
     private static final int TIMEOUT_MS = 5000;

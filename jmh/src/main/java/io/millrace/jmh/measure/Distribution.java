@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A built distribution.
  *
- * @param directory
- *            with {@code bin} and {@code lib}
+ * @param directory with {@code bin} and {@code lib}
  */
 public record Distribution(Path directory) {
     /** The one at {@code directory}, or the one that the build leaves behind where that is null. */

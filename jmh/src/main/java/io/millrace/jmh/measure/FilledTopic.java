@@ -13,10 +13,8 @@ import java.util.function.Consumer;
 /**
  * A topic to be filled before anything is measured.
  *
- * @param rows
- *            messages in it
- * @param compression
- *            of the producer: none, lz4, zstd, snappy, gzip
+ * @param rows messages in it
+ * @param compression of the producer: none, lz4, zstd, snappy, gzip
  */
 public record FilledTopic(EncodedEvents encoded, String topic, int partitions, long rows, String compression) {
     /** With JSON. */

@@ -28,10 +28,8 @@ public final class FreshNode implements AutoCloseable {
     /**
      * How to start it.
      *
-     * @param heap
-     *            null for what the script gives
-     * @param jvmOptions
-     *            added to the script's
+     * @param heap null for what the script gives
+     * @param jvmOptions added to the script's
      */
     public record Options(Distribution distribution, @Nullable HeapSize heap, List<String> jvmOptions) {
         public Options {

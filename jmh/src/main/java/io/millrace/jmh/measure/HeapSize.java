@@ -24,10 +24,8 @@ public record HeapSize(int megabytes) {
     /**
      * Reads the JVM's spelling, such as 512m or 1g. A plain number is megabytes; a JVM would take it for bytes, of which nobody wants so few.
      *
-     * @param option
-     *            whose value it is, for the message
-     * @throws UsageException
-     *             if it is no size that a node can have
+     * @param option whose value it is, for the message
+     * @throws UsageException if it is no size that a node can have
      */
     public static HeapSize parse(String option, String text) {
         Matcher matcher = TEXT.matcher(text);

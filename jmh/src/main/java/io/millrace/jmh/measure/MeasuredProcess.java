@@ -38,8 +38,7 @@ public final class MeasuredProcess implements AutoCloseable {
     /**
      * Starts a command. What it prints on standard output is read with {@link #line}; what it complains of goes to {@code log}.
      *
-     * @param environment
-     *            added to this process's own
+     * @param environment added to this process's own
      */
     public static MeasuredProcess start(String name, List<String> command, Map<String, String> environment, Path log)
             throws IOException {
@@ -82,8 +81,7 @@ public final class MeasuredProcess implements AutoCloseable {
     /**
      * Waits for the next line of its output that begins so, and returns the rest of it; other lines are passed over.
      *
-     * @throws CommandException
-     *             with the end of its log, if its output ends before
+     * @throws CommandException with the end of its log, if its output ends before
      */
     public String line(String beginning) throws IOException {
         for (String line = out.readLine(); line != null; line = out.readLine()) {

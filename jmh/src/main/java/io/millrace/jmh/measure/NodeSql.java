@@ -30,8 +30,7 @@ public final class NodeSql implements AutoCloseable {
      * Runs a statement.
      *
      * @return the body of the answer
-     * @throws CommandException
-     *             with the node's text, when it refuses the statement
+     * @throws CommandException with the node's text, when it refuses the statement
      */
     public String run(String sql) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(node + "/"))

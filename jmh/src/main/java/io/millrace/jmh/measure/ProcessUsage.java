@@ -8,10 +8,8 @@ import java.nio.file.Path;
 /**
  * What the kernel has counted for a process since it started.
  *
- * @param cpuSeconds
- *            user and system time of all its threads, those that ended included
- * @param peakBytes
- *            the most memory that was resident at once
+ * @param cpuSeconds user and system time of all its threads, those that ended included
+ * @param peakBytes the most memory that was resident at once
  */
 public record ProcessUsage(double cpuSeconds, long peakBytes) {
     /** Linux's USER_HZ, which is part of its interface and has always been this. */

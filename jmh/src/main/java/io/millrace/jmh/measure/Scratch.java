@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A directory for the data of a run. It goes when it is closed, or with this process, unless it was named to be kept.
  *
- * @param isKept
- *            whether it stays
+ * @param isKept whether it stays
  */
 public record Scratch(Path directory, boolean isKept) implements AutoCloseable {
     /** {@code kept}, or a temporary one where that is null. */

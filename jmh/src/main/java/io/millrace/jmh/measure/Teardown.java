@@ -20,8 +20,7 @@ public final class Teardown implements AutoCloseable {
     /**
      * Takes charge of something, and returns it.
      *
-     * @throws IllegalStateException
-     *             if the run is over; it is closed then
+     * @throws IllegalStateException if the run is over; it is closed then
      */
     public <T extends AutoCloseable> T add(T resource) {
         synchronized (this) {

@@ -10,16 +10,11 @@ import java.util.List;
 /**
  * One topic read by a node into a MergeTree table, through a Kafka table and a view. Owned by one thread.
  *
- * @param database
- *            which exists
- * @param table
- *            name of the target; the Kafka table and the view are named after it
- * @param createTarget
- *            the statement, with {@code $target} for its name
- * @param createQueue
- *            the statement, with {@code $queue} for its name
- * @param rows
- *            messages in the topic
+ * @param database which exists
+ * @param table name of the target; the Kafka table and the view are named after it
+ * @param createTarget the statement, with {@code $target} for its name
+ * @param createQueue the statement, with {@code $queue} for its name
+ * @param rows messages in the topic
  */
 public record TopicReading(String database, String table, String createTarget, String createQueue, long rows,
         Duration deadline) {

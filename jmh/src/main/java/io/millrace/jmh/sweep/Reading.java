@@ -5,10 +5,8 @@ import io.millrace.jmh.measure.JsonObject;
 /**
  * One variant, one round.
  *
- * @param cpuSeconds
- *            of all nodes: over the reading where they are warm, since their start where they are fresh
- * @param peakBytes
- *            of the node with the most
+ * @param cpuSeconds of all nodes: over the reading where they are warm, since their start where they are fresh
+ * @param peakBytes of the node with the most
  */
 record Reading(Variant variant, int round, long payloadBytes, double cpuSeconds, double brokerCpuSeconds,
         double wallSeconds, long partCount, long diskBytes, long peakBytes) {

@@ -7,12 +7,9 @@ import java.util.List;
 /**
  * JSON messages of a chosen shape: an id, numbers, strings. A deterministic function of the row's index. Immutable.
  *
- * @param numbers
- *            UInt32 fields
- * @param strings
- *            String fields
- * @param stringBytes
- *            length of each
+ * @param numbers UInt32 fields
+ * @param strings String fields
+ * @param stringBytes length of each
  */
 record SyntheticRows(int numbers, int strings, int stringBytes) {
     private static final int ID_AND_NUMBER_BYTES = 40;

@@ -8,14 +8,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * One variant of a sweep.
  *
- * @param value
- *            of what is varied
- * @param topic
- *            several variants may read the same one
- * @param synthetic
- *            the rows in the topic; null for the workload's events
- * @param settings
- *            of the Kafka table
+ * @param value of what is varied
+ * @param topic several variants may read the same one
+ * @param synthetic the rows in the topic; null for the workload's events
+ * @param settings of the Kafka table
  */
 record Variant(String value, String topic, int partitions, @Nullable SyntheticRows synthetic, long rows,
         List<String> settings) {

@@ -40,8 +40,7 @@ public enum Workload {
     /**
      * The workload of that name, in any case of letters.
      *
-     * @throws IllegalArgumentException
-     *             if there is none
+     * @throws IllegalArgumentException if there is none
      */
     public static Workload named(String name) {
         for (Workload each : values()) {

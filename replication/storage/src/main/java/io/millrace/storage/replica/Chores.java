@@ -44,10 +44,8 @@ public final class Chores implements AutoCloseable {
     }
 
     /**
-     * @param shard
-     *            of this node: whoever holds the lease tidies the tables that it has replicas of, so each shard has a lease of its own
-     * @param clusterChore
-     *            what is of no table; may fail as the chores of a table do, and several nodes may do it at once
+     * @param shard of this node: whoever holds the lease tidies the tables that it has replicas of, so each shard has a lease of its own
+     * @param clusterChore what is of no table; may fail as the chores of a table do, and several nodes may do it at once
      */
     public Chores(Replicas replicas, ReplicaContext context, Leases leases, String shard, ChoreLimits limits,
             Runnable clusterChore) {
