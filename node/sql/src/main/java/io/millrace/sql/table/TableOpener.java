@@ -10,7 +10,7 @@ import java.util.function.Supplier;
  * asked. {@code ArchitectureTest} checks that nobody else asks a {@link TableResolver} for a table. Any thread.
  */
 public record TableOpener(TableResolver resolver, Principal principal) {
-    /** A table, view or dictionary; empty if there is none. @param name with its database */
+    /** The table, view or dictionary of a name with its database; empty if there is none. */
     public Optional<TableSource> open(QualifiedName name) {
         principal.require(Privilege.SELECT);
         String database = Objects.requireNonNull(name.database());
