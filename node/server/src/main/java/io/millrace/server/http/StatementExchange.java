@@ -9,7 +9,6 @@ import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
 import io.millrace.database.session.TemporaryTable;
 import io.millrace.formats.output.OutputStatistics;
-import io.millrace.ingest.stall.Held;
 import io.millrace.server.login.Authentication;
 import io.millrace.server.login.Verdict;
 import io.millrace.server.wire.Admission;

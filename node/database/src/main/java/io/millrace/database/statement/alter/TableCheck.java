@@ -8,7 +8,6 @@ import io.millrace.database.statement.StatementCall;
 import io.millrace.database.statement.StatementTask;
 import io.millrace.database.table.mergetree.MergeTreeSource;
 import io.millrace.database.table.mergetree.PartitionClause;
-import io.millrace.sql.expression.Parts;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.PartitionCommand;
 import io.millrace.sql.syntax.Statement;
