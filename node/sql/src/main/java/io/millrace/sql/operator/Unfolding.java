@@ -32,7 +32,7 @@ final class Unfolding {
         node.arrays().forEach(array -> arrays.add(ColumnShapes.compact(evaluator.evaluate(array))));
         ArrayColumn first = arrays.getFirst();
         for (ArrayColumn other : arrays) {
-            for (int r = 0; r < batch.rowCount() && other != first; r++) {
+            for (int r = 0; r < batch.rowCount() && !other.equals(first); r++) {
                 if (other.lengthAt(r) != first.lengthAt(r)) {
                     throw new UserException(ErrorCode.SIZES_OF_ARRAYS_DONT_MATCH,
                             "Sizes of ARRAY-JOIN-ed arrays do not match");

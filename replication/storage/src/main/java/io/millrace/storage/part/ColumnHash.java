@@ -268,6 +268,7 @@ final class ColumnHash {
     }
 
     /** Gets ready for entries of the column's dictionary. */
+    @SuppressWarnings("ReferenceEquality") // a later view of the same array may hold other values
     private void know(DictionaryColumn column, int rows) {
         Column dictionary = column.dictionary();
         int entries = dictionary.rowCount();

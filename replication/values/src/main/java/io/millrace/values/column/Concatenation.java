@@ -150,7 +150,7 @@ public final class Concatenation {
     }
 
     private static Column dictionaries(Shape shape, List<Column> parts, DictionaryColumn first, int rowCount) {
-        if (parts.stream().allMatch(p -> ((DictionaryColumn) p).dictionary() == first.dictionary())) {
+        if (parts.stream().allMatch(p -> ((DictionaryColumn) p).dictionary().equals(first.dictionary()))) {
             int[] codes = new int[Allowance.arrayLength(rowCount, 4)];
             int at = 0;
             for (Column part : parts) {
