@@ -162,8 +162,8 @@ public abstract class ZnodesContract extends SessionContract {
         assertThat(before).isNotZero();
         expire(a);
         await(() -> states.contains(SessionState.LOST) && states.getLast() == SessionState.RECONNECTED);
-        assertThat(a.sessionId()).isNotEqualTo(before).isNotZero();
-        assertThat(a.sessionState().isConnected()).isTrue();
+        // The new connection may be reported lost once more before it stays.
+        await(() -> a.sessionState().isConnected() && a.sessionId() != before && a.sessionId() != 0);
         await(() -> !a.exists("/x/a"));
     }
 
