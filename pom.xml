@@ -235,6 +235,12 @@
         <version>${project.version}</version>
       </dependency>
 
+      <!-- gRPC needs a newer one than protobuf-java-util asks for. -->
+      <dependency>
+        <groupId>com.google.code.gson</groupId>
+        <artifactId>gson</artifactId>
+        <version>2.14.0</version>
+      </dependency>
       <dependency>
         <groupId>org.apache.zookeeper</groupId>
         <artifactId>zookeeper</artifactId>
