@@ -50,7 +50,7 @@ final class RequestPartsTest {
         StatementParameters parameters = StatementParameters.of(UrlEncoding.parse(
                 "query=SELECT+1&query_id=i&compress=1&max_threads=4&max_threads=5&param_a=%5CN&buffer_size=10&user="));
         assertThat(parameters.query()).asString(StandardCharsets.UTF_8).isEqualTo("SELECT 1");
-        assertThat(parameters.settings()).isEqualTo(Map.of("max_threads", "5"));
+        assertThat(parameters.settings().texts()).isEqualTo(Map.of("max_threads", "5"));
         assertThat(parameters.parameters()).isEqualTo(Map.of("a", "\\N"));
         assertThat(parameters.flag("compress")).isTrue();
         assertThat(parameters.flag("decompress")).isFalse();
