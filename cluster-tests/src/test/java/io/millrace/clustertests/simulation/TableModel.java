@@ -37,6 +37,8 @@ final class TableModel {
     private final Map<String, String> hashesOfEntries = new HashMap<>();
     private final TreeMap<Long, String> stateHashes = new TreeMap<>();
     private final Map<String, Long> published = new HashMap<>();
+    /** As ZooKeeper has it. A replica that starts anew and comes to the same index writes nothing. */
+    private final Map<String, Long> inZooKeeper = new HashMap<>();
     private final Set<String> forked = new HashSet<>();
     private final Set<PartId> droppedInserts = new HashSet<>();
     private final MutationModel mutations = new MutationModel(this);
@@ -273,6 +275,7 @@ final class TableModel {
                     + " after " + before);
         }
         published.put(replica, index);
+        inZooKeeper.put(replica, index);
         if (index == -1 && hash.isEmpty()) {
             return;
         }
@@ -300,6 +303,10 @@ final class TableModel {
 
     boolean isPublishedBySome(long index) {
         return published.values().stream().anyMatch(each -> each >= index);
+    }
+
+    long indexInZooKeeper(String replica) {
+        return inZooKeeper.getOrDefault(replica, -1L);
     }
 
     long publishedBy(String replica) {
