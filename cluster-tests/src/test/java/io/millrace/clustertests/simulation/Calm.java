@@ -95,8 +95,9 @@ final class Calm {
                     open.add(node + " " + target.path() + " is " + view.phase() + " at " + view.appliedIndex() + " of "
                             + model.lastIndex() + ", to fetch " + view.queueSize() + ", last error '"
                             + view.lastError() + "'");
-                } else if (model.publishedBy(node.name()) < model.lastIndex()) {
-                    open.add(node + " " + target.path() + " has published " + model.publishedBy(node.name()) + " of "
+                } else if (model.indexInZooKeeper(node.name()) < model.lastIndex()) {
+                    open.add(node + " " + target.path() + " has published " + model.indexInZooKeeper(node.name())
+                            + " of "
                             + model.lastIndex());
                 }
             }
