@@ -1,5 +1,6 @@
 package io.millrace.clustertests.oracle;
 
+import io.millrace.clustertests.process.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +25,7 @@ public final class Topics {
 
     private Topics() {}
 
-    /** Creates a topic with messages of up to 32 MB. */
+    /** Creates a topic with messages of up to 32 MB, and waits until a producer may begin. */
     public static void create(String bootstrap, String topic, int partitions)
             throws InterruptedException, ExecutionException, TimeoutException {
         create(bootstrap, topic, partitions, Map.of());
@@ -40,6 +41,10 @@ public final class Topics {
                     .configs(all)))
                     .all()
                     .get(TIMEOUT_S, TimeUnit.SECONDS);
+            // Metadata names leaders before they serve. A producer may then have its second batch taken as the partition's first,
+            // after which the real first is refused as out of order until it expires.
+            Await.until("the leaders of " + topic + " serve", Duration.ofSeconds(TIMEOUT_S),
+                    () -> !endOffsets(admin, topic, partitions).isEmpty());
         }
     }
 
@@ -53,17 +58,22 @@ public final class Topics {
                     .get(topic)
                     .partitions()
                     .size();
-            Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
-            for (int i = 0; i < count; i++) {
-                asked.put(new TopicPartition(topic, i), OffsetSpec.latest());
-            }
-            Map<Integer, Long> ends = new TreeMap<>();
-            admin.listOffsets(asked)
-                    .all()
-                    .get(TIMEOUT_S, TimeUnit.SECONDS)
-                    .forEach((partition, end) -> ends.put(partition.partition(), end.offset()));
-            return ends;
+            return endOffsets(admin, topic, count);
         }
+    }
+
+    private static Map<Integer, Long> endOffsets(Admin admin, String topic, int partitions)
+            throws InterruptedException, ExecutionException, TimeoutException {
+        Map<TopicPartition, OffsetSpec> asked = new HashMap<>();
+        for (int i = 0; i < partitions; i++) {
+            asked.put(new TopicPartition(topic, i), OffsetSpec.latest());
+        }
+        Map<Integer, Long> ends = new TreeMap<>();
+        admin.listOffsets(asked)
+                .all()
+                .get(TIMEOUT_S, TimeUnit.SECONDS)
+                .forEach((partition, end) -> ends.put(partition.partition(), end.offset()));
+        return ends;
     }
 
     /** The offsets of all messages of partition 0, as a consumer without a group sees them. */

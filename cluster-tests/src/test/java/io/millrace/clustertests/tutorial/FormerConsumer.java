@@ -1,14 +1,15 @@
 package io.millrace.clustertests.tutorial;
 
+import io.millrace.clustertests.oracle.Topics;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -32,18 +33,20 @@ record FormerConsumer(String topic, String group) {
             + " intDiv(number, " + PARTITIONS + ") AS offset FROM numbers(" + PARTITIONS * COMMITTED_OFFSET + ")";
 
     /** Does nothing for a page that has no former consumer. */
-    static void leaveTopicFor(String page, String bootstrap) throws ExecutionException, InterruptedException {
+    static void leaveTopicFor(String page, String bootstrap)
+            throws ExecutionException, InterruptedException, TimeoutException {
         FormerConsumer consumer = BY_PAGE.get(page);
         if (consumer != null) {
-            consumer.leaveTopic(Map.of(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrap));
+            consumer.leaveTopic(bootstrap);
         }
     }
 
-    private void leaveTopic(Map<String, Object> connection) throws ExecutionException, InterruptedException {
+    private void leaveTopic(String bootstrap) throws ExecutionException, InterruptedException, TimeoutException {
+        Topics.create(bootstrap, topic, PARTITIONS);
+        Map<String, Object> connection = Map.of(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, bootstrap);
         try (Admin admin = Admin.create(connection);
                 KafkaProducer<String, String> producer = new KafkaProducer<>(connection, new StringSerializer(),
                         new StringSerializer())) {
-            admin.createTopics(List.of(new NewTopic(topic, PARTITIONS, (short) 1))).all().get();
             List<Future<RecordMetadata>> sent = new ArrayList<>();
             Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
             for (int partition = 0; partition < PARTITIONS; partition++) {
