@@ -31,9 +31,11 @@ import org.junit.jupiter.api.TestFactory;
  * Queries with what ClickHouse 26.7 answered them: names, types and rows as TabSeparatedWithNamesAndTypes, or the error.
  * A case is a line with the query and lines that start with two spaces with the answer. An error may be its code alone.
  * After a line {@code ~~ entry} or {@code ?? reason} comes Millrace's own answer; see {@link CorpusTest}.
+ * {@code -Dqueries=PATTERN} runs only the files whose names match.
  */
 class RecordedQueriesTest {
     private static final FormatSettings SETTINGS = FormatSettings.defaults(ZoneOffset.UTC);
+    private static final String ONLY_FILES = System.getProperty("queries", ".*");
 
     @TestFactory
     Stream<DynamicTest> answersAsClickHouseDoes() throws IOException, URISyntaxException {
@@ -47,7 +49,7 @@ class RecordedQueriesTest {
             }
         }
         assertThat(tests).hasSizeGreaterThan(150);
-        return tests.stream();
+        return tests.stream().filter(test -> test.getDisplayName().split(":", 2)[0].matches(ONLY_FILES));
     }
 
     private static List<String> files() throws IOException, URISyntaxException {
