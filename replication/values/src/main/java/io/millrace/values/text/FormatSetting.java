@@ -119,6 +119,9 @@ public enum FormatSetting {
             "How dates and times in input text are read."),
     DATE_TIME_OUTPUT_FORMAT(Type.oneOf("simple", "iso", "unix_timestamp"), "simple",
             "How dates and times are printed."),
+    /** ClickHouse has no {@code auto}; its default is {@code ignore}. */
+    DATE_TIME_OVERFLOW_BEHAVIOR(Type.oneOf("auto", "throw", "saturate", "ignore"), "auto",
+            "For a date or time that does not fit. With auto, input data is rejected; with throw, conversions fail too."),
     FORMAT_SCHEMA(Type.STRING, "", "The Protobuf or Cap'n Proto schema: 'file:Message', or its text."),
     FORMAT_SCHEMA_SOURCE(Type.STRING, "file", "Whether format_schema is a file or a string."),
     FORMAT_SCHEMA_MESSAGE_NAME(Type.STRING, "", "The message type, if format_schema does not name it."),
