@@ -328,6 +328,8 @@ public final class QuerySettings {
 
     public static final SettingKey<Boolean> ENABLE_HTTP_COMPRESSION = bool("enable_http_compression", true,
             "Compress HTTP answers when the client's Accept-Encoding asks for it.");
+    public static final SettingKey<Duration> HTTP_CONNECTION_TIMEOUT = seconds("http_connection_timeout", 1,
+            "Seconds to connect to the HTTP source of a dictionary.");
     public static final SettingKey<Long> HTTP_HEADERS_PROGRESS_INTERVAL_MS = unsigned(
             "http_headers_progress_interval_ms", 100, "Milliseconds between two progress headers.");
     public static final SettingKey<Duration> HTTP_HEADERS_READ_TIMEOUT = seconds("http_headers_read_timeout", 30,
@@ -337,7 +339,8 @@ public final class QuerySettings {
     public static final SettingKey<Long> HTTP_MAX_URI_SIZE = unsigned("http_max_uri_size", 1_048_576,
             "Bytes of an HTTP request's first line; read from profiles.default at startup.");
     public static final SettingKey<Duration> HTTP_RECEIVE_TIMEOUT = seconds("http_receive_timeout", 30,
-            "Seconds between two bytes of an HTTP request's body; read from profiles.default at startup.");
+            "Seconds between two bytes of an HTTP request's body; read from profiles.default at startup."
+                    + " Also between two bytes from the HTTP source of a dictionary.");
     public static final SettingKey<Long> HTTP_RESPONSE_BUFFER_SIZE = unsigned("http_response_buffer_size", 0,
             "Bytes of a response to buffer, so that an error can still replace it.");
     public static final SettingKey<Duration> HTTP_SEND_TIMEOUT = seconds("http_send_timeout", 300,
@@ -345,6 +348,8 @@ public final class QuerySettings {
                     + " startup.");
     public static final SettingKey<Long> HTTP_ZLIB_COMPRESSION_LEVEL = signed("http_zlib_compression_level", 3,
             "Level of gzip in HTTP answers.");
+    public static final SettingKey<Long> MAX_HTTP_GET_REDIRECTS = unsigned("max_http_get_redirects", 0,
+            "Redirects that the HTTP source of a dictionary may follow.");
     public static final SettingKey<Long> IDLE_CONNECTION_TIMEOUT = unsigned("idle_connection_timeout", 3600,
             "Seconds after which an unused native connection is closed. Read from the profile or the"
                     + " session.");
