@@ -3,6 +3,7 @@ package io.millrace.formats.avro;
 import io.millrace.formats.avro.AvroType.Kind;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.input.FieldOrder;
 import io.millrace.values.input.TypedInput;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
@@ -150,7 +151,7 @@ final class AvroCompiler {
         };
     }
 
-    private AvroStep tuple(AvroType from, AvroSlot slot, boolean ignoresNames) {
+    private AvroStep tuple(AvroType from, AvroSlot slot, boolean isEntry) {
         if (!(slot.plainType() instanceof TupleType type)) {
             throw slot.mismatch(from);
         }
@@ -159,11 +160,12 @@ final class AvroCompiler {
                 .mapToObj(i -> new AvroSlot(type.nameAt(i), to.field(i)))
                 .toList();
         AvroStep fields;
-        if (type.hasNames() && !ignoresNames) {
+        if (type.hasNames()) {
             fields = byName(from, slots, slot.name() + ".");
         } else if (slots.size() == from.inner.size()) {
+            List<AvroSlot> inOrder = isEntry && FieldOrder.isValueFirst(from.names) ? slots.reversed() : slots;
             fields = AvroStep.fields(from.names,
-                    IntStream.range(0, slots.size()).mapToObj(i -> value(from.inner.get(i), slots.get(i))).toList());
+                    IntStream.range(0, slots.size()).mapToObj(i -> value(from.inner.get(i), inOrder.get(i))).toList());
         } else {
             throw new UserException(ErrorCode.INCORRECT_DATA,
                     "The Avro record " + from.name + " has " + from.inner.size()

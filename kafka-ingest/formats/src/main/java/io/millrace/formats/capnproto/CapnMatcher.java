@@ -5,6 +5,7 @@ import io.millrace.formats.capnproto.schema.CapnStruct;
 import io.millrace.formats.capnproto.schema.CapnType;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.input.FieldOrder;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
@@ -148,6 +149,11 @@ final class CapnMatcher {
         List<CapnField> members = named.size() == tuple.elements().size() ? named : struct.fields();
         if (members.size() != tuple.elements().size()) {
             throw mismatch(field, plain);
+        }
+        List<String> given = members.stream().map(CapnField::name).toList();
+        if (tuple.hasNames() && !FieldOrder.isByPosition(tuple.names(), given)) {
+            throw new UserException(ErrorCode.CAPN_PROTO_BAD_CAST, "The fields " + given + " of " + field.name()
+                    + " match " + tuple.text() + " neither all by name nor by position: column " + columnName);
         }
         return new CapnStep.Members(IntStream.range(0, members.size())
                 .mapToObj(i -> step(struct, List.of(members.get(i)), tuple.elements().get(i)))

@@ -2,8 +2,10 @@ package io.millrace.formats.columnar;
 
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.input.FieldOrder;
 import io.millrace.values.input.TypedInput;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,19 +29,20 @@ final class ColumnarMatcher {
     /** Null if the column is missing, and may be. */
     @Nullable
     IntConsumer match(List<? extends ColumnarField> fields, String name, TypedInput to, Runnable onNull) {
-        List<ColumnarField> path = findAllowed(fields, name);
-        return path.isEmpty() ? null : step(path, to, onNull).copy();
+        List<ColumnarField> path = find(fields, name);
+        return isFound(path, name) ? step(path, to, onNull).copy() : null;
     }
 
-    private List<ColumnarField> findAllowed(List<? extends ColumnarField> fields, String name) {
-        List<ColumnarField> path = find(fields, name, false);
-        if (path.isEmpty() && rules.ignoresCase()) {
-            path = find(fields, name, true);
-        }
+    private boolean isFound(List<ColumnarField> path, String name) {
         if (path.isEmpty() && !rules.allowsMissing()) {
             throw new UserException(ErrorCode.THERE_IS_NO_COLUMN, "The data has no field " + name);
         }
-        return path;
+        return !path.isEmpty();
+    }
+
+    private List<ColumnarField> find(List<? extends ColumnarField> fields, String name) {
+        List<ColumnarField> path = find(fields, name, false);
+        return path.isEmpty() && rules.ignoresCase() ? find(fields, name, true) : path;
     }
 
     /** The fields from the outermost to the named one. In {@code a.b}, a is a record or a list of records. */
@@ -71,7 +74,10 @@ final class ColumnarMatcher {
     }
 
     private Step step(List<? extends ColumnarField> path, TypedInput to, Runnable onNull) {
-        Step present = presentValue(path.getFirst(), path.subList(1, path.size()), to, onNull);
+        return orNull(presentValue(path.getFirst(), path.subList(1, path.size()), to, onNull), onNull);
+    }
+
+    private Step orNull(Step present, Runnable onNull) {
         FieldCursor cursor = present.cursor();
         return new Step(cursor, position -> {
             if (cursor.read(position)) {
@@ -94,7 +100,8 @@ final class ColumnarMatcher {
             return new Step(cursor, _ -> put.run());
         }
         if (rest.isEmpty()) {
-            return tuple(field, to);
+            to.beginRecord();
+            return record(field, paths(field, (TupleType) TypeTraits.plain(to.type())), to);
         }
         Step member = step(rest, to, onNull);
         return new Step(field.open(List.of(member.cursor())), member.copy());
@@ -102,7 +109,12 @@ final class ColumnarMatcher {
 
     private Step list(ColumnarField field, List<? extends ColumnarField> rest, TypedInput to) {
         TypedInput elements = to.beginList();
-        Step element = step(rest, elements, elements::putNull);
+        ColumnarField first = rest.getFirst();
+        boolean isValueFirst = TypeTraits.plain(to.type()) instanceof MapType && rest.size() == 1
+                && first.kind() == ColumnarKind.RECORD && FieldOrder.isValueFirst(names(first));
+        Step element = isValueFirst
+                ? orNull(record(first, inOrder(first.children().reversed()), elements), elements::putNull)
+                : step(rest, elements, elements::putNull);
         FieldCursor cursor = field.open(List.of(element.cursor()));
         return new Step(cursor, _ -> {
             int index = 0;
@@ -113,20 +125,43 @@ final class ColumnarMatcher {
         });
     }
 
-    private Step tuple(ColumnarField field, TypedInput to) {
-        to.beginRecord();
-        TupleType type = (TupleType) TypeTraits.plain(to.type());
-        List<? extends ColumnarField> children = field.children();
-        boolean isByName = type.names().stream().anyMatch(name -> !find(children, name, rules.ignoresCase()).isEmpty());
-        if (!isByName && (children.isEmpty() || children.size() != type.elements().size())) {
-            throw new UserException(ErrorCode.TYPE_MISMATCH,
-                    "Cannot store a record of " + children.size() + " fields in " + type.text());
+    /** For each element the path to its field, which is empty if it has none. */
+    private List<List<ColumnarField>> paths(ColumnarField record, TupleType type) {
+        List<? extends ColumnarField> children = record.children();
+        List<String> given = names(record);
+        boolean isByPosition = type.hasNames()
+                ? FieldOrder.isByPosition(type.names(), given)
+                        && type.names().stream().allMatch(name -> find(children, name).isEmpty())
+                : !children.isEmpty() && children.size() == type.elements().size();
+        if (isByPosition) {
+            return inOrder(children);
         }
+        List<List<ColumnarField>> paths = new ArrayList<>();
+        for (int alike : FieldOrder.byName(type.names(), given)) {
+            List<ColumnarField> path = find(children, type.nameAt(paths.size()));
+            paths.add(path.isEmpty() && alike >= 0 ? List.of(children.get(alike)) : path);
+        }
+        if (paths.stream().allMatch(List::isEmpty)) {
+            throw new UserException(ErrorCode.TYPE_MISMATCH, "Cannot store a record of " + children.size()
+                    + " fields in " + type.text() + ". The first fields are " + given.stream().limit(10).toList());
+        }
+        return paths;
+    }
+
+    private static List<String> names(ColumnarField record) {
+        return record.children().stream().map(ColumnarField::name).toList();
+    }
+
+    private static List<List<ColumnarField>> inOrder(List<? extends ColumnarField> fields) {
+        return fields.stream().map(List::<ColumnarField> of).toList();
+    }
+
+    private Step record(ColumnarField field, List<List<ColumnarField>> paths, TypedInput to) {
+        TupleType type = (TupleType) TypeTraits.plain(to.type());
         List<Step> members = new ArrayList<>();
-        for (int i = 0; i < type.elements().size(); i++) {
-            List<ColumnarField> path = isByName ? findAllowed(children, type.nameAt(i)) : List.of(children.get(i));
-            if (!path.isEmpty()) {
-                members.add(step(path, to.field(i), to.field(i)::putNull));
+        for (int i = 0; i < paths.size(); i++) {
+            if (isFound(paths.get(i), type.nameAt(i))) {
+                members.add(step(paths.get(i), to.field(i), to.field(i)::putNull));
             }
         }
         return new Step(field.open(members.stream().map(Step::cursor).toList()), position -> {
