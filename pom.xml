@@ -48,6 +48,7 @@
     <assertj.version>3.27.7</assertj.version>
     <brotli4j.version>1.23.0</brotli4j.version>
     <clickhouse-java.version>0.11.2</clickhouse-java.version>
+    <commons-compress.version>1.28.0</commons-compress.version>
     <commons-io.version>2.20.0</commons-io.version>
     <curator.version>5.9.0</curator.version>
     <aws-msk.version>2.4.0</aws-msk.version>
@@ -81,6 +82,7 @@
     <slf4j.version>2.0.17</slf4j.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <snappy.version>1.1.10.7</snappy.version>
+    <xz.version>1.12</xz.version>
     <zookeeper.version>3.9.5</zookeeper.version>
     <!-- The last of the servers without persistent watches; for tests. -->
     <zookeeper.older.version>3.5.10</zookeeper.older.version>
@@ -355,6 +357,27 @@
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>${zstd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.tukaani</groupId>
+        <artifactId>xz</artifactId>
+        <version>${xz.version}</version>
+      </dependency>
+      <!-- For bzip2, which needs only commons-io. -->
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-compress</artifactId>
+        <version>${commons-compress.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>commons-codec</groupId>
+            <artifactId>commons-codec</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.apache.commons</groupId>
+            <artifactId>commons-lang3</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
 
       <dependency>

@@ -3,6 +3,7 @@ package io.millrace.formats.avro;
 import com.github.luben.zstd.RecyclingBufferPool;
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import io.millrace.formats.compression.ArchiveStreams;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
@@ -19,12 +20,24 @@ import org.xerial.snappy.Snappy;
 
 /** How the blocks of a container are compressed. Both directions fill an empty sink. */
 enum AvroCodec {
-    NULL, DEFLATE, SNAPPY, ZSTANDARD;
+    NULL, DEFLATE, SNAPPY, ZSTANDARD, BZIP2, XZ;
 
     private static final long MAX_BLOCK_BYTES = Math.min(512 << 20, Runtime.getRuntime().maxMemory() / 16);
     private static final int CHUNK_BYTES = 16 << 10;
 
-    static AvroCodec named(String name, ErrorCode ifUnknown) {
+    static AvroCodec forReading(String name) {
+        return switch (name) {
+            case "bzip2" -> BZIP2;
+            case "xz" -> XZ;
+            default -> named(name, ErrorCode.AVRO_EXCEPTION, "null, deflate, snappy, zstd, bzip2 or xz");
+        };
+    }
+
+    static AvroCodec forWriting(String name) {
+        return named(name, ErrorCode.BAD_ARGUMENTS, "null, deflate, snappy or zstd");
+    }
+
+    private static AvroCodec named(String name, ErrorCode ifUnknown, String known) {
         return switch (name) {
             case "null" -> NULL;
             case "deflate" -> DEFLATE;
@@ -32,7 +45,7 @@ enum AvroCodec {
             case "zstd", "zstandard" -> ZSTANDARD;
             default ->
                 throw new UserException(ifUnknown, "Avro codec '" + name.substring(0, Math.min(name.length(), 40))
-                        + "' is not supported. Use null, deflate, snappy or zstd");
+                        + "' is not supported. Use " + known);
         };
     }
 
@@ -47,6 +60,8 @@ enum AvroCodec {
             case SNAPPY -> unpackSnappy(b, from, length - Integer.BYTES, out);
             case ZSTANDARD -> drain(new ZstdInputStreamNoFinalizer(new ByteArrayInputStream(b, from, length),
                     RecyclingBufferPool.INSTANCE), out);
+            case BZIP2 -> drain(ArchiveStreams.bzip2(new ByteArrayInputStream(b, from, length)), out);
+            case XZ -> drain(ArchiveStreams.xz(new ByteArrayInputStream(b, from, length)), out);
         }
     }
 
@@ -106,6 +121,7 @@ enum AvroCodec {
                 out.putLittleEndian(Integer.reverseBytes(checksum(rows)), Integer.BYTES);
             }
             case ZSTANDARD -> out.put(Zstd.compress(rows.copyBytes()));
+            case BZIP2, XZ -> throw new IllegalStateException(this + " is only read");
         }
     }
 }

@@ -29,7 +29,7 @@ public final class AvroContainerWriter {
     public AvroContainerWriter(Schema schema, FormatSettings settings) {
         String codecName = settings.text(FormatSetting.OUTPUT_FORMAT_AVRO_CODEC);
         this.writer = new AvroRowWriter(schema, settings);
-        this.codec = codecName.isEmpty() ? AvroCodec.SNAPPY : AvroCodec.named(codecName, ErrorCode.BAD_ARGUMENTS);
+        this.codec = codecName.isEmpty() ? AvroCodec.SNAPPY : AvroCodec.forWriting(codecName);
         this.blockBytes = settings.count(FormatSetting.OUTPUT_FORMAT_AVRO_SYNC_INTERVAL);
         if (blockBytes < MIN_BLOCK_BYTES || blockBytes > MAX_BLOCK_BYTES) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,

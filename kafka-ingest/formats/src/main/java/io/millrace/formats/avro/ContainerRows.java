@@ -1,6 +1,5 @@
 package io.millrace.formats.avro;
 
-import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.ParseFailure;
 import java.io.IOException;
@@ -8,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,7 +96,7 @@ final class ContainerRows implements AvroRows {
             throw file.damaged("avro.schema is missing");
         }
         return new Header(Arrays.copyOfRange(file.bytes, start, file.position),
-                AvroCodec.named(codec, ErrorCode.AVRO_EXCEPTION), columns.compile(schema, List.of()));
+                AvroCodec.forReading(codec), columns.compile(schema, List.of()));
     }
 
     private String readText() {
@@ -146,7 +146,8 @@ final class ContainerRows implements AvroRows {
             rowsLeft = rows.checkCount(count, current.schema().isEmpty());
             checkEndOfBlock();
         } catch (IOException e) {
-            throw file.damaged("block " + (blockNumber + 1) + " cannot be decompressed: " + e.getMessage()).toUser();
+            throw file.damaged("block " + (blockNumber + 1) + " cannot be decompressed: "
+                    + Objects.toString(e.getMessage(), "it ends early")).toUser();
         } catch (ParseFailure e) {
             throw e.with("(block " + (blockNumber + 1) + ")").toUser();
         }

@@ -1,5 +1,7 @@
 package io.millrace.formats.columnar;
 
+import com.aayushatharva.brotli4j.Brotli4jLoader;
+import com.aayushatharva.brotli4j.decoder.BrotliInputStream;
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
 import io.millrace.formats.compression.Lz4Frames;
@@ -26,7 +28,16 @@ import org.xerial.snappy.Snappy;
 
 /** Compression of pages and buffers. */
 public enum ColumnarCodec {
-    NONE, SNAPPY, GZIP, DEFLATE, ZSTD, LZ4_BLOCK, LZ4_FRAME;
+    NONE, SNAPPY, GZIP, DEFLATE, ZSTD, LZ4_BLOCK, LZ4_FRAME,
+    // These are only read. The second is Parquet's first codec of that name, which writers understood in three ways.
+    BROTLI, LZ4;
+
+    private static final int LZ4_FRAME_MAGIC = 0x04224D18;
+
+    public static UserException lzo() {
+        return new UserException(ErrorCode.NOT_IMPLEMENTED,
+                "Compression with LZO is not supported. Write the file with another codec, such as zstd or snappy");
+    }
 
     /** @param in a slice that has not been read from */
     public ByteBuffer unpack(ByteBuffer in, long sizeBytes, UnpackBudget budget) {
@@ -80,7 +91,41 @@ public enum ColumnarCodec {
             case LZ4_BLOCK ->
                 LZ4Factory.safeInstance().safeDecompressor().decompress(b, from, length, out, 0, out.length);
             case LZ4_FRAME -> Lz4Frames.readOne(new ByteArrayInputStream(b, from, length), out);
+            case BROTLI -> {
+                if (!Brotli4jLoader.isAvailable()) {
+                    throw new UserException(ErrorCode.NOT_IMPLEMENTED,
+                            "Brotli is not available on this machine. Cause: "
+                                    + Brotli4jLoader.getUnavailabilityCause());
+                }
+                try (InputStream brotli = new BrotliInputStream(new ByteArrayInputStream(b, from, length))) {
+                    yield readAll(brotli, out);
+                }
+            }
+            case LZ4 -> anyLz4(in.slice(), out);
         };
+    }
+
+    /**
+     * A plain block begins with literals, so its first byte is at least 16. Hadoop writes a size, which is less than 256 MiB, and then
+     * sized blocks that have that many bytes together; and so on.
+     *
+     * @param in big-endian
+     */
+    private static long anyLz4(ByteBuffer in, byte[] out) throws IOException {
+        if ((in.get(0) & 0xF0) != 0 || in.getInt(0) == LZ4_FRAME_MAGIC) {
+            return (in.get(0) == LZ4_FRAME_MAGIC >> 24 ? LZ4_FRAME : LZ4_BLOCK).decompress(in, out);
+        }
+        int at = 0;
+        while (in.hasRemaining()) {
+            int end = at + ColumnarBytes.upTo(out.length - at, in.getInt(), "the size of an LZ4 block");
+            while (at < end) {
+                ByteBuffer block = ColumnarBytes.take(in, in.getInt());
+                at += LZ4Factory.safeInstance()
+                        .safeDecompressor()
+                        .decompress(block.array(), block.arrayOffset(), block.limit(), out, at, end - at);
+            }
+        }
+        return at;
     }
 
     private static int readAll(InputStream in, byte[] out) throws IOException {
@@ -92,6 +137,7 @@ public enum ColumnarCodec {
         try {
             return switch (this) {
                 case NONE -> data;
+                case BROTLI, LZ4 -> throw new IllegalStateException(this + " is only read");
                 case SNAPPY -> Snappy.compress(data);
                 case ZSTD -> Zstd.compress(data);
                 case LZ4_BLOCK -> LZ4Factory.safeInstance().fastCompressor().compress(data);

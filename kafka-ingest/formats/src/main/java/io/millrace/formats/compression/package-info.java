@@ -1,4 +1,4 @@
-/** Decompression that the columnar formats and the bodies of requests share. */
+/** Decompression that formats and the bodies of requests share. */
 @NullMarked
 package io.millrace.formats.compression;
 

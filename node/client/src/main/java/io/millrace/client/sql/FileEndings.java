@@ -6,7 +6,6 @@ import io.millrace.values.error.UserException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** What the name of a file says about its content. */
 final class FileEndings {
@@ -14,7 +13,9 @@ final class FileEndings {
             ResponseCompression.GZIP,
             "deflate", ResponseCompression.DEFLATE, "zst", ResponseCompression.ZSTD, "zstd", ResponseCompression.ZSTD,
             "lz4", ResponseCompression.LZ4, "br", ResponseCompression.BROTLI, "brotli", ResponseCompression.BROTLI);
-    private static final Set<String> UNSUPPORTED_METHODS = Set.of("xz", "lzma", "bz2", "snappy");
+    /** What a node reads but nothing here writes, with its Content-Encoding. */
+    private static final Map<String, String> READ_ONLY = Map.of("xz", "xz", "lzma", "xz", "bz2", "bz2", "bzip2", "bz2");
+    private static final String UNSUPPORTED = "snappy";
     private static final Map<String, String> FORMATS = Map.ofEntries(Map.entry("csv", "CSV"),
             Map.entry("tsv", "TabSeparated"),
             Map.entry("json", "JSON"), Map.entry("jsonl", "JSONEachRow"), Map.entry("ndjson", "JSONEachRow"),
@@ -25,15 +26,37 @@ final class FileEndings {
 
     private FileEndings() {}
 
-    /** @param asked a method, or {@code auto} */
+    /**
+     * For a file that is written.
+     *
+     * @param asked a method, or {@code auto}
+     */
     static ResponseCompression compression(String name, String asked) {
-        boolean isByName = asked.equals("auto");
-        String method = isByName ? extension(name) : asked;
-        if (isByName ? UNSUPPORTED_METHODS.contains(method) : !METHODS.containsKey(method) && !method.equals("none")) {
+        return writable(method(name, asked), "gzip, deflate, zstd, lz4, br or none");
+    }
+
+    /** The Content-Encoding of a file that is read. */
+    static String encoding(String name, String asked) {
+        String method = method(name, asked);
+        String readOnly = READ_ONLY.get(method);
+        return readOnly != null ? readOnly : writable(method, "gzip, deflate, zstd, lz4, br, xz, bz2 or none").token();
+    }
+
+    private static String method(String name, String asked) {
+        return !asked.equals("auto") ? asked : isCompressed(name) ? extension(name) : "none";
+    }
+
+    private static ResponseCompression writable(String method, String known) {
+        if (!METHODS.containsKey(method) && !method.equals("none")) {
             throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "Compression method '" + method + "' is not supported. Use gzip, deflate, zstd, lz4, br or none");
+                    "Compression method '" + method + "' is not supported. Use " + known);
         }
         return METHODS.getOrDefault(method, ResponseCompression.NONE);
+    }
+
+    private static boolean isCompressed(String name) {
+        String ending = extension(name);
+        return METHODS.containsKey(ending) || READ_ONLY.containsKey(ending) || ending.equals(UNSUPPORTED);
     }
 
     private static String extension(String name) {
@@ -43,7 +66,7 @@ final class FileEndings {
 
     /** The format that the name asks for: CSV for {@code a.csv.gz}. */
     static Optional<String> format(String name) {
-        String plain = METHODS.containsKey(extension(name)) ? name.substring(0, name.lastIndexOf('.')) : name;
+        String plain = isCompressed(name) ? name.substring(0, name.lastIndexOf('.')) : name;
         return Optional.ofNullable(FORMATS.get(extension(plain)));
     }
 }

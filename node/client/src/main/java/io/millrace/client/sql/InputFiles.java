@@ -47,7 +47,7 @@ record InputFiles(InfileClause clause) {
                 : clause.statement() + "\nFORMAT " + FileEndings.format(name)
                         .orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_FORMAT,
                                 "The name of " + file + " does not tell its format. Add FORMAT"));
-        String encoding = FileEndings.compression(name, clause.compression()).token();
+        String encoding = FileEndings.encoding(name, clause.compression());
         return new StatementBody(() -> open(file), Map.of("query", statement),
                 Map.of(StatementBody.ENCODING, encoding));
     }

@@ -2,6 +2,7 @@ package io.millrace.server.http;
 
 import com.github.luben.zstd.ZstdInputStream;
 import io.millrace.api.http.BrotliStreams;
+import io.millrace.formats.compression.ArchiveStreams;
 import io.millrace.formats.compression.Lz4Frames;
 import io.millrace.server.wire.NativeFrames;
 import io.millrace.values.error.ErrorCode;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.InflaterInputStream;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +52,10 @@ final class BodyDecoding {
                 case "zstd" -> ZstdInputStream::new;
                 case "br" -> BrotliStreams::reader;
                 case "lz4" -> Lz4Frames::new;
+                case "xz" -> ArchiveStreams::xz;
+                case "bz2", "bzip2" -> ArchiveStreams::bzip2;
                 default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED, "Unknown compression method "
-                        + encoding + " in Content-Encoding. Only gzip, deflate, zstd, lz4 and br are read");
+                        + encoding + " in Content-Encoding. Only gzip, deflate, zstd, lz4, br, xz and bz2 are read");
             };
         }
 
@@ -77,7 +81,9 @@ final class BodyDecoding {
             } catch (IOException e) {
                 // The body itself throws UserException, so this is about its content.
                 throw new UserException(ErrorCode.CANNOT_DECOMPRESS,
-                        "Cannot decompress the request's body as " + encoding + ": " + e.getMessage(), e);
+                        "Cannot decompress the request's body as " + encoding + ": "
+                                + Objects.toString(e.getMessage(), "it ends early"),
+                        e);
             }
         }
 

@@ -93,7 +93,7 @@ final class BodyDecodingTest {
 
     @Test
     void namesWhatItCannotRead() {
-        fails(ErrorCode.NOT_IMPLEMENTED, "xz", TEXT);
+        fails(ErrorCode.NOT_IMPLEMENTED, "snappy", TEXT);
     }
 
     @Test

@@ -308,7 +308,7 @@ final class HttpContractIT {
         assertThat(client.post("/?decompress=1", corrupt, "").text()).startsWith("Code: 40.");
         assertThat(client.post("/", "SELECT 1".getBytes(StandardCharsets.UTF_8), "Content-Encoding: gzip\r\n").text())
                 .startsWith("Code: 271.");
-        assertThat(client.post("/", gzip, "Content-Encoding: xz\r\n").status()).isEqualTo(501);
+        assertThat(client.post("/", gzip, "Content-Encoding: snappy\r\n").status()).isEqualTo(501);
         assertThat(client.get("/ping").status()).isEqualTo(200);
     }
 
