@@ -5,7 +5,9 @@ import static io.millrace.formats.AvroData.encode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.formats.columnar.ColumnarBytes;
 import io.millrace.formats.columnar.ColumnarCodec;
+import io.millrace.formats.columnar.SpillFile;
 import io.millrace.formats.columnar.UnpackBudget;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.InputFormats;
@@ -14,6 +16,7 @@ import io.millrace.formats.input.StreamDecoder;
 import io.millrace.formats.output.BlockEncoder;
 import io.millrace.formats.output.OutputFormats;
 import io.millrace.formats.output.OutputStatistics;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
@@ -23,10 +26,13 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,6 +153,111 @@ final class ColumnarFormatsTest {
                 .toList();
         assertThat(blocks).hasSize(20);
         assertThat(String.join("", blocks)).isEqualTo(text);
+    }
+
+    @ParameterizedTest
+    @MethodSource("samples")
+    void readsFromAFileAsFromMemory(Sample sample) {
+        Schema schema = sample.rows().schema();
+        assertThat(spilled(sample.format(), schema, sample.file(), Allowance.unlimited()))
+                .isEqualTo(Golden.tsv(sample.rows()));
+        Random random = new Random(sample.origin().hashCode());
+        for (int i = 0; i < Integer.getInteger("fuzz.rounds", 80) / 16; i++) {
+            byte[] file = sample.file().clone();
+            file[random.nextInt(file.length)] = (byte) random.nextInt();
+            assertThat(rowsOrError(() -> spilled(sample.format(), schema, file, Allowance.unlimited())))
+                    .isEqualTo(rowsOrError(() -> Golden.tsv(decode(sample.format(), schema, Golden.DEFAULTS, file))));
+        }
+    }
+
+    private static String rowsOrError(Supplier<String> rows) {
+        try {
+            return rows.get();
+        } catch (UserException e) {
+            return e.code().name();
+        }
+    }
+
+    /** Parquet and ORC have one row group here, and Arrow has many batches. */
+    @ParameterizedTest
+    @CsvSource({"Parquet,none", "Parquet,snappy", "ORC,none", "ORC,lz4", "Arrow,none", "ArrowStream,zstd"})
+    void holdsOnlyASmallPartOfAFile(String format, String method) {
+        Random random = new Random(3);
+        byte[] noise = new byte[1500];
+        String text = Stream.generate(() -> {
+            random.nextBytes(noise);
+            return Base64.getEncoder().encodeToString(noise) + "\n";
+        }).limit(1000).collect(Collectors.joining());
+        Block rows = rows("s String", text);
+        BlockEncoder encoder = OutputFormats.encoder(format, rows.schema(),
+                setting("output", format, "compression_method", method)
+                        .with("output_format_parquet_data_page_size", "50000")
+                        .with("output_format_orc_compression_block_size", "50000"));
+        ByteSink out = new ByteSink(16);
+        encoder.begin(out);
+        IntStream.range(0, 40).forEach(i -> encoder.write(rows.slice(25 * i, 25 * i + 25), out));
+        encoder.end(OutputStatistics.NONE, out);
+        Allowance statement = Allowance.unlimited();
+        assertThat(spilled(format, rows.schema(), out.copyBytes(), statement).equals(text)).isTrue();
+        assertThat(statement.peakBytes()).isBetween(50_000L, 300_000L);
+    }
+
+    /** The rows of a file of which only the first bytes may stay in memory. */
+    private static String spilled(String format, Schema schema, byte[] file, Allowance statement) {
+        ByteSink disk = new ByteSink(16);
+        StreamDecoder decoder = new StreamDecoder(format, schema, Golden.DEFAULTS,
+                new StreamDecoder.Limits(100, 1 << 20, 100), () -> new BlockBuilder(schema, 4), null);
+        decoder.spillTo(new SpillFile() {
+            @Override
+            public void append(byte[] bytes, int from, int length) {
+                disk.put(bytes, from, length);
+            }
+
+            @Override
+            public void read(long position, byte[] into) {
+                assertThat(position + into.length).isLessThanOrEqualTo(disk.length());
+                System.arraycopy(disk.array(), (int) position, into, 0, into.length);
+            }
+        }, statement);
+        for (int at = 0, length; at < file.length; at += length) {
+            length = Math.min(60 + at, file.length - at);
+            decoder.feed(file, at, length);
+            assertThat(decoder.next()).isNull();
+            assertThat(decoder.bufferedBytes()).isLessThanOrEqualTo(100);
+        }
+        decoder.finish();
+        return Stream.generate(decoder::next)
+                .takeWhile(block -> block != null)
+                .map(block -> Golden.tsv(block.build()))
+                .collect(Collectors.joining());
+    }
+
+    @ParameterizedTest
+    @MethodSource("formats")
+    void aFewLargeRowsFillABlock(String format) {
+        Block rows = rows("s String", ("x".repeat(1 << 20) + "\n").repeat(3));
+        byte[] file = encode(format, rows, Golden.DEFAULTS);
+        StreamDecoder decoder = stream(format, rows.schema());
+        decoder.feed(file, 0, file.length);
+        decoder.finish();
+        assertThat(decoder.next().rowCount()).isEqualTo(1);
+    }
+
+    @Test
+    void readsEachFormOfParquetsOlderLz4() {
+        byte[] plain = "tick tock ".repeat(10).getBytes(StandardCharsets.UTF_8);
+        byte[] half = ColumnarCodec.LZ4_BLOCK.pack(Arrays.copyOf(plain, 50));
+        ByteBuffer twoSizes = ByteBuffer.allocate(16 + 2 * half.length);
+        twoSizes.putInt(50).putInt(half.length).put(half).putInt(50).putInt(half.length).put(half);
+        ByteBuffer oneSize = ByteBuffer.allocate(12 + 2 * half.length);
+        oneSize.putInt(100).putInt(half.length).put(half).putInt(half.length).put(half);
+        for (byte[] packed : List.of(ColumnarCodec.LZ4_BLOCK.pack(plain), ColumnarCodec.LZ4_FRAME.pack(plain),
+                twoSizes.array(), oneSize.array())) {
+            assertThat(ColumnarCodec.LZ4.unpack(ColumnarBytes.wrap(packed), 100, new UnpackBudget()).array())
+                    .isEqualTo(plain);
+            assertThatThrownBy(() -> ColumnarCodec.LZ4.unpack(ColumnarBytes.wrap(packed), 99, new UnpackBudget()))
+                    .isInstanceOf(UserException.class);
+        }
     }
 
     @ParameterizedTest

@@ -12,6 +12,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Schema;
+import java.util.Arrays;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.orc.OrcProto;
@@ -100,6 +101,15 @@ final class OrcTest {
         }
         assertRefused(file(new byte[0], footer.copyBytes(), OrcProto.CompressionKind.ZSTD), "limit of this node");
         assertRefused(file(new byte[0], footer.copyBytes(), OrcProto.CompressionKind.LZO), "LZO is not supported");
+    }
+
+    @Test
+    void noCutFileIsTakenForOneWithoutTheClosingMark() {
+        byte[] file = encode("ORC", rows(STRINGS, "one\ntwo"),
+                Golden.DEFAULTS.with("output_format_orc_compression_method", "none"));
+        for (int length = 8; length < file.length; length++) {
+            assertRefused(Arrays.copyOf(file, length), "may be cut off");
+        }
     }
 
     private static OrcProto.Type.Builder structOf(int column) {

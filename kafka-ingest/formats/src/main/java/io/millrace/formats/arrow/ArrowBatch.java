@@ -2,6 +2,7 @@ package io.millrace.formats.arrow;
 
 import io.millrace.formats.columnar.ColumnarBytes;
 import io.millrace.formats.columnar.ColumnarCodec;
+import io.millrace.formats.columnar.InputSection;
 import io.millrace.formats.columnar.UnpackBudget;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -17,7 +18,7 @@ final class ArrowBatch {
     private static final int HELD_BYTES_PER_BUFFER = 256;
 
     private final RecordBatch header;
-    private final ByteBuffer body;
+    private final InputSection body;
     private final Map<Long, ArrowDictionary> dictionaries;
     private final UnpackBudget budget;
     private long heldBytes;
@@ -25,12 +26,14 @@ final class ArrowBatch {
     private int nextBuffer;
     private int nextView;
 
-    ArrowBatch(RecordBatch header, ByteBuffer body, Map<Long, ArrowDictionary> dictionaries, UnpackBudget budget) {
+    /** @param metadata the bytes of the header, which are released with the batch */
+    ArrowBatch(RecordBatch header, ByteBuffer metadata, InputSection body, Map<Long, ArrowDictionary> dictionaries) {
         this.header = header;
         this.body = body;
         this.dictionaries = dictionaries;
-        this.budget = budget;
+        this.budget = body.budget();
         this.heldBytes = budget.reserve((header.buffersLength() + 1L) * HELD_BYTES_PER_BUFFER);
+        this.heldBytes += body.heldBytes(metadata);
     }
 
     List<ArrowVector> vectors(List<ArrowField> fields) {
@@ -49,7 +52,7 @@ final class ArrowBatch {
         nextBuffer += ColumnarBytes.upTo(header.buffersLength() - first, indexes == null ? bufferCount(field) : 2,
                 "the number of buffers");
         int end = nextBuffer;
-        return new ArrowVector(field, node, () -> IntStream.range(first, end).mapToObj(this::unpack).toList(),
+        return new ArrowVector(field, node, () -> IntStream.range(first, end).mapToObj(this::load).toList(),
                 indexes == null ? field.children().stream().map(this::vector).toList() : List.of(),
                 indexes == null ? null : dictionaries.get(indexes.id()));
     }
@@ -64,9 +67,15 @@ final class ArrowBatch {
         };
     }
 
-    private ByteBuffer unpack(int index) {
+    private ByteBuffer load(int index) {
         Buffer place = header.buffers(index);
-        ByteBuffer in = ColumnarBytes.slice(body, place.offset(), place.length());
+        long before = budget.heldBytes();
+        ByteBuffer plain = unpack(body.read(place.offset(), place.length()));
+        heldBytes += budget.heldBytes() - before;
+        return plain;
+    }
+
+    private ByteBuffer unpack(ByteBuffer in) {
         if (header.compression() == null || !in.hasRemaining()) {
             return in;
         }
@@ -75,9 +84,11 @@ final class ArrowBatch {
         if (sizeBytes == -1) { // not compressed
             return rest;
         }
-        heldBytes += sizeBytes;
-        return (header.compression().codec() == CompressionType.ZSTD ? ColumnarCodec.ZSTD : ColumnarCodec.LZ4_FRAME)
+        ByteBuffer plain = (header.compression().codec() == CompressionType.ZSTD ? ColumnarCodec.ZSTD
+                : ColumnarCodec.LZ4_FRAME)
                 .unpack(rest, sizeBytes, budget);
+        body.release(in);
+        return plain;
     }
 
     /** Call when the vectors are no longer used. */

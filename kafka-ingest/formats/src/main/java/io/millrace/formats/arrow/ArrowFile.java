@@ -4,6 +4,7 @@ import com.google.flatbuffers.Table;
 import io.millrace.formats.columnar.ColumnarBytes;
 import io.millrace.formats.columnar.ColumnarField;
 import io.millrace.formats.columnar.ColumnarFile;
+import io.millrace.formats.columnar.InputSection;
 import io.millrace.formats.columnar.UnpackBudget;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -21,14 +22,14 @@ import org.apache.arrow.flatbuf.RecordBatch;
 import org.apache.arrow.flatbuf.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the messages of a file or a stream in memory. Owned by one thread. */
+/** Reads the messages of a file or a stream. Owned by one thread. */
 public final class ArrowFile implements ColumnarFile {
     static final String MAGIC = "ARROW1";
     static final int CONTINUATION = -1;
 
-    private final ByteBuffer data;
+    private final InputSection data;
     private final boolean isStream;
-    private final UnpackBudget budget = new UnpackBudget();
+    private final UnpackBudget budget;
     private final List<ArrowField> fields = new ArrayList<>();
     private final Map<Long, ArrowDictionary> dictionaries = new HashMap<>();
     private @Nullable Footer footer;
@@ -36,9 +37,10 @@ public final class ArrowFile implements ColumnarFile {
     private List<ArrowVector> vectors = List.of();
     private int nextBlock;
     /** Of the current message; -1 until the schema is read. */
-    private int offset = -1;
+    private long offset = -1;
 
-    public ArrowFile(ByteBuffer data, boolean isStream) {
+    public ArrowFile(InputSection data, boolean isStream) {
+        this.budget = data.budget();
         this.data = data;
         this.isStream = isStream;
     }
@@ -50,33 +52,35 @@ public final class ArrowFile implements ColumnarFile {
         }
         if (batch != null) {
             batch.release();
+            batch = null;
+            vectors = List.of();
         }
         while (seekMessage()) {
             offset = data.position();
             ByteBuffer metadata = takeMetadata();
             if (isStream && !metadata.hasRemaining()) {
-                ColumnarBytes.require(!data.hasRemaining(), "there are bytes after the end of the stream");
+                ColumnarBytes.require(data.remaining() == 0, "there are bytes after the end of the stream");
                 break;
             }
             Message message = Message.getRootAsMessage(metadata);
-            ByteBuffer body = ColumnarBytes.take(data, message.bodyLength());
+            InputSection body = data.skip(message.bodyLength());
             if (message.headerType() != MessageHeader.DictionaryBatch) {
                 RecordBatch header = header(message, MessageHeader.RecordBatch, new RecordBatch());
-                batch = new ArrowBatch(header, body, dictionaries, budget);
+                batch = new ArrowBatch(header, metadata, body, dictionaries);
                 vectors = batch.vectors(fields);
                 return ColumnarBytes.upTo(Integer.MAX_VALUE, header.length(), "the number of rows");
             }
-            readDictionary(header(message, MessageHeader.DictionaryBatch, new DictionaryBatch()), body);
+            readDictionary(header(message, MessageHeader.DictionaryBatch, new DictionaryBatch()), metadata, body);
         }
         return -1;
     }
 
-    private void readDictionary(DictionaryBatch header, ByteBuffer body) {
+    private void readDictionary(DictionaryBatch header, ByteBuffer metadata, InputSection body) {
         ArrowDictionary dictionary = dictionaries.get(header.id());
         if (dictionary == null || header.data() == null) {
             throw ColumnarBytes.damaged("dictionary " + header.id() + " has no field or no data");
         }
-        dictionary.load(new ArrowBatch(header.data(), body, dictionaries, budget), header.isDelta());
+        dictionary.load(new ArrowBatch(header.data(), metadata, body, dictionaries), header.isDelta());
     }
 
     private Schema streamSchema() {
@@ -86,19 +90,19 @@ public final class ArrowFile implements ColumnarFile {
 
     private Schema footerSchema() {
         ColumnarBytes.require(hasMagic(0), "it does not begin with ARROW1. It may be in the format ArrowStream");
-        ColumnarBytes.require(hasMagic(data.limit() - MAGIC.length()),
+        ColumnarBytes.require(hasMagic(data.sizeBytes() - MAGIC.length()),
                 "it does not end with ARROW1. The file may be cut off");
-        int end = data.limit() - MAGIC.length() - Integer.BYTES;
-        long length = data.getInt(end);
-        footer = Footer.getRootAsFooter(ColumnarBytes.slice(data, end - length, length));
+        long end = data.sizeBytes() - MAGIC.length() - Integer.BYTES;
+        long length = data.read(end, Integer.BYTES).getInt();
+        footer = Footer.getRootAsFooter(data.read(end - length, length));
         ColumnarBytes.require(
                 footer.schema() != null && footer.dictionariesLength() >= 0 && footer.recordBatchesLength() >= 0,
                 "the footer is incomplete");
         return footer.schema();
     }
 
-    private boolean hasMagic(int at) {
-        return ColumnarBytes.slice(data, at, MAGIC.length()).equals(StandardCharsets.US_ASCII.encode(MAGIC));
+    private boolean hasMagic(long at) {
+        return data.read(at, MAGIC.length()).equals(StandardCharsets.US_ASCII.encode(MAGIC));
     }
 
     private void readSchema(Schema schema) {
@@ -121,7 +125,7 @@ public final class ArrowFile implements ColumnarFile {
 
     private boolean seekMessage() {
         if (footer == null) {
-            return data.hasRemaining();
+            return data.remaining() > 0;
         }
         int index = nextBlock++;
         int batchIndex = index - footer.dictionariesLength();
@@ -129,14 +133,14 @@ public final class ArrowFile implements ColumnarFile {
             return false;
         }
         Block block = batchIndex < 0 ? footer.dictionaries(index) : footer.recordBatches(batchIndex);
-        data.position(ColumnarBytes.upTo(data.limit(), block.offset(), "the offset of a message"));
+        data.seek(block.offset());
         return true;
     }
 
     /** Old writers put nothing before the length. */
     private ByteBuffer takeMetadata() {
-        int first = data.getInt();
-        return ColumnarBytes.take(data, first == CONTINUATION ? data.getInt() : first);
+        int first = data.nextInt();
+        return data.take(first == CONTINUATION ? data.nextInt() : first);
     }
 
     private static <T extends Table> T header(Message message, byte type, T into) {

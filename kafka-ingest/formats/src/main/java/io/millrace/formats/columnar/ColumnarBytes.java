@@ -17,7 +17,7 @@ public final class ColumnarBytes {
     }
 
     public static ByteBuffer slice(ByteBuffer in, long from, long length) {
-        checkRange(in, from, length);
+        checkRange(in.limit(), from, length);
         return in.slice((int) from, (int) length).order(ByteOrder.LITTLE_ENDIAN);
     }
 
@@ -29,14 +29,14 @@ public final class ColumnarBytes {
     /** Returns the position before the move. */
     public static int skip(ByteBuffer in, long length) {
         int from = in.position();
-        checkRange(in, from, length);
+        checkRange(in.limit(), from, length);
         in.position(from + (int) length);
         return from;
     }
 
-    private static void checkRange(ByteBuffer in, long from, long length) {
-        if (from < 0 || length < 0 || length > in.limit() - from) {
-            throw damaged(length + " bytes at offset " + from + " do not fit in a section of " + in.limit() + " bytes");
+    static void checkRange(long sizeBytes, long from, long length) {
+        if (from < 0 || length < 0 || length > sizeBytes - from) {
+            throw damaged(length + " bytes at offset " + from + " do not fit in a section of " + sizeBytes + " bytes");
         }
     }
 

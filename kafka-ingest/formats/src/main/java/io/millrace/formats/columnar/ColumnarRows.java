@@ -37,6 +37,7 @@ public final class ColumnarRows {
     private int column;
     private long uncheckedBytes;
     private long firstSizeBytes;
+    private long grownBytes;
 
     /** @param omit appends the default to the column at a position */
     public ColumnarRows(Schema schema, FormatSettings settings, Matching matching, IntConsumer omit) {
@@ -59,6 +60,12 @@ public final class ColumnarRows {
             inputs[i].bind(builders[i]);
         }
         firstSizeBytes = sizeBytes();
+        grownBytes = 0;
+    }
+
+    /** How much the bound columns had grown when they were last measured, which is after each megabyte or sooner. */
+    public long grownBytes() {
+        return grownBytes;
     }
 
     /** Forgets the current file. Call before each one. */
@@ -132,7 +139,8 @@ public final class ColumnarRows {
         if (uncheckedBytes >= CHECK_EVERY_BYTES) {
             uncheckedBytes = 0;
             Allowance.checkCurrent();
-            if (sizeBytes() - firstSizeBytes > MAX_GROWTH_BYTES) {
+            grownBytes = sizeBytes() - firstSizeBytes;
+            if (grownBytes > MAX_GROWTH_BYTES) {
                 throw new UserException(ErrorCode.TOO_LARGE_STRING_SIZE,
                         "The data expands to more than " + MAX_GROWTH_BYTES
                                 + " bytes, the most that this node reads at once");

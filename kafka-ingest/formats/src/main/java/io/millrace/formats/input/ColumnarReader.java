@@ -4,6 +4,8 @@ import io.millrace.formats.arrow.ArrowFile;
 import io.millrace.formats.columnar.ColumnarBytes;
 import io.millrace.formats.columnar.ColumnarFile;
 import io.millrace.formats.columnar.ColumnarRows;
+import io.millrace.formats.columnar.InputSection;
+import io.millrace.formats.columnar.UnpackBudget;
 import io.millrace.formats.orc.OrcFile;
 import io.millrace.formats.orc.OrcTimestamps;
 import io.millrace.formats.parquet.ParquetFile;
@@ -20,11 +22,12 @@ import org.jspecify.annotations.Nullable;
 /** Formats that store data by column. Waits for the whole input, because a file's index is at its end. */
 final class ColumnarReader extends RowReader {
     private final ColumnarRows rows;
-    private final Function<ByteBuffer, ColumnarFile> format;
+    private final Function<InputSection, ColumnarFile> format;
     private @Nullable ColumnarFile file;
+    private @Nullable InputSection spilled;
 
     private ColumnarReader(Schema schema, FormatSettings settings, ColumnarRows.Matching matching,
-            Function<ByteBuffer, ColumnarFile> format) {
+            Function<InputSection, ColumnarFile> format) {
         super(new FieldReaders(schema, settings));
         this.rows = new ColumnarRows(schema, settings, matching, fields::appendOmitted);
         this.format = format;
@@ -57,6 +60,16 @@ final class ColumnarReader extends RowReader {
         rows.bind(target::column);
     }
 
+    /** Makes this the input, in place of the bytes that {@link #row} is given. */
+    void readFrom(InputSection input) {
+        spilled = input;
+    }
+
+    /** Whether the target was last seen to have this size. Cheap enough for each row, of which a few can fill a block. */
+    boolean hasFilled(long blockSizeBytes) {
+        return rows.grownBytes() >= blockSizeBytes;
+    }
+
     @Override
     int prefix(byte[] b, int p, int end) {
         file = null;
@@ -69,17 +82,18 @@ final class ColumnarReader extends RowReader {
         int maxBytes = StreamDecoder.Limits.DEFAULT.rowSizeBytes();
         if (end - p > maxBytes) {
             throw new UserException(ErrorCode.TOO_LARGE_STRING_SIZE, "The input has more than " + maxBytes
-                    + " bytes, the most that this node reads in this format. Split it into smaller files");
+                    + " bytes, the most that this node holds in its heap. Only the data of an INSERT may be larger");
         }
         if (mayContinue) {
             return end; // asks for more bytes
         }
         if (file == null) {
-            file = format.apply(ColumnarBytes.slice(ByteBuffer.wrap(b), p, end - p));
+            file = format.apply(spilled != null ? spilled
+                    : InputSection.of(ColumnarBytes.slice(ByteBuffer.wrap(b), p, end - p), new UnpackBudget()));
         }
         boolean hasRow = false;
         try {
-            hasRow = p < end && rows.read(file, rowNumber);
+            hasRow = (p < end || spilled != null) && rows.read(file, rowNumber);
         } finally {
             if (!hasRow) { // an idle decoder must not hold the pages of a broken message
                 file = null;

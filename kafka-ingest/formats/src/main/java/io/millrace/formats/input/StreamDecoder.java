@@ -1,5 +1,9 @@
 package io.millrace.formats.input;
 
+import io.millrace.formats.columnar.InputSection;
+import io.millrace.formats.columnar.SpillFile;
+import io.millrace.formats.columnar.UnpackBudget;
+import io.millrace.values.allowance.Allowance;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.FormatSettings;
@@ -14,6 +18,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A row counts only if its text ends before the buffered bytes do, as more bytes might belong to it; one that fails is tried again
  * with twice the bytes, and its error is real when it is the same then. So no format needs to say where its rows end.
+ *
+ * <p>Parquet, ORC and Arrow give no row before their end. They may be as long as one row, unless there is a file to {@link #spillTo}.
  *
  * <p>Use: {@link #feed} a chunk, take blocks with {@link #next} until it has none, and so on; {@link #finish}, and {@link #next} until
  * it has none. Owned by one thread.
@@ -40,6 +46,10 @@ public final class StreamDecoder {
     private @Nullable ParseFailure lastFailure;
     private int lastStart;
     private @Nullable BlockBuilder current;
+    private @Nullable Spill spill;
+    private long spilledBytes;
+
+    private record Spill(SpillFile file, Allowance statement, ColumnarReader reader) {}
 
     /**
      * When a block is full, and how long one row may be.
@@ -75,10 +85,23 @@ public final class StreamDecoder {
         this.blocks = blocks;
     }
 
+    /**
+     * Lends a file, for a format that needs one. Call before {@link #feed}.
+     *
+     * @param statement counts what is read back from the file
+     */
+    public void spillTo(SpillFile file, Allowance statement) {
+        spill = reader instanceof ColumnarReader columnar ? new Spill(file, statement, columnar) : null;
+    }
+
     /** Adds bytes; they are copied. */
     public void feed(byte[] chunk, int from, int length) {
         if (finished) {
             throw new IllegalStateException("fed after the end");
+        }
+        if (spill != null && spilledBytes + end - start + length > limits.rowSizeBytes()) {
+            spill(spill.file(), chunk, from, length);
+            return;
         }
         if (buffer.length - end < length) {
             int kept = end - start;
@@ -97,8 +120,23 @@ public final class StreamDecoder {
         end += length;
     }
 
+    private void spill(SpillFile file, byte[] chunk, int from, int length) {
+        if (spilledBytes == 0) {
+            file.append(buffer, start, end - start);
+            spilledBytes = bufferedBytes();
+            buffer = new byte[0];
+            start = 0;
+            end = 0;
+        }
+        file.append(chunk, from, length);
+        spilledBytes += length;
+    }
+
     /** Says that no more bytes come. */
     public void finish() {
+        if (spill != null && spilledBytes > 0) {
+            spill.reader().readFrom(InputSection.of(spill.file(), spilledBytes, new UnpackBudget(spill.statement())));
+        }
         finished = true;
     }
 
@@ -184,7 +222,8 @@ public final class StreamDecoder {
     private boolean isFull(BlockBuilder target) {
         int rows = target.rowCount();
         return rows >= limits.rowCount()
-                || rows > 0 && rows % ROWS_PER_SIZE_CHECK == 0 && target.sizeBytes() >= limits.blockSizeBytes();
+                || rows > 0 && rows % ROWS_PER_SIZE_CHECK == 0 && target.sizeBytes() >= limits.blockSizeBytes()
+                || reader instanceof ColumnarReader columnar && columnar.hasFilled(limits.blockSizeBytes());
     }
 
     private @Nullable BlockBuilder handOut() {
@@ -268,7 +307,7 @@ public final class StreamDecoder {
                         + Math.min(bytes, limits.rowSizeBytes()) + " bytes, the most that this node reads as one row");
     }
 
-    /** For tests: bytes held. */
+    /** Bytes held in memory. */
     public int bufferedBytes() {
         return end - start;
     }

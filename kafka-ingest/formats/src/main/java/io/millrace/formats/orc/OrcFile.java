@@ -7,10 +7,10 @@ import io.millrace.formats.columnar.ColumnarCodec;
 import io.millrace.formats.columnar.ColumnarField;
 import io.millrace.formats.columnar.ColumnarFile;
 import io.millrace.formats.columnar.ColumnarKind;
+import io.millrace.formats.columnar.InputSection;
 import io.millrace.formats.columnar.UnpackBudget;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.zone.ZoneRules;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.orc.OrcProto;
 
-/** Reads the stripes of a file in memory. Owned by one thread. */
+/** Reads the stripes of a file. Owned by one thread. */
 public final class OrcFile implements ColumnarFile {
     static final String MAGIC = "ORC";
     static final int MAX_CHUNK_BYTES = (1 << 23) - 1;
@@ -29,10 +29,10 @@ public final class OrcFile implements ColumnarFile {
 
     private record StreamKey(int column, OrcProto.Stream.Kind kind) {}
 
-    final UnpackBudget budget = new UnpackBudget();
-    private final ByteBuffer data;
+    final UnpackBudget budget;
+    private final InputSection data;
     private final ZoneRules readerZone;
-    private final Map<StreamKey, ByteBuffer> streams = new HashMap<>();
+    private final Map<StreamKey, InputSection> streams = new HashMap<>();
     private final List<OrcCursor> openCursors = new ArrayList<>();
     private OrcProto.Footer footer = OrcProto.Footer.getDefaultInstance();
     private OrcProto.StripeFooter stripeFooter = OrcProto.StripeFooter.getDefaultInstance();
@@ -45,7 +45,8 @@ public final class OrcFile implements ColumnarFile {
     private int stripe = -1;
 
     /** @param readerZone the zone of timestamps that have none */
-    public OrcFile(ByteBuffer data, ZoneRules readerZone) {
+    public OrcFile(InputSection data, ZoneRules readerZone) {
+        this.budget = data.budget();
         this.data = data;
         this.readerZone = readerZone;
     }
@@ -66,12 +67,12 @@ public final class OrcFile implements ColumnarFile {
 
     private int openStripe(OrcProto.StripeInformation info) {
         ColumnarBytes.require(info.getOffset() >= stripesEnd, "two stripes overlap");
-        ByteBuffer body = ColumnarBytes.slice(data, info.getOffset(), info.getIndexLength() + info.getDataLength());
-        long bodyEnd = info.getOffset() + body.limit();
+        InputSection body = data.slice(info.getOffset(), info.getIndexLength() + info.getDataLength());
+        long bodyEnd = info.getOffset() + body.sizeBytes();
         stripeFooter = parse(OrcProto.StripeFooter.parser(), bodyEnd, info.getFooterLength());
         stripesEnd = bodyEnd + info.getFooterLength();
         for (OrcProto.Stream stream : stripeFooter.getStreamsList()) {
-            ByteBuffer bytes = ColumnarBytes.take(body, stream.getLength());
+            InputSection bytes = body.skip(stream.getLength());
             if (stream.hasKind()) { // false for a kind that the library does not know
                 streams.put(new StreamKey(stream.getColumn(), stream.getKind()), bytes);
             }
@@ -80,10 +81,11 @@ public final class OrcFile implements ColumnarFile {
     }
 
     private void readFooter() {
-        int last = data.limit() - 1;
+        long last = data.sizeBytes() - 1;
         ColumnarBytes.require(last > MAGIC.length() && hasMagicAt(0), "it does not begin with ORC");
-        ColumnarBytes.require(hasMagicAt(last - MAGIC.length()), "it does not end with ORC. The file may be cut off");
-        int footerEnd = last - (data.get(last) & 0xFF);
+        long footerEnd = last - (data.read(last, 1).get() & 0xFF);
+        ColumnarBytes.require(hasMagicAt(last - MAGIC.length()) || isEarlyPostScript(footerEnd, last),
+                "it does not end with ORC. The file may be cut off");
         OrcProto.PostScript script = parse(OrcProto.PostScript.parser(), footerEnd, last - footerEnd);
         if (script.getVersionCount() > 0 && script.getVersion(0) != 0) {
             throw ColumnarBytes.unsupported("File version " + script.getVersion(0));
@@ -108,8 +110,22 @@ public final class OrcFile implements ColumnarFile {
         footerHeldBytes = budget.heldBytes();
     }
 
-    private boolean hasMagicAt(int offset) {
-        return MAGIC.contentEquals(StandardCharsets.ISO_8859_1.decode(data.slice(offset, MAGIC.length())));
+    /** Hive 0.11 wrote no mark into the postscript. So that the end of a cut file is not taken for one, all of it must make sense. */
+    private boolean isEarlyPostScript(long from, long end) {
+        if (from < MAGIC.length()) {
+            return false;
+        }
+        try {
+            OrcProto.PostScript script = OrcProto.PostScript.parseFrom(data.read(from, end - from));
+            return script.getFooterLength() > 0 && script.getFooterLength() < from && !script.hasMagic()
+                    && script.hasCompression() && script.getUnknownFields().isEmpty();
+        } catch (InvalidProtocolBufferException _) {
+            return false;
+        }
+    }
+
+    private boolean hasMagicAt(long offset) {
+        return MAGIC.contentEquals(StandardCharsets.ISO_8859_1.decode(data.read(offset, MAGIC.length())));
     }
 
     static ColumnarCodec codecOf(OrcProto.CompressionKind kind) {
@@ -119,12 +135,13 @@ public final class OrcFile implements ColumnarFile {
             case SNAPPY -> ColumnarCodec.SNAPPY;
             case LZ4 -> ColumnarCodec.LZ4_BLOCK;
             case ZSTD -> ColumnarCodec.ZSTD;
-            case LZO, BROTLI -> throw ColumnarBytes.unsupported("Compression with " + kind);
+            case BROTLI -> ColumnarCodec.BROTLI;
+            case LZO -> throw ColumnarCodec.lzo();
         };
     }
 
     private <T> T parse(Parser<T> parser, long from, long length) {
-        byte[] bytes = open(ColumnarBytes.slice(data, from, length)).copyRest();
+        byte[] bytes = open(data.slice(from, length)).copyRest();
         budget.reserve(HEAP_PER_METADATA_BYTE * bytes.length);
         try {
             return parser.parseFrom(bytes);
@@ -163,11 +180,11 @@ public final class OrcFile implements ColumnarFile {
 
     /** Empty if the current stripe has no such stream. */
     OrcStream openStream(int column, OrcProto.Stream.Kind kind) {
-        return open(streams.getOrDefault(new StreamKey(column, kind), ByteBuffer.allocate(0)));
+        return open(streams.getOrDefault(new StreamKey(column, kind), data.slice(0, 0)));
     }
 
-    private OrcStream open(ByteBuffer bytes) {
-        return new OrcStream(ColumnarBytes.slice(bytes, 0, bytes.limit()), codec, scratch, budget);
+    private OrcStream open(InputSection bytes) {
+        return new OrcStream(bytes.slice(0, bytes.sizeBytes()), codec, scratch);
     }
 
     OrcProto.ColumnEncoding encoding(int column) {

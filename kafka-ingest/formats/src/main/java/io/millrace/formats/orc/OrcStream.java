@@ -3,42 +3,55 @@ package io.millrace.formats.orc;
 import io.millrace.formats.columnar.ColumnarBytes;
 import io.millrace.formats.columnar.ColumnarCodec;
 import io.millrace.formats.columnar.FieldCursor;
+import io.millrace.formats.columnar.InputSection;
 import io.millrace.formats.columnar.UnpackBudget;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** The bytes of one stream. Holds one decompressed chunk at a time. */
 final class OrcStream {
-    private final ByteBuffer chunks;
+    private final InputSection chunks;
     private final ColumnarCodec codec;
     private final byte[] scratch;
     private final UnpackBudget budget;
-    private ByteBuffer chunk;
+    /** The current chunk as it is stored. */
+    private ByteBuffer stored = ByteBuffer.allocate(0);
+    private ByteBuffer chunk = stored;
     private byte[] unpacked = {};
     /** For a value that crosses the end of a chunk. */
     private byte[] joined = {};
 
     /** @param scratch room for the largest chunk, shared by the streams of a file */
-    OrcStream(ByteBuffer chunks, ColumnarCodec codec, byte[] scratch, UnpackBudget budget) {
+    OrcStream(InputSection chunks, ColumnarCodec codec, byte[] scratch) {
         this.chunks = chunks;
         this.codec = codec;
         this.scratch = scratch;
-        this.budget = budget;
-        this.chunk = ColumnarBytes.take(chunks, codec == ColumnarCodec.NONE ? chunks.limit() : 0);
+        this.budget = chunks.budget();
     }
 
     boolean hasMore() {
-        while (!chunk.hasRemaining() && chunks.hasRemaining()) {
-            int header = chunks.getChar() | (chunks.get() & 0xFF) << 16;
-            chunk = ColumnarBytes.take(chunks, header >> 1);
-            if ((header & 1) == 0) {
-                int length = codec.unpackInto(chunk, scratch);
-                unpacked = grown(unpacked, length);
-                System.arraycopy(scratch, 0, unpacked, 0, length);
-                chunk = ByteBuffer.wrap(unpacked, 0, length);
-            }
+        while (!chunk.hasRemaining() && chunks.remaining() > 0) {
+            nextChunk();
         }
         return chunk.hasRemaining();
+    }
+
+    private void nextChunk() {
+        chunks.release(stored);
+        if (codec == ColumnarCodec.NONE) {
+            stored = chunks.takeSome();
+            chunk = stored;
+            return;
+        }
+        int header = chunks.nextByte() | chunks.nextByte() << 8 | chunks.nextByte() << 16;
+        stored = chunks.take(header >> 1);
+        chunk = stored;
+        if ((header & 1) == 0) {
+            int length = codec.unpackInto(stored, scratch);
+            unpacked = grown(unpacked, length);
+            System.arraycopy(scratch, 0, unpacked, 0, length);
+            chunk = ByteBuffer.wrap(unpacked, 0, length);
+        }
     }
 
     int nextByte() {
@@ -72,7 +85,10 @@ final class OrcStream {
 
     byte[] copyRest() {
         int length = join(Integer.MAX_VALUE);
-        return Arrays.copyOf(joined, budget.reserve(length));
+        byte[] rest = Arrays.copyOf(joined, budget.reserve(length));
+        budget.release(joined.length);
+        joined = new byte[0];
+        return rest;
     }
 
     /** Memory grows with the bytes that are there, not with a length that the file claims. */

@@ -3,6 +3,7 @@ package io.millrace.formats.parquet;
 import io.millrace.formats.columnar.ColumnarBytes;
 import io.millrace.formats.columnar.ColumnarCodec;
 import io.millrace.formats.columnar.FieldCursor;
+import io.millrace.formats.columnar.InputSection;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32;
 import org.apache.parquet.format.ColumnMetaData;
@@ -16,7 +17,7 @@ import org.apache.parquet.format.PageType;
 /** Reads the entries of one leaf in one row group. Holds the dictionary and one page. */
 final class ParquetChunk extends FieldCursor {
     private final ParquetFile file;
-    private final ByteBuffer pages;
+    private final InputSection pages;
     private final ColumnarCodec codec;
     private final ParquetValues values;
     private final int maxDefinition;
@@ -30,7 +31,7 @@ final class ParquetChunk extends FieldCursor {
     private int definition = -1;
     private int repetition;
 
-    ParquetChunk(ParquetFile file, ColumnMetaData meta, ByteBuffer pages, ParquetValues values, int maxDefinition,
+    ParquetChunk(ParquetFile file, ColumnMetaData meta, InputSection pages, ParquetValues values, int maxDefinition,
             int maxRepetition) {
         this.file = file;
         this.pages = pages;
@@ -48,7 +49,9 @@ final class ParquetChunk extends FieldCursor {
             case GZIP -> ColumnarCodec.GZIP;
             case ZSTD -> ColumnarCodec.ZSTD;
             case LZ4_RAW -> ColumnarCodec.LZ4_BLOCK;
-            case LZ4, LZO, BROTLI -> throw ColumnarBytes.unsupported("Codec " + name);
+            case LZ4 -> ColumnarCodec.LZ4;
+            case BROTLI -> ColumnarCodec.BROTLI;
+            case LZO -> throw ColumnarCodec.lzo();
         };
     }
 
@@ -92,22 +95,30 @@ final class ParquetChunk extends FieldCursor {
         file.budget.release(pageHeldBytes);
         long before = file.budget.heldBytes();
         PageHeader header = new PageHeader();
-        ParquetThrift.read(pages, header, file.budget);
-        ByteBuffer body = ColumnarBytes.take(pages, header.compressed_page_size);
+        ParquetThrift.read(pages, header);
+        ByteBuffer body = pages.take(header.compressed_page_size);
         if (file.verifiesChecksums && header.isSetCrc()) {
             ColumnarBytes.require(checksum(body) == header.crc, "the checksum of a page is wrong");
         }
         int size = header.uncompressed_page_size;
         if (header.type == PageType.DICTIONARY_PAGE && header.isSetDictionary_page_header()) {
-            values.openDictionary(codec.unpack(body, size, file.budget), header.dictionary_page_header.num_values);
+            values.openDictionary(unpack(body, size), header.dictionary_page_header.num_values);
         } else if (header.type == PageType.DATA_PAGE && header.isSetData_page_header()) {
-            openV1(header.data_page_header, codec.unpack(body, size, file.budget));
+            openV1(header.data_page_header, unpack(body, size));
         } else if (header.type == PageType.DATA_PAGE_V2 && header.isSetData_page_header_v2()) {
             openV2(header.data_page_header_v2, body, size);
         } else {
             ColumnarBytes.require(header.type == PageType.INDEX_PAGE, "the header of a page is incomplete");
         }
         pageHeldBytes = header.type == PageType.DICTIONARY_PAGE ? 0 : file.budget.heldBytes() - before;
+    }
+
+    private ByteBuffer unpack(ByteBuffer body, int sizeBytes) {
+        ByteBuffer plain = codec.unpack(body, sizeBytes, file.budget);
+        if (codec != ColumnarCodec.NONE) {
+            pages.release(body);
+        }
+        return plain;
     }
 
     static int checksum(ByteBuffer body) {

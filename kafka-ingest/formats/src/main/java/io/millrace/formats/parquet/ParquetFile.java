@@ -3,28 +3,29 @@ package io.millrace.formats.parquet;
 import io.millrace.formats.columnar.ColumnarBytes;
 import io.millrace.formats.columnar.ColumnarField;
 import io.millrace.formats.columnar.ColumnarFile;
+import io.millrace.formats.columnar.InputSection;
 import io.millrace.formats.columnar.UnpackBudget;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.parquet.format.ColumnMetaData;
 import org.apache.parquet.format.FileMetaData;
 import org.apache.parquet.format.RowGroup;
 
-/** Reads the row groups of a file in memory. Owned by one thread. */
+/** Reads the row groups of a file. Owned by one thread. */
 public final class ParquetFile implements ColumnarFile {
     static final int MAGIC = 'P' | 'A' << 8 | 'R' << 16 | '1' << 24;
 
-    final UnpackBudget budget = new UnpackBudget();
+    final UnpackBudget budget;
     final boolean verifiesChecksums;
-    private final ByteBuffer data;
+    private final InputSection data;
     private final FileMetaData footer = new FileMetaData();
     private final List<ParquetChunk> openChunks = new ArrayList<>();
     private List<ParquetField> fields = List.of();
     private long footerHeldBytes;
     private int group = -1;
 
-    public ParquetFile(ByteBuffer data, boolean verifiesChecksums) {
+    public ParquetFile(InputSection data, boolean verifiesChecksums) {
+        this.budget = data.budget();
         this.data = data;
         this.verifiesChecksums = verifiesChecksums;
     }
@@ -44,12 +45,12 @@ public final class ParquetFile implements ColumnarFile {
     }
 
     private void readFooter() {
-        int end = data.limit() - 2 * Integer.BYTES;
-        ColumnarBytes.require(end > 0 && data.getInt(0) == MAGIC, "it does not begin with PAR1");
-        ColumnarBytes.require(data.getInt(end + Integer.BYTES) == MAGIC,
-                "it does not end with PAR1. The file may be cut off");
-        long length = data.getInt(end);
-        ParquetThrift.read(ColumnarBytes.slice(data, end - length, length), footer, budget);
+        long end = data.sizeBytes() - 2 * Integer.BYTES;
+        ColumnarBytes.require(end > 0 && data.nextInt() == MAGIC, "it does not begin with PAR1");
+        data.seek(end);
+        long length = data.nextInt();
+        ColumnarBytes.require(data.nextInt() == MAGIC, "it does not end with PAR1. The file may be cut off");
+        ParquetThrift.read(InputSection.of(data.read(end - length, length), budget), footer);
         if (footer.isSetEncryption_algorithm()) {
             throw ColumnarBytes.unsupported("Encryption");
         }
@@ -64,7 +65,7 @@ public final class ParquetFile implements ColumnarFile {
         ColumnarBytes.require(meta != null, "a column has no metadata");
         long start = meta.dictionary_page_offset > 0 ? Math.min(meta.dictionary_page_offset, meta.data_page_offset)
                 : meta.data_page_offset;
-        openChunks.add(new ParquetChunk(this, meta, ColumnarBytes.slice(data, start, meta.total_compressed_size),
+        openChunks.add(new ParquetChunk(this, meta, data.slice(start, meta.total_compressed_size),
                 values, definition, repetition));
         return openChunks.getLast();
     }

@@ -1,12 +1,11 @@
 package io.millrace.formats.parquet;
 
 import io.millrace.formats.columnar.ColumnarBytes;
-import io.millrace.formats.columnar.UnpackBudget;
+import io.millrace.formats.columnar.InputSection;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import org.apache.parquet.format.PageHeader;
 import shaded.parquet.org.apache.thrift.TBase;
@@ -22,28 +21,41 @@ final class ParquetThrift extends TCompactProtocol {
     private static final int STRUCT_BYTES = 96;
     private static final int ELEMENT_BYTES = 32;
 
-    private final UnpackBudget budget;
-    private final ByteBuffer data;
-    private final ByteArrayInputStream stream;
+    private final InputSection data;
     private int depth;
 
-    private ParquetThrift(ByteBuffer data, ByteArrayInputStream in, UnpackBudget budget) throws TException {
-        super(new TIOStreamTransport(in), in.available(), in.available());
-        this.budget = budget;
+    private ParquetThrift(InputSection data, int maxLength) throws TException {
+        super(new TIOStreamTransport(streamOf(data)), maxLength, maxLength);
         this.data = data;
-        this.stream = in;
     }
 
-    static void read(ByteBuffer in, TBase<?, ?> into, UnpackBudget budget) {
-        var stream = new ByteArrayInputStream(in.array(), in.arrayOffset() + in.position(), in.remaining());
+    private static InputStream streamOf(InputSection data) {
+        return new InputStream() {
+            @Override
+            public int read() {
+                return data.remaining() > 0 ? data.nextByte() : -1;
+            }
+
+            @Override
+            public int read(byte[] target, int from, int length) {
+                int count = (int) Math.min(length, data.remaining());
+                for (int i = 0; i < count; i++) {
+                    target[from + i] = (byte) data.nextByte();
+                }
+                return count == 0 && length > 0 ? -1 : count;
+            }
+        };
+    }
+
+    /** Moves past what it reads. */
+    static void read(InputSection in, TBase<?, ?> into) {
         try {
-            into.read(new ParquetThrift(in, stream, budget));
+            into.read(new ParquetThrift(in, (int) Math.min(in.remaining(), Integer.MAX_VALUE)));
         } catch (TException e) {
             throw new UserException(ErrorCode.INCORRECT_DATA,
                     "Invalid data: cannot parse the " + (into instanceof PageHeader ? "header of a page" : "metadata"),
                     e);
         }
-        in.position(in.limit() - stream.available());
     }
 
     static byte[] encode(TBase<?, ?> value) {
@@ -58,7 +70,7 @@ final class ParquetThrift extends TCompactProtocol {
 
     private void enter(long sizeBytes) {
         ColumnarBytes.upTo(ColumnarBytes.MAX_DEPTH, ++depth, "the depth of the metadata");
-        budget.reserve(sizeBytes);
+        data.budget().reserve(sizeBytes);
     }
 
     @Override
@@ -75,15 +87,14 @@ final class ParquetThrift extends TCompactProtocol {
 
     /** The library applies no limit to this length. */
     @Override
-    public ByteBuffer readBinary() throws TException {
-        data.position(data.limit() - stream.available());
-        ByteBuffer value = ColumnarBytes.take(data, ParquetIntegers.varint(data));
-        try {
-            stream.skipNBytes((long) stream.available() - data.remaining());
-        } catch (IOException e) {
-            throw new TException(e);
+    public ByteBuffer readBinary() {
+        long length = 0;
+        for (int shift = 0, next = 0x80; next >= 0x80; shift += 7) {
+            ColumnarBytes.require(shift < Integer.SIZE, "a length has more than 32 bits");
+            next = data.nextByte();
+            length |= (next & 0x7FL) << shift;
         }
-        return value;
+        return data.take(length);
     }
 
     /** Also called for sets. */

@@ -16,6 +16,7 @@ import io.millrace.database.statement.alter.TargetTables;
 import io.millrace.database.statement.define.LoggedDdl;
 import io.millrace.database.statement.define.TemporaryTableDdl;
 import io.millrace.database.statement.insert.Inserts;
+import io.millrace.database.statement.insert.SpilledInput;
 import io.millrace.database.table.LiveTables;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.failpoint.ArmedFailpoints;
@@ -28,6 +29,7 @@ import io.millrace.server.login.Authentication;
 import io.millrace.server.rpc.AdminServer;
 import io.millrace.sql.settings.ServerVersion;
 import io.millrace.storage.partition.Partitions;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -114,7 +116,9 @@ final class NodeParts {
         CatalogHolder catalog = parts.catalog;
         LiveTables tables = parts.live;
         Supplier<DatabaseConfig> inForce = () -> start.inForce().get().database();
-        Inserts inserts = new Inserts(catalog, tables, schemas, opened.asyncInserts());
+        Path temporary = config.path().resolve("tmp");
+        Inserts inserts = new Inserts(catalog, tables, schemas, opened.asyncInserts(),
+                () -> new SpilledInput(temporary, bytes -> start.store().room().refusal(bytes, 0)));
         TargetTables targets = new TargetTables(tables, storage.merges(), parts.retention.catalog(), ticker);
         NodeStatements kinds = new NodeStatements(catalog, tables, ticker);
         kinds.addQueries(parts.activity);

@@ -3,6 +3,7 @@ package io.millrace.server.main;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.client.sql.SqlClient;
+import io.millrace.formats.input.StreamDecoder;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -60,6 +62,34 @@ final class ClientFilesIT {
                 .endsWith("a2");
         assertThat(sql("", "SET insert_deduplication_token = 't'; INSERT INTO infile FROM INFILE 'DIR/a*' FORMAT CSV"))
                 .startsWith("failed: Code: 36");
+    }
+
+    @Test
+    void readsXzAndBzip2ByTheirEndings() throws IOException {
+        Files.write(dir.resolve("packed.csv.xz"), Base64.getDecoder()
+                .decode("/Td6WFoAAATm1rRGAgAhAQwAAACPmEGcAQADMQoyCgBmlnAzxbqw4wABHARvLJzBH7bzfQEAAAAABFla"));
+        Files.write(dir.resolve("packed.tsv.bz2"),
+                Base64.getDecoder().decode("QlpoMTFBWSZTWaUUwcgAAADIAAAQBAAgACEAgrF3JFOFCQpRTByA"));
+        assertThat(
+                sql("", "CREATE TABLE packed (x UInt8) ENGINE = Memory; INSERT INTO packed FROM INFILE 'DIR/packed*';"
+                        + " SELECT sum(x) FROM packed"))
+                .isEqualTo("7");
+        assertThat(sql("", "INSERT INTO packed FROM INFILE 'DIR/packed.csv.xz' COMPRESSION 'bz2'"))
+                .startsWith("failed: Code: 271");
+        Files.createFile(dir.resolve("other.csv.snappy"));
+        assertThat(sql("", "INSERT INTO packed FROM INFILE 'DIR/other*'")).contains("'snappy' is not supported");
+    }
+
+    @Test
+    void loadsAFileThatIsLargerThanTheHeapMayHold() {
+        int rowCount = StreamDecoder.Limits.DEFAULT.rowSizeBytes() / 1_000_000 + 2;
+        assertThat(sql("""
+                CREATE TABLE large (n UInt64) ENGINE = Memory;
+                SELECT number AS n, repeat(repeat('-', 1000), 1000) AS s FROM numbers(ROWS) INTO OUTFILE 'DIR/large.arrow.zst'
+                SETTINGS output_format_arrow_compression_method = 'none', max_block_size = 1;
+                INSERT INTO large FROM INFILE 'DIR/large.arrow.zst'; SELECT uniqExact(n) FROM large
+                """.replace("DIR", dir.toString()).replace("ROWS", "" + rowCount))).isEqualTo("" + rowCount);
+        assertThat(dir.resolve("data").resolve("tmp")).isEmptyDirectory();
     }
 
     @Test

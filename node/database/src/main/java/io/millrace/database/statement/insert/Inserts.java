@@ -17,6 +17,7 @@ import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.database.table.insert.InsertWriter;
 import io.millrace.database.table.insert.TableWriter;
 import io.millrace.database.table.mergetree.InsertLimits;
+import io.millrace.formats.columnar.SpillFile;
 import io.millrace.formats.input.BlockBuilder;
 import io.millrace.formats.input.DecoderUnavailableException;
 import io.millrace.formats.input.InputFormats;
@@ -63,16 +64,25 @@ public final class Inserts implements StatementTask<Statement.Insert> {
     private final LiveTables tables;
     private final ExternalSchemas schemas;
     private final AsyncInserts queues;
+    private final Supplier<SpilledInput> spills;
 
-    public Inserts(CatalogHolder catalog, LiveTables tables, ExternalSchemas schemas, AsyncInserts queues) {
+    public Inserts(CatalogHolder catalog, LiveTables tables, ExternalSchemas schemas, AsyncInserts queues,
+            Supplier<SpilledInput> spills) {
         this.catalog = catalog;
         this.tables = tables;
         this.schemas = schemas;
         this.queues = queues;
+        this.spills = spills;
     }
 
     @Override
     public QueryResult run(Statement.Insert insert, StatementCall call) {
+        try (SpilledInput spill = spills.get()) {
+            return run(insert, call, spill);
+        }
+    }
+
+    private QueryResult run(Statement.Insert insert, StatementCall call, SpillFile spill) {
         QueryContext context = call.context();
         SentStatement text = call.text();
         ClientLink client = call.client();
@@ -85,7 +95,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         switch (insert.source()) {
             case Statement.InsertSource.FromQuery q -> {
                 TablesWithInput sources = new TablesWithInput(tables,
-                        (table, schema) -> input(table, schema, text, client, context));
+                        (table, schema) -> input(table, schema, text, spill, client, context));
                 fromQuery(q.query(), sources, columns, writer, context);
                 sources.drain(context);
             }
@@ -93,7 +103,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
                 Optional<Supplier<@Nullable Block>> blocks = text.hasData() ? Optional.empty()
                         : client.requestRows(writer.definition(), schema(columns), context.settings());
                 blocks.ifPresentOrElse(sent -> fromClient(sent, columns, writer, context),
-                        () -> fromData(d.format(), text, columns, writer, context));
+                        () -> fromData(d.format(), text, spill, columns, writer, context));
                 if (writer instanceof AsyncWriter async) {
                     async.finish(blocks.isPresent() ? "Native" : d.format(), context, client);
                 }
@@ -222,8 +232,8 @@ public final class Inserts implements StatementTask<Statement.Insert> {
     }
 
     /** The blocks of the table function {@code input}. */
-    private Supplier<@Nullable Block> input(TableDefinition table, Schema schema, SentStatement text, ClientLink client,
-            QueryContext context) {
+    private Supplier<@Nullable Block> input(TableDefinition table, Schema schema, SentStatement text, SpillFile spill,
+            ClientLink client, QueryContext context) {
         String format = text.parsed().format();
         if (format == null) {
             throw new UserException(ErrorCode.INVALID_USAGE_OF_INPUT,
@@ -238,7 +248,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
                         : converted(inOrderOf(schema, block), schema, context);
             };
         }
-        DecodedData data = decoded(format, text, schema, () -> new BlockBuilder(schema, 1024), context);
+        DecodedData data = decoded(format, text, spill, schema, () -> new BlockBuilder(schema, 1024), context);
         return () -> {
             BlockBuilder rows = data.next();
             return rows == null ? null : rows.build();
@@ -309,8 +319,8 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         });
     }
 
-    private void fromData(String format, SentStatement text, List<ColumnDefinition> columns, InsertWriter writer,
-            QueryContext context) {
+    private void fromData(String format, SentStatement text, SpillFile spill, List<ColumnDefinition> columns,
+            InsertWriter writer, QueryContext context) {
         Schema schema = schema(columns);
         Supplier<BlockBuilder> blocks = () -> new BlockBuilder(schema, 1024, mask(columns));
         if (text.isWhole()) {
@@ -319,7 +329,7 @@ public final class Inserts implements StatementTask<Statement.Insert> {
             fromMemory(decoder, text, blocks.get(), context.settings().get(QuerySettings.MAX_INSERT_BLOCK_SIZE),
                     writer);
         } else {
-            fromStream(decoded(format, text, schema, blocks, context), writer, context);
+            fromStream(decoded(format, text, spill, schema, blocks, context), writer, context);
         }
     }
 
@@ -327,16 +337,18 @@ public final class Inserts implements StatementTask<Statement.Insert> {
         return context.settings().formats(FormatSettings.defaults(context.serverZone()).withSchemas(schemas));
     }
 
-    private DecodedData decoded(String format, SentStatement text, Schema schema, Supplier<BlockBuilder> blocks,
-            QueryContext context) {
+    private DecodedData decoded(String format, SentStatement text, SpillFile spill, Schema schema,
+            Supplier<BlockBuilder> blocks, QueryContext context) {
         int blockRows = Math.clamp(context.settings().get(QuerySettings.MAX_INSERT_BLOCK_SIZE), 1,
                 StreamDecoder.Limits.DEFAULT.rowCount());
         long mostBytes = mostBlockBytes(context);
         StreamDecoder.Limits limits = new StreamDecoder.Limits(blockRows,
                 Math.min(mostBytes, StreamDecoder.Limits.DEFAULT.blockSizeBytes()),
                 (int) Math.min(mostBytes, StreamDecoder.Limits.DEFAULT.rowSizeBytes()));
-        return new DecodedData(new StreamDecoder(format, schema, formatSettings(context), limits, blocks,
-                new ValuesExpressions(context)), text.data(), context.allowance()::checkRunning);
+        StreamDecoder decoder = new StreamDecoder(format, schema, formatSettings(context), limits, blocks,
+                new ValuesExpressions(context));
+        decoder.spillTo(spill, context.allowance());
+        return new DecodedData(decoder, text.data(), context.allowance()::checkRunning);
     }
 
     /** Short data: nothing is inserted when any row of them is bad. */
