@@ -92,7 +92,7 @@ public final class CatalogMachine {
             }
             throw new UserException(ErrorCode.DATABASE_ALREADY_EXISTS, "Database " + s.name() + " already exists");
         }
-        if (s.engine() != null && !List.of("Atomic", "Replicated", "Ordinary").contains(s.engine().name())) {
+        if (s.engine() != null && !List.of("Atomic", "Replicated", "Shared", "Ordinary").contains(s.engine().name())) {
             throw new UserException(ErrorCode.UNKNOWN_STORAGE, "Unknown database engine: " + s.engine().name()
                     + ". Databases here behave as Replicated; leave ENGINE out");
         }

@@ -27,7 +27,7 @@ public record EngineArguments(MergeVariant variant, List<Expression> replication
         MergeVariant variant = EngineName.require(engine.name()).variant();
         List<Expression> all = engine.argumentList();
         boolean isPlain = variant == MergeVariant.PLAIN;
-        boolean hasPath = engine.name().startsWith("Replicated") && !all.isEmpty()
+        boolean hasPath = EngineName.isReplicated(engine) && !all.isEmpty()
                 && (isPlain || all.getFirst() instanceof Literal);
         int oldStart = hasPath ? Math.min(2, all.size()) : 0;
         int oldEnd = isPlain ? all.size() : oldStart;

@@ -1,5 +1,6 @@
 package io.millrace.database.catalog;
 
+import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DictionaryClauses;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -11,16 +12,25 @@ import java.util.stream.Stream;
 public enum EngineName {
     MERGE_TREE("MergeTree", TableKind.MERGE_TREE),
     REPLICATED_MERGE_TREE("ReplicatedMergeTree", TableKind.MERGE_TREE),
+    SHARED_MERGE_TREE("SharedMergeTree", TableKind.MERGE_TREE),
     REPLACING("ReplacingMergeTree", MergeVariant.REPLACING),
     REPLICATED_REPLACING("ReplicatedReplacingMergeTree", MergeVariant.REPLACING),
+    SHARED_REPLACING("SharedReplacingMergeTree", MergeVariant.REPLACING),
     SUMMING("SummingMergeTree", MergeVariant.SUMMING),
     REPLICATED_SUMMING("ReplicatedSummingMergeTree", MergeVariant.SUMMING),
+    SHARED_SUMMING("SharedSummingMergeTree", MergeVariant.SUMMING),
     AGGREGATING("AggregatingMergeTree", MergeVariant.AGGREGATING),
     REPLICATED_AGGREGATING("ReplicatedAggregatingMergeTree", MergeVariant.AGGREGATING),
+    SHARED_AGGREGATING("SharedAggregatingMergeTree", MergeVariant.AGGREGATING),
     COLLAPSING("CollapsingMergeTree", MergeVariant.COLLAPSING),
     REPLICATED_COLLAPSING("ReplicatedCollapsingMergeTree", MergeVariant.COLLAPSING),
+    SHARED_COLLAPSING("SharedCollapsingMergeTree", MergeVariant.COLLAPSING),
     VERSIONED_COLLAPSING("VersionedCollapsingMergeTree", MergeVariant.VERSIONED_COLLAPSING),
     REPLICATED_VERSIONED_COLLAPSING("ReplicatedVersionedCollapsingMergeTree", MergeVariant.VERSIONED_COLLAPSING),
+    SHARED_VERSIONED_COLLAPSING("SharedVersionedCollapsingMergeTree", MergeVariant.VERSIONED_COLLAPSING),
+    COALESCING("CoalescingMergeTree", MergeVariant.COALESCING),
+    REPLICATED_COALESCING("ReplicatedCoalescingMergeTree", MergeVariant.COALESCING),
+    SHARED_COALESCING("SharedCoalescingMergeTree", MergeVariant.COALESCING),
     KAFKA("Kafka", TableKind.KAFKA),
     NULL("Null", TableKind.NULL),
     MEMORY("Memory", TableKind.MEMORY),
@@ -62,6 +72,11 @@ public enum EngineName {
 
     public TableKind kind() {
         return kind;
+    }
+
+    /** Whether it takes a ZooKeeper path and drops repeated inserts. Shared is what ClickHouse Cloud calls Replicated. */
+    public static boolean isReplicated(DdlStatement.Engine engine) {
+        return engine.name().startsWith("Replicated") || engine.name().startsWith("Shared");
     }
 
     static Optional<EngineName> find(String text) {

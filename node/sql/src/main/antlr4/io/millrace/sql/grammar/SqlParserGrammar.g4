@@ -43,7 +43,7 @@ statement
     | RENAME (TABLE | DICTIONARY)? renamePair (COMMA renamePair)* onCluster? # rename
     | EXCHANGE TABLES qualifiedName AND qualifiedName onCluster? # exchange
     | UNDROP TABLE qualifiedName uuidClause? onCluster? # undrop
-    | OPTIMIZE TABLE? qualifiedName onCluster? (PARTITION partition)? FINAL? deduplicate? # optimize
+    | OPTIMIZE TABLE? qualifiedName onCluster? (PARTITION partition)? FINAL? (deduplicate | CLEANUP)? # optimize
     | ALTER TABLE qualifiedName onCluster? alterItem (COMMA alterItem)* # alterTable
     | CREATE INDEX ifNotExists? identifier ON qualifiedName onCluster? indexBody # createIndex
     | DROP INDEX ifExists? identifier ON qualifiedName onCluster? # dropIndex
@@ -91,7 +91,7 @@ anyName: anyIdentifier | parameter;
 
 renamePair: qualifiedName TO qualifiedName;
 
-deduplicate: DEDUPLICATE (BY expressionList)?;
+deduplicate: DEDUPLICATE CLEANUP? (BY expressionList)?;
 
 showFilter: (NOT? (LIKE | ILIKE) STRING | WHERE aliasedExpression) (LIMIT expression)? | LIMIT expression;
 
@@ -500,7 +500,7 @@ typeWord
     | ARRAY
     | SET
     | INTERVAL_UNIT
-    | ADD | ALTER | ASSUME | AST | ASYNC | ATTACH | BOTH | CAST | CHECK | CLEAR | CLUSTER | COLLECTION | COLUMN
+    | ADD | ALTER | ASSUME | AST | ASYNC | ATTACH | BOTH | CAST | CHECK | CLEANUP | CLEAR | CLUSTER | COLLECTION | COLUMN
     | COLUMNS | CONSTRAINT | CREATE | CUBE | DATABASE | DATABASES | DATE | DEDUPLICATE | DEFINER | DELAY
     | DELETE | DESCRIBE | DETACH | DICTIONARY | DROP | EMPTY | ENGINE | ESTIMATE | EVERY | EXCHANGE | EXISTS | EXPLAIN | EXPRESSION | EXTRACT | FIELDS | FOR | FUNCTION | GRANULARITY | ID | IF | INDEX | INSERT | INTERVAL | KEY | KILL
     | LAST | LEADING | MATERIALIZE | MUTATION | NAMED | NO | OPTIMIZE | OUTER | OVERRIDABLE | PART | PARTITION | PERMANENTLY
@@ -522,7 +522,7 @@ anyIdentifier: identifier | reservedWord;
 implicitAlias: IDENTIFIER | BACKQUOTED | DOUBLE_QUOTED | freeWord;
 
 freeWord
-    : INTERVAL_UNIT | ADD | AFTER | ALIAS | ALTER | ASSUME | AST | ASYNC | ATTACH | BOTH | CAST | CHECK | CLEAR | CLUSTER
+    : INTERVAL_UNIT | ADD | AFTER | ALIAS | ALTER | ASSUME | AST | ASYNC | ATTACH | BOTH | CAST | CHECK | CLEANUP | CLEAR | CLUSTER
     | CODEC | COLLECTION | COLUMN | COLUMNS | COMMENT | CONSTRAINT | CREATE | CUBE | DATABASE | DATABASES
     | DATE | DEDUPLICATE | DEFAULT | DEFINER | DELAY | DELETE | DESCRIBE | DETACH | DICTIONARY | DROP | EMPTY | ENGINE
     | EPHEMERAL | ESTIMATE | EVERY | EXCHANGE | EXISTS | EXPLAIN | EXPRESSION | EXTRACT | FIELDS | FIRST | FOR | FUNCTION

@@ -154,6 +154,7 @@ final class DdlReader {
         PartitionChoice partition = context.partition() == null ? null : alterations.partition(context.partition());
         return new DdlStatement.Optimize(tree.name(context.qualifiedName()), cluster(context.onCluster()), partition,
                 context.FINAL() != null,
+                (context.deduplicate() == null ? context.CLEANUP() : context.deduplicate().CLEANUP()) != null,
                 context.deduplicate() == null ? null : tree.expressions().list(context.deduplicate().expressionList()));
     }
 

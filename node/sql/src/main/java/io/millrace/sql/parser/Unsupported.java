@@ -43,9 +43,6 @@ final class Unsupported {
                 throw SyntaxErrors.notSupported(statement);
             }
         }
-        if (matches(tokens, 0, "OPTIMIZE") && matches(tokens, refused, "CLEANUP")) {
-            throw SyntaxErrors.notSupported("OPTIMIZE with CLEANUP");
-        }
         boolean alter = matches(tokens, 0, "ALTER TABLE");
         for (int i = Math.max(0, refused - LONGEST_PHRASE); i <= refused; i++) {
             for (String phrase : alter ? ALTERATIONS : CLAUSES) {

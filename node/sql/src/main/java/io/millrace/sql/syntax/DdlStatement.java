@@ -127,9 +127,15 @@ public sealed interface DdlStatement extends Statement {
 
     /** @param deduplicateBy null without DEDUPLICATE, empty without BY */
     record Optimize(QualifiedName name, @Nullable String cluster, @Nullable PartitionChoice partition, boolean isFinal,
-            @Nullable List<Expression> deduplicateBy) implements DdlStatement {
+            boolean isCleanup, @Nullable List<Expression> deduplicateBy) implements DdlStatement {
         public Optimize {
             deduplicateBy = deduplicateBy == null ? null : List.copyOf(deduplicateBy);
+        }
+
+        /** Without CLEANUP. */
+        public Optimize(QualifiedName name, @Nullable String cluster, @Nullable PartitionChoice partition,
+                boolean isFinal, @Nullable List<Expression> deduplicateBy) {
+            this(name, cluster, partition, isFinal, false, deduplicateBy);
         }
     }
 

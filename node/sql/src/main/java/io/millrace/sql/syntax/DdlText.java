@@ -115,8 +115,10 @@ final class DdlText {
                     partition(optimize.partition());
                 }
                 out.text(optimize.isFinal() ? " FINAL" : "");
-                if (optimize.deduplicateBy() != null) {
-                    out.text(optimize.deduplicateBy().isEmpty() ? " DEDUPLICATE" : " DEDUPLICATE BY ");
+                out.text(optimize.deduplicateBy() != null ? " DEDUPLICATE" : "");
+                out.text(optimize.isCleanup() ? " CLEANUP" : "");
+                if (optimize.deduplicateBy() != null && !optimize.deduplicateBy().isEmpty()) {
+                    out.text(" BY ");
                     expressions.list(optimize.deduplicateBy());
                 }
             }

@@ -46,6 +46,10 @@ public record OptimizeTable(TargetTables targets, LiveTables tables) implements 
                 .flatMap(choice -> new PartitionClause(table.meaning(), context).id(choice));
         MergeRule rule = statement.deduplicateBy() == null ? MergeRule.KEEP_ALL
                 : DeduplicateRule.of(columns(statement.deduplicateBy(), table, context), table.meaning(), context);
+        if (statement.isCleanup()) {
+            MergeRule cleanup = table.meaning().variant().cleanup();
+            rule = statement.isFinal() ? rule.andThen(cleanup) : rule; // as in ClickHouse
+        }
         boolean skipsMerged = context.settings().get(QuerySettings.OPTIMIZE_SKIP_MERGED_PARTITIONS);
         boolean hasMerged = targets.merges()
                 .find(table.replica().tableId())

@@ -35,8 +35,8 @@ public record SmallTableChange(TargetTables targets, LiveTables tables) implemen
                         () -> new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + name + " was dropped or replaced"));
         switch (statement) {
             case DdlStatement.Optimize s -> {
-                if (s.partition() != null || s.deduplicateBy() != null) {
-                    throw engine.unsupported("OPTIMIZE with PARTITION or DEDUPLICATE");
+                if (s.partition() != null || s.deduplicateBy() != null || s.isCleanup()) {
+                    throw engine.unsupported("OPTIMIZE with PARTITION, DEDUPLICATE or CLEANUP");
                 }
                 requireWhole(engine, s.cluster());
                 engine.optimize(context);

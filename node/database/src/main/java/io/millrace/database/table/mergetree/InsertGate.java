@@ -3,6 +3,7 @@ package io.millrace.database.table.mergetree;
 import io.millrace.coordination.commit.BlockWindow;
 import io.millrace.coordination.commit.WindowLimits;
 import io.millrace.coordination.failure.RetriableException;
+import io.millrace.database.catalog.EngineName;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableSetting;
 import io.millrace.storage.quorum.TableQuorum;
@@ -66,7 +67,7 @@ public final class InsertGate {
     }
 
     private static boolean isReplicated(TableEntry entry) {
-        return entry.engine().orElseThrow().name().startsWith("Replicated");
+        return EngineName.isReplicated(entry.engine().orElseThrow());
     }
 
     /** A table that was stored without a check of its settings must still open. */

@@ -3,6 +3,7 @@ package io.millrace.database.table.mergetree;
 import io.millrace.coordination.table.TablePath;
 import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.EngineArguments;
+import io.millrace.database.catalog.EngineName;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.TableKind;
 import io.millrace.database.catalog.TableSetting;
@@ -47,7 +48,7 @@ public record MergeTreeDefinition(TablePath path, String replica, List<Expressio
     public static MergeTreeDefinition of(TableEntry table, Macros macros) {
         DdlStatement.Engine engine = table.engine().orElseThrow();
         EngineArguments arguments = EngineArguments.of(engine);
-        boolean isReplicated = engine.name().startsWith("Replicated");
+        boolean isReplicated = EngineName.isReplicated(engine);
         boolean hasPath = !arguments.replication().isEmpty();
         if (hasPath && arguments.replication().size() < 2) {
             throw new UserException(ErrorCode.NUMBER_OF_ARGUMENTS_DOESNT_MATCH,

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
-/** SummingMergeTree and AggregatingMergeTree: one row for each key. Columns that are not folded keep their first value. */
+/** The Summing, Aggregating and Coalescing engines: one row for each key. Columns that are not folded keep their first value. */
 final class FoldingRule extends KeyRule {
     private final List<ColumnFold> folds;
     /** As in ClickHouse, a row with a state or a map is never a row of zeros. */
@@ -31,6 +32,19 @@ final class FoldingRule extends KeyRule {
         return new FoldingRule(columns.stream()
                 .filter(c -> !inKeys.contains(c.name()))
                 .flatMap(c -> StateFold.of(c).stream())
+                .toList());
+    }
+
+    /** @param listed the columns that keep their last value, or merge their states; empty for all */
+    static FoldingRule coalescing(List<CatalogColumn> columns, Set<String> inKeys, List<String> listed) {
+        // The arrays of a Nested column must come from one row.
+        Set<String> fixed = columns.stream()
+                .filter(c -> inKeys.contains(c.name()))
+                .map(FoldingRule::outerName)
+                .collect(Collectors.toSet());
+        return new FoldingRule(columns.stream()
+                .filter(c -> !fixed.contains(outerName(c)) && (listed.isEmpty() || listed.contains(outerName(c))))
+                .map(c -> StateFold.of(c).orElseGet(() -> new LastValueFold(c.name(), c.type())))
                 .toList());
     }
 

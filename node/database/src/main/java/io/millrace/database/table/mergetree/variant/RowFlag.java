@@ -1,5 +1,7 @@
 package io.millrace.database.table.mergetree.variant;
 
+import io.millrace.storage.merge.KeyedBlock;
+import io.millrace.storage.merge.MergeRule;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -22,15 +24,33 @@ public record RowFlag(String column, int live, int dead) {
     }
 
     public Block liveRows(Block block) {
-        ByteColumn values = values(block);
         int[] rows = new int[block.rowCount()];
+        int count = findLive(block, rows);
+        return count == rows.length ? block : block.gather(rows, count);
+    }
+
+    /** Drops the rows that FINAL hides. */
+    MergeRule cleanup() {
+        return source -> () -> {
+            KeyedBlock next = source.next();
+            if (next == null) {
+                return null;
+            }
+            int[] rows = new int[next.rowCount()];
+            return KeyRule.pick(next, rows, findLive(next.block(), rows));
+        };
+    }
+
+    /** Returns how many rows it has put into {@code rows}. */
+    private int findLive(Block block, int[] rows) {
+        ByteColumn values = values(block);
         int count = 0;
         for (int row = 0; row < rows.length; row++) {
             if (values.valueAt(row) == live) {
                 rows[count++] = row;
             }
         }
-        return count == rows.length ? block : block.gather(rows, count);
+        return count;
     }
 
     private ByteColumn values(Block block) {

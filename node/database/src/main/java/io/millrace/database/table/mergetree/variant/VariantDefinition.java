@@ -9,6 +9,7 @@ import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.storage.merge.MergeRule;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
@@ -44,7 +45,7 @@ public final class VariantDefinition {
         switch (variant) {
             case PLAIN, FIRST_ROW, AGGREGATING -> requireArguments(0, 0, "no arguments");
             case REPLACING -> requireArguments(0, 2, "the arguments ([version [, is_deleted]])");
-            case SUMMING -> requireArguments(0, 1, "at most one argument: a column or a tuple of columns");
+            case SUMMING, COALESCING -> requireArguments(0, 1, "at most one argument: a column or a tuple of columns");
             case COLLAPSING -> requireArguments(1, 1, "the argument (sign)");
             case VERSIONED_COLLAPSING -> requireArguments(2, 2, "the arguments (sign, version)");
         }
@@ -78,21 +79,42 @@ public final class VariantDefinition {
             case FIRST_ROW -> Optional.of(new FirstRowRule());
             case REPLACING -> Optional.of(new ReplacingRule(arguments.isEmpty() ? null : version(0),
                     arguments.size() < 2 ? null : isDeleted()));
-            case SUMMING -> Optional.of(FoldingRule.summing(stored, inKeys, columnsToSum(inKeys)));
+            case SUMMING -> Optional.of(FoldingRule.summing(stored, inKeys, listedColumns(inKeys, "sum",
+                    TableSetting.ALLOW_SUMMING_COLUMNS_IN_PARTITION_OR_ORDER_KEY)));
+            case COALESCING -> Optional.of(FoldingRule.coalescing(stored, inKeys, listedColumns(inKeys, "coalesce",
+                    TableSetting.ALLOW_COALESCING_COLUMNS_IN_PARTITION_OR_ORDER_KEY)));
             case AGGREGATING -> Optional.of(FoldingRule.aggregating(stored, inKeys));
             case COLLAPSING -> Optional.of(new CollapsingRule(sign()));
             case VERSIONED_COLLAPSING -> Optional.of(new VersionedCollapsingRule(sign()));
         };
     }
 
+    /** Removes the rows that are marked as deleted. Only for a merge that reads all older rows of its table partition. */
+    public MergeRule cleanup() {
+        if (variant != MergeVariant.REPLACING) {
+            throw error(ErrorCode.CANNOT_ASSIGN_OPTIMIZE, "Only a ReplacingMergeTree can be optimized with CLEANUP");
+        }
+        if (!isOn(TableSetting.ALLOW_EXPERIMENTAL_REPLACING_MERGE_WITH_CLEANUP)) {
+            throw error(ErrorCode.SUPPORT_IS_DISABLED,
+                    "CLEANUP needs the table setting allow_experimental_replacing_merge_with_cleanup = 1");
+        }
+        return rule(Set.of()).flatMap(KeyRule::flag).map(RowFlag::cleanup).orElse(MergeRule.KEEP_ALL);
+    }
+
+    /** The {@link #cleanup} if the table asks for it in the background, with the same three settings as in ClickHouse. */
+    public MergeRule backgroundCleanup() {
+        boolean isWanted = variant == MergeVariant.REPLACING
+                && isOn(TableSetting.ALLOW_EXPERIMENTAL_REPLACING_MERGE_WITH_CLEANUP)
+                && isOn(TableSetting.ENABLE_REPLACING_MERGE_WITH_CLEANUP_FOR_MIN_AGE_TO_FORCE_MERGE)
+                && isOn(TableSetting.MIN_AGE_TO_FORCE_MERGE_ON_PARTITION_ONLY);
+        return isWanted ? cleanup() : MergeRule.KEEP_ALL;
+    }
+
     /** Refuses settings that would change the rule and, in a new table, columns whose values merges would lose. */
     public void check(Set<String> inKeys, boolean isNew) {
         List<TableSetting> unsupported = switch (variant) {
-            case PLAIN, FIRST_ROW -> List.of();
-            case REPLACING ->
-                List.of(TableSetting.CLEAN_DELETED_ROWS,
-                        TableSetting.ENABLE_REPLACING_MERGE_WITH_CLEANUP_FOR_MIN_AGE_TO_FORCE_MERGE);
-            case SUMMING, AGGREGATING -> List.of(TableSetting.ALLOW_TUPLE_ELEMENT_AGGREGATION);
+            case PLAIN, FIRST_ROW, REPLACING -> List.of();
+            case SUMMING, AGGREGATING, COALESCING -> List.of(TableSetting.ALLOW_TUPLE_ELEMENT_AGGREGATION);
             case COLLAPSING, VERSIONED_COLLAPSING ->
                 List.of(TableSetting.ADD_IMPLICIT_SIGN_COLUMN_CONSTRAINT_FOR_COLLAPSING_ENGINE);
         };
@@ -130,25 +152,25 @@ public final class VariantDefinition {
         }
     }
 
-    private List<String> columnsToSum(Set<String> inKeys) {
+    private List<String> listedColumns(Set<String> inKeys, String verb, TableSetting allowsKeys) {
         List<Expression> listed = arguments.isEmpty() ? List.of() : switch (arguments.getFirst()) {
             case Expression.TupleExpression tuple -> tuple.elements();
             case Expression.FunctionCall call when call.name().equals("tuple") -> call.arguments();
             case Expression.ArrayExpression array -> throw error(ErrorCode.UNEXPECTED_AST_STRUCTURE,
-                    "Write the columns to sum in round brackets, not as " + SqlText.expression(array));
+                    "Write the columns to " + verb + " in round brackets, not as " + SqlText.expression(array));
             default -> arguments;
         };
         List<String> names = listed.stream().map(this::name).toList();
         for (String name : names) {
             if (stored.stream().map(FoldingRule::outerName).noneMatch(name::equals)) {
-                throw error(ErrorCode.NO_SUCH_COLUMN_IN_TABLE, "There is no stored column " + name + " to sum");
+                throw error(ErrorCode.NO_SUCH_COLUMN_IN_TABLE, "There is no stored column " + name + " to " + verb);
             }
             if (Collections.frequency(names, name) > 1) {
-                throw error(ErrorCode.BAD_ARGUMENTS, "Column " + name + " is listed twice in the columns to sum");
+                throw error(ErrorCode.BAD_ARGUMENTS, "Column " + name + " is listed twice in the columns to " + verb);
             }
-            if (inKeys.contains(name) && !isOn(TableSetting.ALLOW_SUMMING_COLUMNS_IN_PARTITION_OR_ORDER_KEY)) {
+            if (inKeys.contains(name) && !isOn(allowsKeys)) {
                 throw error(ErrorCode.BAD_ARGUMENTS,
-                        "Column " + name + " cannot be summed, because it is in the sorting or partition key");
+                        "Cannot " + verb + " column " + name + ", because it is in the sorting or partition key");
             }
         }
         return names;
@@ -200,7 +222,7 @@ public final class VariantDefinition {
     }
 
     private boolean isOn(TableSetting setting) {
-        return !Set.of("0", "false", "Never")
+        return !Set.of("0", "false")
                 .contains(setting.textIn(table));
     }
 

@@ -57,6 +57,7 @@ final class KeyRuleTest {
             case "summing" -> FoldingRule.summing(COLUMNS, Set.of("k"), List.of());
             case "zeros" -> FoldingRule.summing(COLUMNS.subList(0, 4), Set.of("k"), List.of("v"));
             case "aggregating" -> FoldingRule.aggregating(COLUMNS, Set.of("k"));
+            case "coalescing" -> FoldingRule.coalescing(COLUMNS, Set.of("k"), List.of());
             case "collapsing" -> new CollapsingRule("sign");
             case "versioned" -> new VersionedCollapsingRule("sign");
             default -> throw new IllegalArgumentException(name);
@@ -64,7 +65,7 @@ final class KeyRuleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"replacing", "versions", "summing", "zeros", "aggregating", "collapsing", "versioned"})
+    @ValueSource(strings = {"replacing", "versions", "summing", "zeros", "aggregating", "coalescing", "collapsing", "versioned"})
     void resultDoesNotDependOnWhereBlocksAreCut(String name) {
         KeyRule rule = rule(name);
         for (int seed = 0; seed < 60; seed++) {
@@ -80,7 +81,7 @@ final class KeyRuleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"replacing", "versions", "summing", "zeros", "aggregating", "collapsing", "versioned"})
+    @ValueSource(strings = {"replacing", "versions", "summing", "zeros", "aggregating", "coalescing", "collapsing", "versioned"})
     void finalDoesNotDependOnEarlierMerges(String name) {
         KeyRule rule = rule(name);
         // Which row gives the other columns depends on earlier merges in ClickHouse too.
