@@ -46,6 +46,8 @@ final class PreviousRelease {
             + "|(dynamic|variant)Element|defaultValueOfTypeName|arrayReduce|initializeAggregation|format(Row.*)?|values"
             + "|generateRandom|null");
     private static final Pattern BETWEEN_WORDS = Pattern.compile("\\W+");
+    /** Time is also a usual name of a column or an element. A type is the last word before a comma, a bracket or the end. */
+    private static final Pattern TIME_AS_NAME = Pattern.compile("(?i)\\btime\\b(?!\\s*([,()]|$))");
     private static final Set<String> NEW_OUTBOX_COLUMNS = Set.of("restamped_messages", "last_restamped");
     private static final int FORMAT_ARGUMENT = 3;
 
@@ -82,6 +84,10 @@ final class PreviousRelease {
             case DdlStatement.Engine engine -> Stream.concat(unlisted("engine", engine.name()), arguments(engine));
             case DdlStatement.IndexDefinition index -> unlisted("index type", index.typeName());
             case DdlStatement.CollectionEntry entry -> setting(entry.key(), entry.value());
+            case DdlStatement.TtlElement rule -> rule.assignments()
+                    .stream()
+                    .filter(assignment -> isInKey(assignment.column(), tree))
+                    .map(assignment -> "SET of key column " + assignment.column() + " in a TTL");
             case Setting setting -> setting(setting.name(), setting.value());
             case TypeName type -> words(type.name());
             case Expression.FunctionCall call -> call(call);
@@ -102,12 +108,22 @@ final class PreviousRelease {
                 ? Settings.text(value)
                 : "";
         return switch (name) {
+            case "clean_deleted_rows", "enable_replacing_merge_with_cleanup_for_min_age_to_force_merge" ->
+                value == null || Set.of("0", "false", "Never").contains(Settings.text(value)) ? Stream.empty()
+                        : Stream.of("the setting " + name);
             case "kafka_format" -> format(text);
             case "kafka_sasl_mechanism" ->
                 text.equalsIgnoreCase("AWS_MSK_IAM") ? Stream.of(name + " = '" + text + "'") : Stream.empty();
             default -> unlisted("setting", name)
                     .filter(_ -> KafkaTableSettings.isKnown(name) || FormatSettings.isKnown(name));
         };
+    }
+
+    private static boolean isInKey(String column, Object tree) {
+        return SyntaxTrees.nodes(tree)
+                .filter(DdlStatement.Key.class::isInstance)
+                .anyMatch(key -> SyntaxTrees.any(key,
+                        node -> node instanceof Expression.Identifier name && name.joined().equals(column)));
     }
 
     private Stream<String> arguments(DdlStatement.Engine engine) {
@@ -129,6 +145,7 @@ final class PreviousRelease {
         return !TAKE_NAMES.matcher(name).matches() ? Stream.empty()
                 : call.arguments()
                         .stream()
+                        .skip(name.startsWith("JSONExtract") ? Math.max(0, call.arguments().size() - 1) : 0) // the path
                         .flatMap(argument -> argument.withoutAlias() instanceof Literal.StringLiteral text
                                 ? Stream.concat(words(text.value()), format(text.value()))
                                 : Stream.empty());
@@ -136,7 +153,7 @@ final class PreviousRelease {
 
     /** Types and aggregate functions, which stand side by side in {@code AggregateFunction(sum, UInt8)}. */
     private Stream<String> words(String text) {
-        return BETWEEN_WORDS.splitAsStream(text).filter(word -> !has("type", word)).flatMap(word -> {
+        return BETWEEN_WORDS.splitAsStream(TIME_AS_NAME.matcher(text).replaceAll("")).filter(word -> !has("type", word)).flatMap(word -> {
             if (DataTypes.families().stream().flatMap(f -> f.names().stream()).anyMatch(word::equalsIgnoreCase)) {
                 return Stream.of("the type " + word);
             }

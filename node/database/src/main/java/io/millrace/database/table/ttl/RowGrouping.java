@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * {@code TTL … GROUP BY … SET}: expired neighbours with equal keys become one row. That is the first of them, with the assigned
- * columns replaced, so the rows stay in order.
+ * columns replaced. The rows stay in order; see {@link KeyAssignment}.
  */
-record RowGrouping(Expiry expiry, CompiledExpressions keys, List<GroupAssignment> assignments) implements TtlAction {
+record RowGrouping(Expiry expiry, CompiledExpressions keys, List<GroupAssignment> assignments, KeyAssignment keyAssignment) implements TtlAction {
 
     @Override
     public MergeRule at(long nowSeconds) {
@@ -68,14 +68,14 @@ record RowGrouping(Expiry expiry, CompiledExpressions keys, List<GroupAssignment
         }
 
         /** @param heads for each group, its row */
-        KeyedBlock assign(KeyedBlock rows, int[] heads) {
+        Block assign(KeyedBlock rows, int[] heads) {
             Block block = rows.block();
             for (int i = 0; heads.length > 0 && i < assignments.size(); i++) {
                 GroupAssignment assignment = assignments.get(i);
                 block = ColumnReset.replace(block, assignment.column(), heads,
                         assignment.values(byAssignment.get(i), heads.length));
             }
-            return new KeyedBlock(block, rows.key());
+            return block;
         }
     }
 
@@ -87,6 +87,7 @@ record RowGrouping(Expiry expiry, CompiledExpressions keys, List<GroupAssignment
         /** The first row of the group that may go on in the next block. */
         private @Nullable KeyedBlock open;
         private States openStates = new States();
+        private @Nullable KeyedBlock lastWritten;
         private boolean isAtEnd;
 
         Grouped(SortedRows source, long nowSeconds) {
@@ -101,7 +102,7 @@ record RowGrouping(Expiry expiry, CompiledExpressions keys, List<GroupAssignment
                 KeyedBlock rows = source.next();
                 if (rows == null) {
                     isAtEnd = true;
-                    closeOpen(out);
+                    closeOpen(null, out);
                 } else if (rows.rowCount() > 0) {
                     take(rows, out);
                 }
@@ -122,7 +123,7 @@ record RowGrouping(Expiry expiry, CompiledExpressions keys, List<GroupAssignment
             if (from == times.length) {
                 return;
             }
-            closeOpen(out);
+            closeOpen(rows.slice(from, from + 1), out);
             int[] kept = IntStream.range(from, times.length).filter(joins.negate()).toArray();
             int keptCount = kept.length;
             int end = times.length;
@@ -140,13 +141,20 @@ record RowGrouping(Expiry expiry, CompiledExpressions keys, List<GroupAssignment
                 int[] heads = IntStream.range(0, keptCount).filter(i -> isExpired.test(kept[i])).toArray();
                 States states = new States();
                 states.add(rows.block().gather(expired, expired.length), groups, heads.length);
-                out.add(states.assign(rows.gather(kept, keptCount), heads));
+                write(rows.gather(kept, keptCount), states, heads, open, out);
             }
         }
 
-        private void closeOpen(List<KeyedBlock> out) {
+        private void write(KeyedBlock rows, States states, int[] heads, @Nullable KeyedBlock next,
+                List<KeyedBlock> out) {
+            KeyedBlock written = keyAssignment.place(rows, states.assign(rows, heads), heads, lastWritten, next);
+            lastWritten = written.slice(written.rowCount() - 1, written.rowCount());
+            out.add(written);
+        }
+
+        private void closeOpen(@Nullable KeyedBlock next, List<KeyedBlock> out) {
             if (open != null) {
-                out.add(openStates.assign(open, new int[1]));
+                write(open, openStates, new int[1], next, out);
                 open = null;
                 openStates = new States();
             }

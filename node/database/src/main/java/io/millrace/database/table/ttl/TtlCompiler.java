@@ -5,6 +5,7 @@ import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.database.table.mergetree.CodecClause;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
+import io.millrace.database.table.mergetree.MergeTreeRows;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
@@ -106,9 +107,10 @@ final class TtlCompiler {
         Set<String> keys = keyColumns();
         Map<String, Expression> values = new LinkedHashMap<>();
         for (AlterAction.Assignment assignment : rule.assignments()) {
-            if (keys.contains(assignment.column())) {
-                throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                        "SET of key column " + assignment.column() + " in a TTL is not supported");
+            Expression column = Expression.Identifier.of(assignment.column());
+            if (rule.groupBy().contains(column) || meaning.partitionKey().contains(column)) {
+                throw new UserException(ErrorCode.NOT_IMPLEMENTED, "SET of key column " + assignment.column()
+                        + " in a TTL is not supported: it is an element of GROUP BY or PARTITION BY");
             }
             if (values.put(assignment.column(), assignment.value()) != null) {
                 throw new UserException(ErrorCode.BAD_TTL_EXPRESSION,
@@ -126,7 +128,10 @@ final class TtlCompiler {
                 values.entrySet()
                         .stream()
                         .map(each -> new GroupAssignment(stored(each.getKey()), each.getValue(), schema, contexts))
-                        .toList());
+                        .toList(),
+                new KeyAssignment(values.keySet().stream().filter(keys::contains).map(this::stored).toList(),
+                        new MergeTreeRows(meaning, contexts),
+                        CompiledExpressions.compile(meaning.partitionKey(), schema, contexts)));
     }
 
     private Field stored(String column) {
