@@ -73,7 +73,8 @@ final class AlterRules {
                     && from.shape() instanceof Shape.OfInteger(int oldWidth, boolean wasSigned, _)
                     && to.shape() instanceof Shape.OfInteger(int width, boolean isSigned, _) && width > oldWidth
                     && isSigned == wasSigned;
-            if (variant != MergeVariant.SUMMING && variant != MergeVariant.COALESCING && !(variant == MergeVariant.REPLACING && isWider)) {
+            if (variant != MergeVariant.SUMMING && variant != MergeVariant.COALESCING
+                    && !(variant == MergeVariant.REPLACING && isWider)) {
                 throw forbidden("change the type of", mentions,
                         "it is an argument of the engine. Only the version of a ReplacingMergeTree can become a wider integer");
             }

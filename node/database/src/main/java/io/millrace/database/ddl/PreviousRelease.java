@@ -153,14 +153,19 @@ final class PreviousRelease {
 
     /** Types and aggregate functions, which stand side by side in {@code AggregateFunction(sum, UInt8)}. */
     private Stream<String> words(String text) {
-        return BETWEEN_WORDS.splitAsStream(TIME_AS_NAME.matcher(text).replaceAll("")).filter(word -> !has("type", word)).flatMap(word -> {
-            if (DataTypes.families().stream().flatMap(f -> f.names().stream()).anyMatch(word::equalsIgnoreCase)) {
-                return Stream.of("the type " + word);
-            }
-            return !hasAggregate(word) && AggregateRegistry.builtIn().canonicalName(word) != null
-                    ? Stream.of("the function " + word)
-                    : Stream.empty();
-        });
+        return BETWEEN_WORDS.splitAsStream(TIME_AS_NAME.matcher(text).replaceAll(""))
+                .filter(word -> !has("type", word))
+                .flatMap(word -> {
+                    if (DataTypes.families()
+                            .stream()
+                            .flatMap(f -> f.names().stream())
+                            .anyMatch(word::equalsIgnoreCase)) {
+                        return Stream.of("the type " + word);
+                    }
+                    return !hasAggregate(word) && AggregateRegistry.builtIn().canonicalName(word) != null
+                            ? Stream.of("the function " + word)
+                            : Stream.empty();
+                });
     }
 
     private Stream<String> format(String name) {

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * {@code TTL … GROUP BY … SET}: expired neighbours with equal keys become one row. That is the first of them, with the assigned
  * columns replaced. The rows stay in order; see {@link KeyAssignment}.
  */
-record RowGrouping(Expiry expiry, CompiledExpressions keys, List<GroupAssignment> assignments, KeyAssignment keyAssignment) implements TtlAction {
+record RowGrouping(Expiry expiry, CompiledExpressions keys, List<GroupAssignment> assignments,
+        KeyAssignment keyAssignment) implements TtlAction {
 
     @Override
     public MergeRule at(long nowSeconds) {

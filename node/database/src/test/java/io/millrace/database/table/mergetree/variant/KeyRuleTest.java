@@ -65,7 +65,8 @@ final class KeyRuleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"replacing", "versions", "summing", "zeros", "aggregating", "coalescing", "collapsing", "versioned"})
+    @ValueSource(strings = {"replacing", "versions", "summing", "zeros", "aggregating", "coalescing", "collapsing",
+        "versioned"})
     void resultDoesNotDependOnWhereBlocksAreCut(String name) {
         KeyRule rule = rule(name);
         for (int seed = 0; seed < 60; seed++) {
@@ -81,7 +82,8 @@ final class KeyRuleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"replacing", "versions", "summing", "zeros", "aggregating", "coalescing", "collapsing", "versioned"})
+    @ValueSource(strings = {"replacing", "versions", "summing", "zeros", "aggregating", "coalescing", "collapsing",
+        "versioned"})
     void finalDoesNotDependOnEarlierMerges(String name) {
         KeyRule rule = rule(name);
         // Which row gives the other columns depends on earlier merges in ClickHouse too.
