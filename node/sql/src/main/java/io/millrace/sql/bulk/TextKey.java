@@ -14,12 +14,22 @@ import io.millrace.values.column.NullableColumn;
 import io.millrace.values.column.ShortColumn;
 import io.millrace.values.column.StringColumn;
 import io.millrace.values.column.TupleColumn;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** A value of any shape as bytes that are equal exactly when the values are. Owned by one thread. */
-final class TextKey {
+public final class TextKey {
     private byte[] bytes = new byte[64];
     private int length;
+
+    /** The values of one row, as a key of a map. */
+    public ByteBuffer copyOf(Column[] columns, int row) {
+        clear();
+        for (Column column : columns) {
+            put(column, row);
+        }
+        return ByteBuffer.wrap(Arrays.copyOf(bytes, length));
+    }
 
     byte[] bytes() {
         return bytes;

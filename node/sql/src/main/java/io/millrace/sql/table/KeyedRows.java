@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Rows in memory with an index of their keys. Thread-safe. */
-public final class KeyedRows {
+public final class KeyedRows implements KeySearch.InMemory {
     /** Of the index, roughly. */
     private static final int BYTES_PER_KEY = 48;
 
@@ -86,20 +86,27 @@ public final class KeyedRows {
         return keys;
     }
 
+    @Override
     public int rowCount() {
         return rows.rowCount() - 1;
     }
 
-    /** A view of the rows. */
+    /** Heap bytes with the index, roughly. */
+    public long sizeBytes() {
+        return rows.sizeBytes() + (long) BYTES_PER_KEY * rowCount() * keys.size();
+    }
+
+    /** It has the rows that {@link #find} gives. */
+    public Column column(int position) {
+        return rows.column(position);
+    }
+
+    @Override
     public Block block() {
         return rows.slice(0, rowCount());
     }
 
-    /**
-     * The row of each key, or {@link #rowCount} if there is none. NULL matches nothing.
-     *
-     * @param given of the keys' types, with or without Nullable and LowCardinality
-     */
+    @Override
     public int[] find(Column[] given, int count) {
         Column[] flat = Stream.of(given).map(ColumnShapes::flat).toArray(Column[]::new);
         int[] found;
@@ -116,7 +123,7 @@ public final class KeyedRows {
         return found;
     }
 
-    /** The values at rows that {@link #find} gave; the type's default for a missing key. */
+    @Override
     public Column gather(String column, int[] found) {
         return rows.column(column).gather(found, found.length);
     }

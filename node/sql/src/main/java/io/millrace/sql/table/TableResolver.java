@@ -24,6 +24,16 @@ public interface TableResolver {
     /** @throws UserException NOT_IMPLEMENTED (48) where a function may not read tables */
     default void requireTables(String function) {}
 
+    /**
+     * Where a function finds the dictionary that it names.
+     *
+     * @throws UserException NOT_IMPLEMENTED (48) where it may not read one
+     */
+    default TableResolver dictionaries(String function) {
+        requireTables(function);
+        return this;
+    }
+
     /** @throws UserException NOT_IMPLEMENTED (48) unless the cluster is known to have one shard */
     default void requireOneShard(String what) {
         throw new UserException(ErrorCode.NOT_IMPLEMENTED, what + " is not supported here");

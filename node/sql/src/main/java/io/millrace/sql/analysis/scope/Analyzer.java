@@ -10,6 +10,8 @@ import io.millrace.sql.operator.Run;
 import io.millrace.sql.settings.SettingKey;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.table.DictionaryTable;
+import io.millrace.sql.table.KeySearch;
 import io.millrace.sql.table.KeyedRows;
 import io.millrace.sql.table.LookupTable;
 import io.millrace.sql.table.QueryContext;
@@ -24,8 +26,10 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +44,8 @@ public final class Analyzer {
     private final TableResolver resolver;
     private final Planner planner;
     private final IdentityHashMap<LookupTable, KeyedRows> lookups = new IdentityHashMap<>();
+    /** Threads share a compiled mutation, which may look into dictionaries. */
+    private final Map<DictionaryTable, KeySearch> searches = Collections.synchronizedMap(new IdentityHashMap<>());
     private int nextSlot;
     private int nextParameter;
     private int depth;
@@ -123,6 +129,11 @@ public final class Analyzer {
     public KeyedRows lookup(LookupTable table) {
         perQuery = true;
         return lookups.computeIfAbsent(table, _ -> table.lookup(context));
+    }
+
+    /** The same for all of the query. */
+    public KeySearch search(DictionaryTable dictionary) {
+        return searches.computeIfAbsent(dictionary, _ -> dictionary.search(context));
     }
 
     public TableOpener tables() {

@@ -47,6 +47,15 @@ public final class IpAddress {
         return view.getLong(0) == 0 && view.getInt(8) == 0xFFFF;
     }
 
+    /** The first 64 bits. */
+    public long highBits() {
+        return view.getLong(0);
+    }
+
+    public long lowBits() {
+        return view.getLong(Long.BYTES);
+    }
+
     public boolean isSame(IpAddress other) {
         return Arrays.equals(bytes, other.bytes);
     }
