@@ -31,6 +31,7 @@ public final class ConfigInForce implements Supplier<NodeConfig> {
             "placement",
             "profiles",
             "ready_missing_parts",
+            "remote_url_allow_hosts",
             "schema_registries",
             "shutdown_handover",
             "shutdown_wait_unfinished",

@@ -3,6 +3,7 @@ package io.millrace.server.config;
 import io.millrace.api.configfile.ConfigNode;
 import io.millrace.database.namedcollection.NamedCollection;
 import io.millrace.database.session.DatabaseConfig;
+import io.millrace.database.table.definition.AllowedHosts;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.storage.replica.ChoreLimits;
 import io.millrace.storage.transfer.ClusterSecret;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param path the data directory
  * @param formatSchemaPath the directory of schema files
  * @param userFilesPath the directory of the files that dictionaries read
+ * @param allowedHosts the hosts whose URLs dictionaries may read
  * @param listenHost address that all faces bind
  * @param advertisedHost host that other nodes reach this one by
  * @param httpPort ClickHouse's HTTP interface; 0 takes a free one
@@ -50,6 +52,7 @@ public record NodeConfig(
         Path path,
         Path formatSchemaPath,
         Path userFilesPath,
+        AllowedHosts allowedHosts,
         String listenHost,
         String advertisedHost,
         int httpPort,
@@ -89,6 +92,7 @@ public record NodeConfig(
                 path,
                 formatSchemaPath,
                 userFilesPath,
+                next.allowedHosts,
                 listenHost,
                 advertisedHost,
                 httpPort,

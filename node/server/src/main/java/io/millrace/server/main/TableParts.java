@@ -126,7 +126,8 @@ final class TableParts {
                 () -> UUID.randomUUID().toString());
         return new TableServices(
                 new ServerDefaults(serverContexts(), config.zone(),
-                        FormatSettings.defaults(config.zone()).withSchemas(schemas), config.userFilesPath()),
+                        FormatSettings.defaults(config.zone()).withSchemas(schemas), config.userFilesPath(),
+                        () -> start.inForce().get().allowedHosts()),
                 new StorageServices(storage.replicas(), new BlockInserter(storage.context(), VISIBLE_TIMEOUT), merging,
                         retention, new Macros(config.macros())),
                 new KafkaServices(new NodeKafkaSetup(start.inForce(), catalog::catalog, storage.ingestMemory()),

@@ -11,6 +11,12 @@ import java.util.function.Supplier;
  *
  * @param contexts      gives a new context for each evaluation
  * @param userFilesPath the only directory whose files a definition may name
+ * @param allowedHosts  the only hosts whose URLs a definition may name, as of now
  */
 public record ServerDefaults(Supplier<QueryContext> contexts, ZoneId zone, FormatSettings formats,
-        Path userFilesPath) {}
+        Path userFilesPath, Supplier<AllowedHosts> allowedHosts) {
+    /** Allows no host. */
+    public ServerDefaults(Supplier<QueryContext> contexts, ZoneId zone, FormatSettings formats, Path userFilesPath) {
+        this(contexts, zone, formats, userFilesPath, () -> AllowedHosts.NONE);
+    }
+}
