@@ -14,6 +14,7 @@ import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DdlStatement.ColumnDefinition;
 import io.millrace.sql.syntax.DdlStatement.TableElements;
+import io.millrace.sql.syntax.DictionaryClauses;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
@@ -111,7 +112,11 @@ public final class ShownStatements {
             case DdlStatement.CreateTable s ->
                 new DdlStatement.CreateTable(DdlStatement.CreateMode.CREATE, s.temporary(), false, s.name(), null, null,
                         new TableElements(columns(table), s.definition().indexes(), s.definition().constraints()),
-                        storage(s.storage(), table.kind()), s.as(), s.comment());
+                        storage(s.storage(), table.kind()),
+                        s.as() instanceof DdlStatement.CreateSource.OfDictionary(DictionaryClauses clauses)
+                                ? new DdlStatement.CreateSource.OfDictionary(SecretText.shown(clauses))
+                                : s.as(),
+                        s.comment());
             case DdlStatement.CreateView s ->
                 new DdlStatement.CreateView(false, false, s.name(), null, null, viewElements(table), s.query(),
                         s.comment());

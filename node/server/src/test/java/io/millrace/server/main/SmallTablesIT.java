@@ -6,6 +6,7 @@ import io.millrace.coordination.embedded.EmbeddedZooKeeper;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ final class SmallTablesIT {
                 assertThat(second.ask("SELECT joinGet(j, 'v', 1)")).isEqualTo("1");
                 first.run("ALTER TABLE j DELETE WHERE v = 1 SETTINGS mutations_sync = 2");
                 assertThat(second.ask("SELECT joinGet(j, 'v', 1)")).isEqualTo("0");
+                readsOnlyAllowedUrls(first);
             }
             first.run("DROP TABLE m SYNC", "CREATE TABLE m" + MAP, "INSERT INTO m VALUES (3, 3)",
                     "CREATE TABLE twin" + MAP, "CREATE FUNCTION later AS x -> earlier(x) * 2");
@@ -55,5 +57,53 @@ final class SmallTablesIT {
                 assertThat(otherShard.ask("SELECT * FROM cluster(c, default.j)")).contains("several shards");
             }
         }
+    }
+
+    private static void readsOnlyAllowedUrls(TestNode node) throws Exception {
+        try (DictionarySite site = new DictionarySite();
+                DictionarySite mirror = new DictionarySite();
+                DictionarySite forbidden = new DictionarySite()) {
+            String url = "http://" + site.address();
+            assertThat(readUrl(node, url + "/rows", "")).startsWith("Code: 491.").contains("remote_url_allow_hosts");
+            assertThat(site.requests).isEmpty();
+            node.configure(
+                    "macros: {shard: a}\nremote_url_allow_hosts: {host: ['" + site.address() + "'], host_regexp: '"
+                            + Pattern.quote(mirror.address()) + "'}");
+            assertThat(node.ask("SYSTEM RELOAD CONFIG")).contains("remote_url_allow_hosts\tnow");
+
+            assertThat(readUrl(node, "http://bob:hush1@" + site.address() + "/packed", "")).isEqualTo("two");
+            assertThat(node.ask("SHOW CREATE DICTIONARY web")).contains("bob:[HIDDEN]@", "X-Token")
+                    .doesNotContain("hush");
+            String login = "CREDENTIALS(USER 'ann' PASSWORD 'hush2')";
+            assertThat(readUrl(node, url + "/moved?/rows", login)).isEqualTo("two");
+            assertThat(readUrl(node, url + "/moved?http://" + mirror.address() + "/rows", login)).isEqualTo("two");
+            assertThat(site.requests).startsWith("/packed Basic Ym9iOmh1c2gx hush3", "/moved Basic YW5uOmh1c2gy hush3",
+                    "/rows Basic YW5uOmh1c2gy hush3");
+            assertThat(mirror.requests).as("secrets stay with their server").containsExactly("/rows null null");
+
+            assertThat(readUrl(node, url + "/moved?http://" + forbidden.address() + "/rows", ""))
+                    .startsWith("Code: 491.");
+            assertThat(readUrl(node, url + "@" + forbidden.address() + "/rows", "")).startsWith("Code: 491.");
+            assertThat(forbidden.requests).isEmpty();
+            assertThat(readUrl(node, url + "/moved?/moved?/rows", "")).startsWith("Code: 483.");
+            assertThat(readUrl(node, url + "/moved?file:///rows", "")).startsWith("Code: 86.");
+            assertThat(readUrl(node, url + "/cut", "")).startsWith("Code: 210.");
+            assertThat(readUrl(node, url + "/silent", "")).startsWith("Code: 209.");
+            assertThat(readUrl(node, url + "/gone?hush4", login)).startsWith("Code: 86.")
+                    .contains("404")
+                    .doesNotContain("hush");
+            assertThat(node.ask("SELECT * FROM system.dictionaries")).contains(url + "/gone").doesNotContain("hush");
+            assertThat(node.ask("SELECT * FROM system.tables") + node.ask("SELECT * FROM system.query_log"))
+                    .doesNotContain("hush1", "hush2", "hush3");
+        }
+    }
+
+    private static String readUrl(TestNode node, String url, String login) throws Exception {
+        node.run("CREATE OR REPLACE DICTIONARY web (k UInt64, v String) PRIMARY KEY k SOURCE(HTTP(URL '" + url
+                + "' FORMAT CSV " + login
+                + " HEADERS(HEADER(NAME 'X-Token' VALUE 'hush3')))) LIFETIME(0) LAYOUT(FLAT()) SETTINGS(max_http_get_redirects = 1, "
+                + "http_connection_timeout = 30, http_receive_timeout = " + (url.endsWith("silent") ? "0.1" : "30")
+                + ")");
+        return node.ask("SELECT dictGet(web, 'v', 2)");
     }
 }

@@ -43,7 +43,7 @@ final class DictionaryReader {
                 .toList();
         for (DictionaryClauseContext clause : context.dictionaryClause()) {
             String name = upper(clause.anyIdentifier());
-            if (!List.of("SOURCE", "LIFETIME", "LAYOUT", "SETTINGS").contains(name)) {
+            if (!List.of("SOURCE", "LIFETIME", "LAYOUT", "RANGE", "SETTINGS").contains(name)) {
                 throw SyntaxErrors.notSupported(name + " of a dictionary");
             }
             if (clauses.put(name, clause.dictionaryWord()) != null) {
@@ -51,14 +51,7 @@ final class DictionaryReader {
             }
         }
         DictionaryClauses.Clause layout = clause("LAYOUT");
-        if (layout.name().endsWith("DIRECT")) { // it has no LIFETIME
-            throw SyntaxErrors.notSupported("LAYOUT(" + layout.name() + ")");
-        }
-        List<DictionaryWordContext> life = words("LIFETIME");
-        Map<String, Expression> seconds = life.size() == 1 ? Map.of("MAX", value(life.getFirst())) : options(life);
-        if (!seconds.containsKey("MAX") || !Set.of("MIN", "MAX").containsAll(seconds.keySet())) {
-            throw wrong("write LIFETIME(seconds) or LIFETIME(MIN seconds MAX seconds)");
-        }
+        Map<String, Expression> seconds = lifetime(layout);
         List<DdlStatement.KeyElement> key = context.columnName()
                 .stream()
                 .map(name -> new DdlStatement.KeyElement(Expression.Identifier.of(TreeReader.columnName(name)), false))
@@ -71,7 +64,7 @@ final class DictionaryReader {
                         new DdlStatement.Key(key, DdlStatement.KeyForm.PARENTHESES), null, null, List.of(), List.of()),
                 new DdlStatement.CreateSource.OfDictionary(
                         new DictionaryClauses(expressions, injective, clause("SOURCE"),
-                                seconds(seconds.get("MIN")), seconds(seconds.get("MAX")), layout, settings())),
+                                seconds(seconds.get("MIN")), seconds(seconds.get("MAX")), layout, range(), settings())),
                 context.STRING() == null ? null : LiteralReader.text(context.STRING().getText()));
     }
 
@@ -89,6 +82,34 @@ final class DictionaryReader {
         return new DdlStatement.ColumnDefinition(name, TypeReader.read(context.typeName()), null,
                 context.absent == null ? null : DdlStatement.DefaultKind.DEFAULT,
                 context.absent == null ? null : tree.expressions().read(context.absent), null, List.of(), null);
+    }
+
+    private Map<String, Expression> lifetime(DictionaryClauses.Clause layout) {
+        if (!DictionaryClauses.hasLifetime(layout)) {
+            if (clauses.containsKey("LIFETIME")) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                        "LAYOUT(" + layout.name() + ") keeps no rows, so it takes no LIFETIME");
+            }
+            return Map.of();
+        }
+        List<DictionaryWordContext> life = words("LIFETIME");
+        Map<String, Expression> seconds = life.size() == 1 ? Map.of("MAX", value(life.getFirst())) : options(life);
+        if (!seconds.containsKey("MAX") || !Set.of("MIN", "MAX").containsAll(seconds.keySet())) {
+            throw wrong("write LIFETIME(seconds) or LIFETIME(MIN seconds MAX seconds)");
+        }
+        return seconds;
+    }
+
+    private DictionaryClauses.@Nullable Range range() {
+        if (!clauses.containsKey("RANGE")) {
+            return null;
+        }
+        Map<String, Expression> bounds = options(words("RANGE"));
+        if (bounds.size() == 2 && bounds.get("MIN") instanceof Expression.Identifier min
+                && bounds.get("MAX") instanceof Expression.Identifier max) {
+            return new DictionaryClauses.Range(min.joined(), max.joined());
+        }
+        throw wrong("write RANGE(MIN column MAX column)");
     }
 
     private List<Setting> settings() {
@@ -115,8 +136,31 @@ final class DictionaryReader {
             throw wrong("write " + name + "(KIND(…))");
         }
         DictionaryClauseContext inner = words.getFirst().dictionaryClause();
-        return inner == null ? new DictionaryClauses.Clause(upper(words.getFirst()), Map.of())
-                : new DictionaryClauses.Clause(upper(inner.anyIdentifier()), options(inner.dictionaryWord()));
+        return inner == null ? new DictionaryClauses.Clause(upper(words.getFirst()), Map.of(), List.of())
+                : clause(inner);
+    }
+
+    private static DictionaryClauses.Clause clause(DictionaryClauseContext context) {
+        String name = upper(context.anyIdentifier());
+        List<DictionaryWordContext> pairs = new ArrayList<>();
+        List<DictionaryClauses.Clause> parts = new ArrayList<>();
+        for (DictionaryWordContext word : context.dictionaryWord()) {
+            if (pairs.size() % 2 == 0 && word.dictionaryClause() != null) {
+                parts.add(clause(word.dictionaryClause()));
+            } else {
+                pairs.add(word);
+            }
+        }
+        Map<String, Expression> options = options(pairs);
+        if (name.equals("CREDENTIALS") || name.equals("HEADER")) {
+            // Logs hide a secret only if it is a string.
+            DictionaryClauses.Clause written = new DictionaryClauses.Clause(name, options, parts);
+            options.replaceAll((key, _) -> new Literal.StringLiteral(written.option(key).orElse("")));
+        } else {
+            // No other source needs a password, so none is kept.
+            options.replace("PASSWORD", new Literal.StringLiteral("[HIDDEN]"));
+        }
+        return new DictionaryClauses.Clause(name, options, parts);
     }
 
     private static Map<String, Expression> options(List<DictionaryWordContext> words) {
@@ -126,9 +170,7 @@ final class DictionaryReader {
                 throw wrong("options must be pairs of a name and a value");
             }
             String name = upper(words.get(i));
-            // No source needs a password, so none is kept.
-            if (options.put(name, name.equals("PASSWORD") ? new Literal.StringLiteral("[HIDDEN]")
-                    : value(words.get(i + 1))) != null) {
+            if (options.put(name, value(words.get(i + 1))) != null) {
                 throw wrong(name + " is written twice");
             }
         }

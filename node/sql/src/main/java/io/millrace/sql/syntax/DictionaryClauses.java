@@ -5,18 +5,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What CREATE DICTIONARY has besides columns and a primary key. The statement is a CREATE TABLE with these as its source.
  *
  * @param expressions the EXPRESSION of attributes, by name
  * @param injective the attributes that are marked INJECTIVE
+ * @param range null without RANGE
  */
 public record DictionaryClauses(Map<String, Expression> expressions, Set<String> injective, Clause source,
         long minSeconds, long maxSeconds,
-        Clause layout, List<Setting> settings) {
+        Clause layout, @Nullable Range range, List<Setting> settings) {
     public static final String ENGINE = "Dictionary";
 
     public DictionaryClauses {
@@ -25,21 +29,48 @@ public record DictionaryClauses(Map<String, Expression> expressions, Set<String>
         settings = List.copyOf(settings);
     }
 
-    public boolean readsFile() {
-        return source.name().equals("FILE");
+    public static boolean hasLifetime(Clause layout) {
+        return !layout.name().endsWith("DIRECT");
     }
 
-    /** {@code NAME(KEY value …)}; the name and the keys are in upper case. */
-    public record Clause(String name, Map<String, Expression> options) {
+    DictionaryClauses withSource(Clause other) {
+        return new DictionaryClauses(expressions, injective, other, minSeconds, maxSeconds, layout, range, settings);
+    }
+
+    /** The columns with the first and the last value of a row's range. */
+    public record Range(String min, String max) {}
+
+    /**
+     * {@code NAME(KEY value … PART(…) …)}; the name and the keys are in upper case.
+     *
+     * @param parts such as CREDENTIALS(…) in an HTTP source
+     */
+    public record Clause(String name, Map<String, Expression> options, List<Clause> parts) {
         public Clause {
             options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
+            parts = List.copyOf(parts);
+        }
+
+        /** The value as text; empty also for an empty string. */
+        public Optional<String> option(String key) {
+            return Optional.ofNullable(options.get(key)).map(value -> switch (value) {
+                case Literal.StringLiteral text -> text.value();
+                case Expression.Identifier word -> word.joined();
+                default -> SqlText.format(value);
+            }).filter(text -> !text.isEmpty());
         }
 
         String text() {
-            return options.entrySet()
-                    .stream()
-                    .map(option -> option.getKey() + " " + SqlText.format(option.getValue()))
-                    .collect(Collectors.joining(" ", name + "(", ")"));
+            return name + content();
+        }
+
+        private String content() {
+            return Stream
+                    .concat(options.entrySet()
+                            .stream()
+                            .map(option -> option.getKey() + " " + SqlText.format(option.getValue())),
+                            parts.stream().map(part -> part.name + " " + part.content()))
+                    .collect(Collectors.joining(" ", "(", ")"));
         }
     }
 
@@ -55,8 +86,15 @@ public record DictionaryClauses(Map<String, Expression> expressions, Set<String>
         out.joined(Objects.requireNonNull(create.storage().primaryKey()).expressions(),
                 key -> out.text(SqlText.format(key)));
         out.line().text("SOURCE(" + source.text() + ")");
-        out.line().text("LIFETIME(MIN " + minSeconds + " MAX " + maxSeconds + ")");
+        if (hasLifetime(layout)) {
+            out.line().text("LIFETIME(MIN " + minSeconds + " MAX " + maxSeconds + ")");
+        }
         out.line().text("LAYOUT(" + layout.text() + ")");
+        if (range != null) {
+            out.line()
+                    .text("RANGE(MIN " + SqlText.identifier(range.min()) + " MAX " + SqlText.identifier(range.max())
+                            + ")");
+        }
         if (!settings.isEmpty()) {
             out.line()
                     .text(settings.stream()

@@ -3,6 +3,7 @@ package io.millrace.sql.syntax;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,6 +16,7 @@ public final class SecretText {
     private static final Pattern SECRET = Pattern
             .compile(
                     "(?is)((?:kafka_sasl_password|schema_registry_url)[`\"]?[\\s=]*+'|\\bpassword\\s++'"
+                            + "|\\bheader\\s*+\\((?:\\s*+name\\s*+(?:'[^']*+'|\\w++))?+\\s*+value\\s*+'|\\burl\\s++'(?=[^'@]*+@)"
                             + "|\\bRedis[`\"]?\\s*+\\([^,()]*+,[^,()]*+,\\s*+')((?:[^'\\\\]++|\\\\.|'')++)");
 
     /** Scheme and user of a URL, and then all up to the last {@code @}. */
@@ -64,6 +66,22 @@ public final class SecretText {
         List<Expression> arguments = new ArrayList<>(engine.argumentList());
         arguments.set(2, new Literal.StringLiteral("[HIDDEN]"));
         return new DdlStatement.Engine(engine.name(), arguments);
+    }
+
+    /** An HTTP source may have a password, also in its URL, and tokens in its headers. */
+    public static DictionaryClauses shown(DictionaryClauses dictionary) {
+        return dictionary.withSource(shown(dictionary.source()));
+    }
+
+    private static DictionaryClauses.Clause shown(DictionaryClauses.Clause clause) {
+        Map<String, Expression> options = new LinkedHashMap<>(clause.options());
+        options.replace("PASSWORD", new Literal.StringLiteral("[HIDDEN]"));
+        options.replace("VALUE", new Literal.StringLiteral("[HIDDEN]"));
+        clause.option("URL")
+                .ifPresent(url -> options.put("URL",
+                        new Literal.StringLiteral(URL_PASSWORD.matcher(url).replaceFirst("$1[HIDDEN]@"))));
+        return new DictionaryClauses.Clause(clause.name(), options,
+                clause.parts().stream().map(SecretText::shown).toList());
     }
 
     /** Whether nobody may see the value of a setting of that name. */

@@ -9,9 +9,6 @@ public interface LookupTable extends TableSource {
         /** The right side of IN. */
         record Membership() implements Purpose {}
 
-        /** A dictionary. The primary key of its definition is its key. */
-        record Attributes() implements Purpose {}
-
         /** The right side of one kind of JOIN. */
         record Joining(FromItem.JoinStrictness strictness, FromItem.JoinKind kind) implements Purpose {}
     }

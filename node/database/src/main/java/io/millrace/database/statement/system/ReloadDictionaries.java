@@ -29,7 +29,7 @@ public record ReloadDictionaries(CatalogHolder catalog,
                     .tables()
                     .flatMap(table -> dictionary(table).stream())
                     .filter(rows -> rows.status().loadedAt().isPresent())
-                    .forEach(rows -> rows.load(context));
+                    .forEach(rows -> rows.reload(context));
             return call.done();
         }
         String[] quoted = Objects.requireNonNullElse(command.argument(), "").split("\\.", 2);
@@ -44,7 +44,7 @@ public record ReloadDictionaries(CatalogHolder catalog,
                 .attached(name)
                 .flatMap(this::dictionary)
                 .orElseThrow(() -> new UserException(ErrorCode.BAD_ARGUMENTS, "Dictionary " + name + " does not exist"))
-                .load(context);
+                .reload(context);
         return call.done();
     }
 

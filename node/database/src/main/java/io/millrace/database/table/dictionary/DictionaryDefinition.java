@@ -2,53 +2,43 @@ package io.millrace.database.table.dictionary;
 
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.Definitions;
-import io.millrace.database.table.definition.SmallRows;
-import io.millrace.formats.input.InputFormats;
+import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.sql.execution.CompiledExpressions;
-import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DictionaryClauses;
 import io.millrace.sql.syntax.Expression;
-import io.millrace.sql.syntax.FromItem;
-import io.millrace.sql.syntax.QualifiedName;
-import io.millrace.sql.syntax.Query;
-import io.millrace.sql.syntax.SqlText;
-import io.millrace.sql.syntax.Statement;
 import io.millrace.sql.table.ColumnDefinition;
-import io.millrace.sql.table.QueryContext;
+import io.millrace.sql.table.DictionaryTable;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.string.StringType;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /** What CREATE DICTIONARY means. The constructor throws a UserException for a wrong definition. Immutable. */
 public final class DictionaryDefinition {
-    private static final String COMPLEX = "COMPLEX_KEY_";
-    private static final Map<String, String> LAYOUTS = Map.of("FLAT", "Flat", "HASHED", "Hashed", "SPARSE_HASHED",
-            "SparseHashed", "HASHED_ARRAY", "HashedArray");
-    /** They size ClickHouse's tables and change no result. */
-    private static final Set<String> LAYOUT_HINTS = Set.of("INITIAL_ARRAY_SIZE", "MAX_ARRAY_SIZE", "PREALLOCATE",
-            "SHARDS", "SHARD_LOAD_QUEUE_BACKLOG", "MAX_LOAD_FACTOR");
-    private static final Set<String> FILE_OPTIONS = Set.of("PATH", "FORMAT");
-    private static final Set<String> SOURCE_OPTIONS = Set.of("DB", "TABLE", "WHERE", "QUERY", "HOST", "PORT", "USER",
-            "PASSWORD");
-
     private final TableEntry entry;
     private final DictionaryClauses clauses;
+    private final DictionaryLayout layout;
     private final List<String> keys;
+    /** The columns after MIN and MAX of RANGE, or none. */
+    private final List<String> bounds;
     private final boolean isSimple;
     private final TableDefinition table;
 
@@ -60,39 +50,53 @@ public final class DictionaryDefinition {
                     "A table with ENGINE = Dictionary is not supported: select from the dictionary itself");
         }
         this.clauses = written.clauses();
+        this.layout = DictionaryLayout.find(clauses.layout().name())
+                .orElseThrow(() -> unsupported("LAYOUT(" + clauses.layout().name() + ")"));
         List<Expression> key = Objects.requireNonNull(entry.storage().primaryKey()).expressions();
-        List<String> names = key.stream().map(Settings::text).toList();
-        for (String name : names) {
-            if (entry.column(name).isEmpty() || Collections.frequency(names, name) > 1) {
+        this.keys = key.stream().map(Settings::text).toList();
+        this.bounds = clauses.range() == null ? List.of() : List.of(clauses.range().min(), clauses.range().max());
+        List<String> searched = searchedColumns();
+        for (String name : searched) {
+            if (entry.column(name).isEmpty() || Collections.frequency(searched, name) > 1) {
                 throw new UserException(ErrorCode.INCORRECT_DICTIONARY_DEFINITION,
                         "Key " + name + " of dictionary " + entry.name() + " is not a column, or is listed twice");
             }
         }
-        this.keys = names;
-        this.isSimple = !clauses.layout().name().startsWith(COMPLEX) && names.size() == 1
-                && entry.column(names.getFirst()).orElseThrow().type() instanceof NumberType type
+        this.isSimple = clauses.layout().name().equals(layout.name()) && layout != DictionaryLayout.IP_TRIE
+                && keys.size() == 1
+                && entry.column(keys.getFirst()).orElseThrow().type() instanceof NumberType type
                 && type.isWholeNumber();
-        List<ColumnDefinition> columns = new ArrayList<>();
-        for (ColumnDefinition column : Definitions.of(entry, List.of()).columns()) {
-            columns.add(
-                    isSimple && names.contains(column.name()) ? ColumnDefinition.plain(column.name(), NumberType.UINT64)
-                            : column);
-        }
         this.table = new TableDefinition(entry.database(), entry.name().name(), entry.uuid(), entry.engineName(),
-                columns, List.of(), List.of(), key, null);
+                columns(), List.of(), List.of(), key, null);
     }
 
-    /** Does not look at the source table or file, which may be created later. */
-    public void check(Supplier<QueryContext> contexts) {
-        require(LAYOUTS.containsKey(layoutName()), "LAYOUT(" + clauses.layout().name() + ")");
-        clauses.layout()
-                .options()
-                .keySet()
-                .forEach(name -> require(LAYOUT_HINTS.contains(name), "Layout option " + name));
-        if (clauses.readsFile()) {
-            checkFileSource();
-        } else {
-            checkTableSource();
+    private List<ColumnDefinition> columns() {
+        List<ColumnDefinition> columns = new ArrayList<>();
+        for (ColumnDefinition column : Definitions.of(entry, List.of()).columns()) {
+            if (isSimple && keys.contains(column.name())) {
+                columns.add(ColumnDefinition.plain(column.name(), NumberType.UINT64));
+            } else if (bounds.contains(column.name())) {
+                columns.add(ColumnDefinition.plain(column.name(), TypeTraits.plain(column.type())));
+            } else {
+                columns.add(column);
+            }
+        }
+        if (layout == DictionaryLayout.RANGE_HASHED || layout == DictionaryLayout.IP_TRIE || layout.fetchesKeys()) {
+            // ClickHouse's order for SELECT *. The other layouts keep the written order, on which stored queries may rely.
+            List<String> first = isSimple ? searchedColumns() : Stream.concat(bounds.stream(), keys.stream()).toList();
+            columns.sort(
+                    Comparator.comparingInt(c -> first.contains(c.name()) ? first.indexOf(c.name()) : first.size()));
+        }
+        return columns;
+    }
+
+    /** Does not look at the source table, file or URL, which may be there only later. */
+    public void check(ServerDefaults server) {
+        checkLayout();
+        DictionarySource source = source(server);
+        source.check();
+        if (layout.fetchesKeys() && !(source instanceof DictionaryQuery)) {
+            throw unsupported("LAYOUT(" + clauses.layout().name() + ") with SOURCE(" + clauses.source().name() + ")");
         }
         if (clauses.minSeconds() > clauses.maxSeconds()) {
             throw error(ErrorCode.BAD_ARGUMENTS, "MIN of LIFETIME must not be greater than MAX");
@@ -101,42 +105,44 @@ public final class DictionaryDefinition {
         for (ColumnDefinition column : table.columns()) {
             if (column.expression() != null) {
                 CompiledExpressions.compile(List.of(column.expression()), List.of(column.type()), new Schema(List.of()),
-                        contexts);
+                        server.contexts());
             }
         }
     }
 
-    private void checkTableSource() {
-        require(clauses.source().name().equals("CLICKHOUSE"), "SOURCE(" + clauses.source().name() + ")");
-        clauses.source()
-                .options()
-                .keySet()
-                .forEach(name -> require(SOURCE_OPTIONS.contains(name), "Source option " + name));
-        require(option("HOST").stream().allMatch(Set.of("localhost", "127.0.0.1", "::1")::contains)
-                && option("PORT").stream().allMatch(Set.of("9000", "tcpPort()")::contains),
-                "A source on another HOST or PORT");
-        if (option("TABLE").isPresent() == option("QUERY").isPresent()) {
-            throw error(ErrorCode.BAD_ARGUMENTS, "The source needs either TABLE or QUERY");
+    private void checkLayout() {
+        requireOptions(clauses.layout(), "Layout", layout::takes, _ -> false);
+        if (bounds.isEmpty() == (layout == DictionaryLayout.RANGE_HASHED)) {
+            throw error(ErrorCode.BAD_ARGUMENTS,
+                    "LAYOUT(RANGE_HASHED) needs RANGE(MIN column MAX column), and no other layout takes it");
         }
-        require(option("QUERY").isEmpty() || (option("WHERE").isEmpty() && clauses.expressions().isEmpty()),
-                "QUERY together with WHERE or EXPRESSION");
-        query();
+        if (layout == DictionaryLayout.RANGE_HASHED) {
+            DataType min = typeOf(bounds.getFirst());
+            DataType max = typeOf(bounds.getLast());
+            if (!min.equals(max) || !RangeSearch.takes(min)) {
+                throw error(ErrorCode.BAD_ARGUMENTS,
+                        "MIN and MAX of RANGE must have the same type, a number, date or time of at most 64 bits, but they are "
+                                + min.text() + " and " + max.text());
+            }
+            prefersLastRange();
+            isNullBoundOpen();
+        } else if (layout == DictionaryLayout.IP_TRIE) {
+            if (keys.size() != 1 || typeOf(keys.getFirst()) != StringType.STRING) {
+                throw error(ErrorCode.BAD_ARGUMENTS, "The key of LAYOUT(IP_TRIE) must be one String column");
+            }
+            isAttribute(keys.getFirst());
+        } else if (layout == DictionaryLayout.CACHE) {
+            cacheCells();
+        }
     }
 
-    private void checkFileSource() {
-        clauses.source()
-                .options()
-                .keySet()
-                .forEach(name -> require(FILE_OPTIONS.contains(name), "Source option " + name));
-        if (FILE_OPTIONS.stream().anyMatch(name -> option(name).isEmpty())) {
-            throw error(ErrorCode.BAD_ARGUMENTS, "SOURCE(FILE) needs PATH and FORMAT");
-        }
-        if (!InputFormats.isKnown(fileFormat())) {
-            throw error(ErrorCode.UNKNOWN_FORMAT, "Unknown format " + fileFormat());
-        }
-        if (!clauses.expressions().isEmpty()) {
-            throw error(ErrorCode.SUPPORT_IS_DISABLED, "An attribute cannot have an EXPRESSION with SOURCE(FILE)");
-        }
+    DictionarySource source(ServerDefaults server) {
+        return switch (clauses.source().name()) {
+            case "CLICKHOUSE" -> new DictionaryQuery(this);
+            case "FILE" -> new DictionaryFile(this, server);
+            case "HTTP" -> new DictionaryUrl(this, server);
+            default -> throw unsupported("SOURCE(" + clauses.source().name() + ")");
+        };
     }
 
     public TableDefinition table() {
@@ -147,32 +153,88 @@ public final class DictionaryDefinition {
         return clauses;
     }
 
+    DictionaryLayout layout() {
+        return layout;
+    }
+
     List<String> keys() {
         return keys;
     }
 
-    /** The keys, then the attributes. */
+    /** The keys, then MIN and MAX of a range. */
+    List<String> searchedColumns() {
+        return Stream.concat(keys.stream(), bounds.stream()).toList();
+    }
+
+    DictionaryTable.Key key() {
+        List<DataType> types = keys.stream().map(this::typeOf).toList();
+        if (layout == DictionaryLayout.IP_TRIE) {
+            return new DictionaryTable.Key.InNetwork();
+        }
+        return bounds.isEmpty() ? new DictionaryTable.Key.Exact(types)
+                : new DictionaryTable.Key.InRange(types, typeOf(bounds.getFirst()));
+    }
+
+    boolean isAttribute(String column) {
+        return table.column(column).isPresent()
+                && (!searchedColumns().contains(column) || flag(DictionaryLayout.KEY_IS_ATTRIBUTE, false));
+    }
+
+    private DataType typeOf(String column) {
+        return TypeTraits.plain(table.column(column).orElseThrow().type());
+    }
+
+    /** What a source gives: the keys, MIN and MAX of a range, which may be NULL, and the attributes. */
     Schema schema() {
-        return new Schema(Stream.concat(keys.stream(), table.columns().stream().map(ColumnDefinition::name))
-                .distinct()
-                .map(name -> new Field(name, table.column(name).orElseThrow().type()))
-                .toList());
+        return new Schema(
+                Stream.concat(searchedColumns().stream(), table.columns().stream().map(ColumnDefinition::name))
+                        .distinct()
+                        .map(name -> new Field(name, bounds.contains(name) ? TypeTraits.asNullable(typeOf(name))
+                                : table.column(name).orElseThrow().type()))
+                        .toList());
     }
 
     /** As {@code system.dictionaries} names the layout. */
     String type() {
-        return (isSimple ? "" : "ComplexKey") + LAYOUTS.get(layoutName());
+        return (isSimple || layout == DictionaryLayout.IP_TRIE ? "" : "ComplexKey") + layout.typeName();
     }
 
-    /** Of source rows with one key; the other layouts keep the first. */
-    boolean keepsLastRow() {
-        return layoutName().equals("FLAT");
+    /** Of the ranges that hold a point; otherwise the first. */
+    boolean prefersLastRange() {
+        String strategy = clauses.layout().option(DictionaryLayout.RANGE_STRATEGY).orElse("min");
+        if (!strategy.equals("min") && !strategy.equals("max")) {
+            throw error(ErrorCode.BAD_ARGUMENTS,
+                    DictionaryLayout.RANGE_STRATEGY + " must be 'min' or 'max', not " + strategy);
+        }
+        return strategy.equals("max");
     }
 
-    /** As {@code system.dictionaries} names the source. */
-    String sourceText() {
-        return clauses.readsFile() ? "File: " + filePath() + ", " + fileFormat()
-                : "ClickHouse: " + sourceDatabase() + "." + sourceTable().orElse("");
+    /** Otherwise a row with such a bound is left out. */
+    boolean isNullBoundOpen() {
+        return flag(DictionaryLayout.NULL_IS_OPEN, true);
+    }
+
+    int cacheCells() {
+        String text = clauses.layout().option(DictionaryLayout.CELLS).orElse("");
+        if (!text.matches("[1-9][0-9]{0,17}")) {
+            throw error(ErrorCode.BAD_ARGUMENTS, "LAYOUT(CACHE) needs a positive SIZE_IN_CELLS, not '" + text + "'");
+        }
+        return Math.clamp(Long.parseLong(text), 1, Integer.MAX_VALUE);
+    }
+
+    private boolean flag(String option, boolean otherwise) {
+        return clauses.layout().option(option).map(text -> switch (text.toLowerCase(Locale.ROOT)) {
+            case "1", "true" -> true;
+            case "0", "false" -> false;
+            default -> throw error(ErrorCode.BAD_ARGUMENTS, option + " must be 0 or 1, not " + text);
+        }).orElse(otherwise);
+    }
+
+    /** When what was read at this time is too old. The time is random, so that nodes do not all read the source at once. */
+    Instant expiry(Instant readAt) {
+        return clauses.maxSeconds() == 0 ? Instant.MAX
+                : readAt.plusSeconds(RandomGenerator.getDefault()
+                        .nextLong(Math.max(1, clauses.minSeconds()), clauses.maxSeconds() + 1));
     }
 
     /** For reading the source. */
@@ -180,56 +242,26 @@ public final class DictionaryDefinition {
         return SettingValues.of(Settings.texts(clauses.settings()));
     }
 
-    String filePath() {
-        return option("PATH").orElseThrow();
-    }
-
-    String fileFormat() {
-        return option("FORMAT").orElseThrow();
-    }
-
     String sourceDatabase() {
-        return option("DB").filter(name -> !name.equals("currentDatabase()")).orElse(entry.database());
+        return clauses.source().option("DB").filter(name -> !name.equals("currentDatabase()")).orElse(entry.database());
     }
 
-    Optional<String> sourceTable() {
-        return option("TABLE");
+    /** @param owner of the options, for messages */
+    void requireOptions(DictionaryClauses.Clause clause, String owner, Predicate<String> isOption,
+            Predicate<String> isPart) {
+        Stream.concat(clause.options().keySet().stream().filter(isOption.negate()),
+                clause.parts().stream().map(DictionaryClauses.Clause::name).filter(isPart.negate()))
+                .findFirst()
+                .ifPresent(name -> {
+                    throw unsupported(owner + " option " + name);
+                });
     }
 
-    Query query() {
-        Optional<String> name = sourceTable();
-        if (name.isPresent()) {
-            List<Expression> columns = schema().fields()
-                    .stream()
-                    .map(field -> clauses.expressions()
-                            .getOrDefault(field.name(), Expression.Identifier.of(field.name())))
-                    .toList();
-            return SmallRows.select(columns, FromItem.Table.of(QualifiedName.of(sourceDatabase(), name.get())),
-                    option("WHERE").map(SqlParser::parseExpression).orElse(null));
-        }
-        if (SqlParser.parse(option("QUERY").orElseThrow()).statement() instanceof Statement.SelectStatement select) {
-            return select.query();
-        }
-        throw error(ErrorCode.INCORRECT_QUERY, "The QUERY of the source must be a SELECT");
+    UserException unsupported(String what) {
+        return error(ErrorCode.NOT_IMPLEMENTED, what + " is not supported");
     }
 
-    private String layoutName() {
-        return clauses.layout().name().replaceFirst("^" + COMPLEX, "");
-    }
-
-    private Optional<String> option(String name) {
-        return Optional.ofNullable(clauses.source().options().get(name))
-                .map(value -> value instanceof Expression.FunctionCall ? SqlText.format(value) : Settings.text(value))
-                .filter(text -> !text.isEmpty());
-    }
-
-    private void require(boolean isSupported, String what) {
-        if (!isSupported) {
-            throw error(ErrorCode.NOT_IMPLEMENTED, what + " is not supported");
-        }
-    }
-
-    private UserException error(ErrorCode code, String message) {
+    UserException error(ErrorCode code, String message) {
         return new UserException(code, message + " (dictionary " + entry.name() + ")");
     }
 }

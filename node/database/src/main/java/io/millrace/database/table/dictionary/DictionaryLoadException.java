@@ -12,9 +12,9 @@ public final class DictionaryLoadException extends RuntimeException {
         super(cause);
     }
 
-    static UserException around(UserException e, DictionaryDefinition dictionary) {
+    static UserException around(UserException e, String dictionary, DictionarySource source) {
         return new UserException(e.code(), e.getMessage() + ": while loading dictionary "
-                + dictionary.table().fullName() + " (" + dictionary.sourceText() + ")", new DictionaryLoadException(e));
+                + dictionary + " (" + source.text() + ")", new DictionaryLoadException(e));
     }
 
     public static boolean isCauseOf(Throwable error) {

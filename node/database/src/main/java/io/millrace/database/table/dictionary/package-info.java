@@ -1,4 +1,4 @@
-/** Dictionaries: their definitions, and the rows that they load from a table or a file. */
+/** Dictionaries: their definitions, and the rows that they load from a table, a file or a URL. */
 @NullMarked
 package io.millrace.database.table.dictionary;
 

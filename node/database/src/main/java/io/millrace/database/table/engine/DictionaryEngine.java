@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A dictionary: rows of another table or of a file, loaded into this node's memory on first use. */
+/** A dictionary: rows of another table, a file or a URL, which this node reads when they are first used. */
 final class DictionaryEngine implements SmallEngine {
     private final TableEntry entry;
     private final ServerDefaults server;
@@ -41,12 +41,12 @@ final class DictionaryEngine implements SmallEngine {
 
     @Override
     public void check(Catalog after, boolean isNew) {
-        new DictionaryDefinition(entry).check(server.contexts());
+        new DictionaryDefinition(entry).check(server);
     }
 
     @Override
     public void open(@Nullable TableEngine previous) {
-        rows = new DictionaryRows(new DictionaryDefinition(entry), server, storage, resolver);
+        rows = DictionaryRows.of(new DictionaryDefinition(entry), server, storage, resolver);
     }
 
     @Override

@@ -220,6 +220,48 @@ final class RetentionTest {
         assertThat(value(known)).isEqualTo("2");
     }
 
+    /** The dictionary {@code d} has the keys of {@code t}. */
+    private void createDictionary(String sourceOptions, String layout) {
+        catalog = Catalogs.after("CREATE TABLE t (k UInt64, d DateTime) ENGINE = Log",
+                "CREATE DICTIONARY d (k UInt64) PRIMARY KEY k SOURCE(CLICKHOUSE(TABLE t " + sourceOptions
+                        + ")) LIFETIME(MIN 100 MAX 100) LAYOUT(" + layout + ")")
+                .at(DdlLog.START);
+        lifecycle.start(catalog);
+    }
+
+    @Test
+    void aDictionaryIsLoadedAgainOnlyIfItsInvalidateQueryChangesOrFails() {
+        createDictionary("INVALIDATE_QUERY 'SELECT max(k) + throwIf(min(k) = 1) FROM t'", "HASHED()");
+        String known = "sum(dictHas('default.d', k))";
+        insertAt(5);
+        assertThat(value(known)).isEqualTo("1");
+        insertAt(4);
+        nowSeconds = 200;
+        assertThat(value(known)).isEqualTo("1");
+        insertAt(6);
+        assertThat(value(known)).as("within the lifetime").isEqualTo("1");
+        nowSeconds = 400;
+        assertThat(value(known)).isEqualTo("3");
+        insertAt(1);
+        nowSeconds = 600;
+        assertThat(value(known)).isEqualTo("4");
+    }
+
+    @Test
+    void aCacheForgetsAKeyAfterItsLifetimeOrForNewerKeys() {
+        createDictionary("", "CACHE(SIZE_IN_CELLS 3)");
+        insertAt(9);
+        assertThat(value("any(dictHas('default.d', 1))")).isEqualTo("0");
+        nowSeconds = 50;
+        assertThat(value("any(dictHas('default.d', 2))")).isEqualTo("0");
+        insertAt(1, 2);
+        assertThat(value("any(dictHas('default.d', 1))")).isEqualTo("0");
+        nowSeconds = 101;
+        assertThat(value("any((dictHas('default.d', 1), dictHas('default.d', 2)))")).isEqualTo("(1,0)");
+        assertThat(value("sum(dictHas('default.d', k + 10))")).isEqualTo("0");
+        assertThat(value("any(dictHas('default.d', 2))")).isEqualTo("1");
+    }
+
     @Test
     void aPartIsNotDroppedWhileAnUpdateOfItsTimeIsPending() {
         create("", "TTL d + INTERVAL 1 DAY", "");

@@ -10,9 +10,12 @@ import io.millrace.sql.function.builtin.BuiltInFunctions;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.table.DictionaryTable;
+import io.millrace.sql.table.KeySearch;
 import io.millrace.sql.table.KeyedRows;
 import io.millrace.sql.table.LookupTable;
 import io.millrace.sql.table.TableDefinition;
+import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -27,6 +30,7 @@ import io.millrace.values.type.string.StringType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Calls that name a table: {@code joinGet}, IN with a Set table, {@code cluster}. A query sees one state of the table. */
@@ -60,6 +64,7 @@ public final class Lookups {
 
     Bound joinGet(Expression.FunctionCall call) {
         Signatures.count(call.name(), call.arguments(), 3, Integer.MAX_VALUE);
+        analyzer.resolver().requireTables(call.name());
         QualifiedName name = tableName(call);
         TableSource source = analyzer.tables()
                 .open(name)
@@ -88,8 +93,8 @@ public final class Lookups {
                                 + call.name() + " got " + keys.get(i).type().text());
             }
         }
-        Bound value = value(table, column, keys);
-        return call.name().equals("joinGetOrNull") ? orNull(has(table, keys), value) : value;
+        Bound value = value(table.definition(), () -> rows, column, keys);
+        return call.name().equals("joinGetOrNull") ? orNull(has(table.definition(), () -> rows, keys), value) : value;
     }
 
     /** {@code values IN name} by the index of a Set table; null for another table, and if the types need a wider set. */
@@ -109,7 +114,7 @@ public final class Lookups {
                 .equals(rows.keys().stream().map(key -> TypeTraits.plain(key.type())).toList())) {
             return null;
         }
-        Bound has = has(table, values);
+        Bound has = has(table.definition(), () -> rows, values);
         return isNegated ? binder.calls().call("not", List.of(has)) : has;
     }
 
@@ -117,10 +122,13 @@ public final class Lookups {
         return rows.schema().indexOf(column) >= 0 && rows.keys().stream().noneMatch(key -> key.name().equals(column));
     }
 
-    LookupTable dictionary(QualifiedName name) {
-        if (analyzer.tables().open(name).orElse(null) instanceof LookupTable table
-                && table.purpose() instanceof LookupTable.Purpose.Attributes) {
-            return table;
+    /** The one that the first argument names. */
+    DictionaryTable dictionary(Expression.FunctionCall call) {
+        TableOpener dictionaries = new TableOpener(analyzer.resolver().dictionaries(call.name()),
+                analyzer.context().principal());
+        QualifiedName name = tableName(call);
+        if (dictionaries.open(name).orElse(null) instanceof DictionaryTable dictionary) {
+            return dictionary;
         }
         throw new UserException(ErrorCode.BAD_ARGUMENTS, "Dictionary " + name + " does not exist");
     }
@@ -128,30 +136,23 @@ public final class Lookups {
     /** What {@code dictionary(name)} reads. */
     public FromItem behindDictionary(FromItem.Function function) {
         Signatures.count(function.call().name(), function.call().arguments(), 1);
-        TableDefinition found = dictionary(tableName(function.call())).definition();
+        TableDefinition found = dictionary(function.call()).definition();
         return new FromItem.Table(QualifiedName.of(found.database(), found.name()), function.alias(), false, null);
     }
 
-    Bound value(LookupTable table, String column, List<Bound> keys) {
-        DataType type = table.definition().column(column).orElseThrow().type();
-        return call("column " + column + " of " + table.definition().fullName(), keys,
-                new Resolved(type, (columns, rowCount) -> {
-                    KeyedRows rows = analyzer.lookup(table);
-                    return rows.gather(column, rows.find(columns, rowCount));
-                }));
+    /** @param search asked only when there is a key, so that a check of a definition loads nothing */
+    Bound value(TableDefinition table, Supplier<KeySearch> search, String column, List<Bound> keys) {
+        DataType type = table.column(column).orElseThrow().type();
+        return call("column " + column + " of " + table.fullName(), keys,
+                new Resolved(type, (columns, rowCount) -> rowCount == 0 ? type.newBuilder(0).build()
+                        : search.get().values(column, columns, rowCount)));
     }
 
-    Bound has(LookupTable table, List<Bound> keys) {
-        return call("key in " + table.definition().fullName(), keys,
-                new Resolved(NumberType.UINT8, (columns, rowCount) -> {
-                    KeyedRows rows = analyzer.lookup(table);
-                    int[] found = rows.find(columns, rowCount);
-                    byte[] has = new byte[rowCount];
-                    for (int row = 0; row < rowCount; row++) {
-                        has[row] = (byte) (found[row] < rows.rowCount() ? 1 : 0);
-                    }
-                    return ColumnShapes.ofBytes(has, rowCount);
-                }));
+    Bound has(TableDefinition table, Supplier<KeySearch> search, List<Bound> keys) {
+        return call("key in " + table.fullName(), keys,
+                new Resolved(NumberType.UINT8,
+                        (columns, rowCount) -> rowCount == 0 ? ColumnShapes.ofBytes(new byte[0], 0)
+                                : search.get().has(columns, rowCount)));
     }
 
     /** The value itself, if its type cannot be NULL. */
@@ -173,8 +174,7 @@ public final class Lookups {
     }
 
     /** The first argument: a name, or a constant string. */
-    QualifiedName tableName(Expression.FunctionCall call) {
-        analyzer.resolver().requireTables(call.name());
+    private QualifiedName tableName(Expression.FunctionCall call) {
         Expression first = call.arguments().getFirst();
         return nameOf(first instanceof Expression.Identifier name && binder.scope().aliasOf(name.joined()) == null
                 ? name.parts()
