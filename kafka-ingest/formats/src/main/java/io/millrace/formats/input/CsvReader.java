@@ -1,6 +1,7 @@
 package io.millrace.formats.input;
 
 import io.millrace.formats.layout.Lines;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.FieldText;
@@ -28,7 +29,7 @@ final class CsvReader extends HeaderedReader {
     CsvReader(Schema schema, FormatSettings settings, boolean names, boolean types) {
         super(schema, settings, names, types);
         this.delimiter = fields.context.field.delimiter();
-        this.nullText = settings.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION).getBytes(StandardCharsets.UTF_8);
+        this.nullText = ByteText.encode(settings.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION));
         this.emptyAsDefault = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_EMPTY_AS_DEFAULT);
         this.badAsDefault = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_USE_DEFAULT_ON_BAD_VALUES);
         this.trim = settings.isOn(FormatSetting.INPUT_FORMAT_CSV_TRIM_WHITESPACES);

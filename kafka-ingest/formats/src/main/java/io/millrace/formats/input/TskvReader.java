@@ -1,13 +1,13 @@
 package io.millrace.formats.input;
 
 import io.millrace.formats.layout.ByteOrderMark;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.FieldText;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.type.Schema;
-import java.nio.charset.StandardCharsets;
 
 /** TSKV: {@code name=value} separated by tabs, in any order. */
 final class TskvReader extends RowReader {
@@ -21,7 +21,7 @@ final class TskvReader extends RowReader {
     TskvReader(Schema schema, FormatSettings settings) {
         super(new FieldReaders(schema, settings));
         this.skipUnknown = settings.isOn(FormatSetting.INPUT_FORMAT_SKIP_UNKNOWN_FIELDS);
-        this.nullText = settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION).getBytes(StandardCharsets.UTF_8);
+        this.nullText = ByteText.encode(settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION));
         this.seenInRow = new long[schema.size()];
         this.keys = new JsonKeys(new ColumnNames(schema, settings));
     }

@@ -1,6 +1,7 @@
 package io.millrace.formats.input;
 
 import io.millrace.formats.layout.Lines;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.text.FieldText;
 import io.millrace.values.text.FormatSetting;
@@ -29,7 +30,7 @@ final class TsvReader extends HeaderedReader {
         super(schema, settings, names, types);
         this.raw = raw;
         this.hasHeader = names;
-        this.nullText = settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION).getBytes(StandardCharsets.UTF_8);
+        this.nullText = ByteText.encode(settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION));
         this.emptyAsDefault = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_EMPTY_AS_DEFAULT);
         this.crlf = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_CRLF_END_OF_LINE);
         this.detect = settings.isOn(FormatSetting.INPUT_FORMAT_TSV_DETECT_HEADER);

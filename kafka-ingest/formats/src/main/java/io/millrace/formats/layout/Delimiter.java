@@ -1,10 +1,10 @@
 package io.millrace.formats.layout;
 
+import io.millrace.values.column.ByteText;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FieldText;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** Fixed text between values. Immutable. */
@@ -18,7 +18,7 @@ public final class Delimiter {
     Delimiter(String text, boolean ignoresSpaces) {
         this.text = ignoresSpaces ? text.strip() : text;
         // A delimiter of white space alone is still needed to find the end of a field.
-        this.bytes = (this.text.isEmpty() ? text : this.text).getBytes(StandardCharsets.UTF_8);
+        this.bytes = ByteText.encode(this.text.isEmpty() ? text : this.text);
         this.ignoresSpaces = ignoresSpaces;
     }
 

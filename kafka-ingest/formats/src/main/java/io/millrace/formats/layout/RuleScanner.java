@@ -1,5 +1,6 @@
 package io.millrace.formats.layout;
 
+import io.millrace.values.column.ByteText;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FieldText;
 import io.millrace.values.text.FormatSetting;
@@ -30,10 +31,8 @@ public final class RuleScanner {
 
     public RuleScanner(ReadContext context) {
         this.context = context;
-        this.tsvNull = context.settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION)
-                .getBytes(StandardCharsets.UTF_8);
-        this.csvNull = context.settings.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION)
-                .getBytes(StandardCharsets.UTF_8);
+        this.tsvNull = ByteText.encode(context.settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION));
+        this.csvNull = ByteText.encode(context.settings.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION));
         this.maxDepth = context.settings.count(FormatSetting.INPUT_FORMAT_JSON_MAX_DEPTH) + 1;
     }
 

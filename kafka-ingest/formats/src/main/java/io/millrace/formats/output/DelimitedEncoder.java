@@ -1,5 +1,6 @@
 package io.millrace.formats.output;
 
+import io.millrace.values.column.ByteText;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
@@ -36,9 +37,8 @@ final class DelimitedEncoder implements BlockEncoder {
         boolean csv = notation == Notation.CSV;
         this.splitsTuples = csv && settings.isOn(FormatSetting.OUTPUT_FORMAT_CSV_SERIALIZE_TUPLE_INTO_SEPARATE_COLUMNS)
                 && settings.isOn(FormatSetting.OUTPUT_FORMAT_CSV_HEADER_SERIALIZE_TUPLE_INTO_SEPARATE_COLUMNS);
-        String delimiter = settings.text(FormatSetting.FORMAT_CSV_DELIMITER);
         this.separator = switch (notation) {
-            case CSV -> delimiter.getBytes(StandardCharsets.UTF_8);
+            case CSV -> ByteText.encode(settings.text(FormatSetting.FORMAT_CSV_DELIMITER));
             case RAW_BYTES -> new byte[0];
             case TSV, TSV_RAW, TSKV -> new byte[] {'\t'};
         };

@@ -1,6 +1,7 @@
 package io.millrace.sql.json;
 
 import io.millrace.values.text.ByteSink;
+import java.util.HexFormat;
 
 /**
  * Walks one JSON text in place: finds members and elements, tells where values start and end, checks the whole for
@@ -8,6 +9,10 @@ import io.millrace.values.text.ByteSink;
  */
 public final class JsonCursor {
     private static final int MAX_DEPTH = 1000;
+    /** Of an escape with four hexadecimal digits. */
+    private static final int UNIT_LENGTH = 6;
+    private static final String SHORT_ESCAPED = "\"\\\b\f\n\r\t";
+    private static final String SHORT_ESCAPES = "\"\\bfnrt";
 
     private byte[] bytes = new byte[0];
     private int at;
@@ -163,21 +168,71 @@ public final class JsonCursor {
         return true;
     }
 
-    /** The current value without white space between its tokens. */
+    /** The current value without white space between its tokens, and with only the escapes that JSON needs. */
     public void minified(ByteSink out) {
+        write(false, out);
+    }
+
+    /** As {@link #minified}, but strings are spelled as in the JSON formats, which also escape U+2028 and U+2029. */
+    public void raw(ByteSink out) {
+        write(true, out);
+    }
+
+    private void write(boolean asFormats, ByteSink out) {
         boolean quoted = false;
-        for (int i = valueFrom; i < valueEnd; i++) {
+        int i = valueFrom;
+        while (i < valueEnd) {
             byte b = bytes[i];
-            if (quoted && b == '\\') {
-                out.put(b);
-                out.put(bytes[++i]);
-                continue;
-            }
-            quoted ^= b == '"';
-            if (quoted || b != ' ' && b != '\n' && b != '\t' && b != '\r') {
-                out.put(b);
+            if (b == '\\') {
+                i = respell(i, asFormats, out);
+            } else if (asFormats && b == (byte) 0xE2 && i + 2 < valueEnd && bytes[i + 1] == (byte) 0x80
+                    && (bytes[i + 2] & 0xFE) == 0xA8) {
+                out.put(bytes[i + 2] == (byte) 0xA8 ? "\\u2028" : "\\u2029");
+                i += 3;
+            } else {
+                quoted ^= b == '"';
+                if (quoted || b != ' ' && b != '\n' && b != '\t' && b != '\r') {
+                    out.put(b);
+                }
+                i++;
             }
         }
+    }
+
+    /** Writes the escape at {@code start} and returns its end. One that stands for no character stays as it is. */
+    private int respell(int start, boolean asFormats, ByteSink out) {
+        int unit = escapedUnit(start);
+        if (unit < 0) {
+            int from = bytes[start + 1] == '/' ? start + 1 : start;
+            out.put(bytes, from, start + 2 - from);
+            return start + 2;
+        }
+        int low = Character.isHighSurrogate((char) unit) ? escapedUnit(start + UNIT_LENGTH) : -1;
+        if (low >= 0 && Character.isLowSurrogate((char) low)) {
+            out.put(Character.toString(Character.toCodePoint((char) unit, (char) low)));
+            return start + 2 * UNIT_LENGTH;
+        }
+        int place = SHORT_ESCAPED.indexOf(unit);
+        if (place >= 0) {
+            out.put('\\');
+            out.put(SHORT_ESCAPES.charAt(place));
+        } else if (Character.isSurrogate((char) unit)) {
+            out.put(bytes, start, UNIT_LENGTH);
+        } else if (unit < ' ' || asFormats && (unit == 0x2028 || unit == 0x2029)) {
+            out.put("\\u" + (asFormats ? HexFormat.of().withUpperCase() : HexFormat.of()).toHexDigits((char) unit));
+        } else {
+            out.put(Character.toString(unit));
+        }
+        return start + UNIT_LENGTH;
+    }
+
+    /** The char that an escape with four hexadecimal digits at {@code start} stands for, or -1. */
+    private int escapedUnit(int start) {
+        boolean isThere = start + UNIT_LENGTH <= valueEnd && bytes[start] == '\\' && bytes[start + 1] == 'u';
+        for (int i = start + 2; isThere && i < start + UNIT_LENGTH; i++) {
+            isThere = HexFormat.isHexDigit(bytes[i]);
+        }
+        return isThere ? hex(start + 2) : -1;
     }
 
     /** The current string's characters. */
@@ -221,7 +276,7 @@ public final class JsonCursor {
                 return i + 6;
             }
         }
-        out.put(String.valueOf((char) unit));
+        out.put(Character.isSurrogate((char) unit) ? "?" : String.valueOf((char) unit));
         return i;
     }
 

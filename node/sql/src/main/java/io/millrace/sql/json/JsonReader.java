@@ -92,7 +92,7 @@ public final class JsonReader {
         if (kind == JsonKind.STRING) {
             cursor.string(text);
         } else {
-            cursor.minified(text);
+            cursor.raw(text);
         }
         return values.tryExtract(kind, text.array(), 0, text.length(), out);
     }

@@ -1,11 +1,11 @@
 package io.millrace.sql.parser;
 
 import io.millrace.sql.grammar.SqlParserGrammar;
-import io.millrace.sql.syntax.ByteText;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.ParsedStatement;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.TypeName;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;

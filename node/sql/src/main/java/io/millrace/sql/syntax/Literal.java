@@ -1,5 +1,6 @@
 package io.millrace.sql.syntax;
 
+import io.millrace.values.column.ByteText;
 import java.math.BigInteger;
 
 /** A constant as it was written. */

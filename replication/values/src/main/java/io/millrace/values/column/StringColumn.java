@@ -1,7 +1,6 @@
 package io.millrace.values.column;
 
 import io.millrace.values.allowance.Allowance;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
@@ -36,7 +35,7 @@ public record StringColumn(byte[] bytes, int[] offsets, int offset, int rowCount
 
     /** Decoded as UTF-8, malformed input replaced; allocates: not for hot paths. */
     public String stringAt(int row) {
-        return new String(bytes, startAt(row), lengthAt(row), StandardCharsets.UTF_8);
+        return ByteText.decode(bytes, startAt(row), startAt(row) + lengthAt(row));
     }
 
     @Override

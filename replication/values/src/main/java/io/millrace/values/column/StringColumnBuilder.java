@@ -1,7 +1,6 @@
 package io.millrace.values.column;
 
 import io.millrace.values.allowance.Allowance;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** Builds a {@link StringColumn}. A column holds less than 2 GiB: block limits keep far below. */
@@ -29,7 +28,7 @@ public final class StringColumnBuilder implements ColumnBuilder {
     }
 
     public void append(String value) {
-        append(value.getBytes(StandardCharsets.UTF_8));
+        append(ByteText.encode(value));
     }
 
     /**

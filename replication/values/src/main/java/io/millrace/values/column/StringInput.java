@@ -60,9 +60,9 @@ public final class StringInput {
         return Arrays.copyOfRange(bytes, start(row), end(row));
     }
 
-    /** Decoded as UTF-8. */
+    /** As {@link ByteText}. */
     public String string(int row) {
-        return new String(bytes, start(row), length(row), StandardCharsets.UTF_8);
+        return ByteText.decode(bytes, start(row), end(row));
     }
 
     /** One char per byte: for text that is compared or searched by bytes. */

@@ -1,7 +1,7 @@
 package io.millrace.values.text;
 
 import io.millrace.values.allowance.Allowance;
-import java.nio.charset.StandardCharsets;
+import io.millrace.values.column.ByteText;
 import java.util.Arrays;
 
 /** A growing byte array that encoders write to. Owned by one thread. */
@@ -37,9 +37,9 @@ public final class ByteSink {
         return Arrays.copyOf(bytes, length);
     }
 
-    /** What was written, as UTF-8. */
+    /** What was written, as {@link ByteText}. */
     public String copyString() {
-        return new String(bytes, 0, length, StandardCharsets.UTF_8);
+        return ByteText.decode(bytes, 0, length);
     }
 
     /** Room for {@code more} bytes at {@link #length()} of the returned array; follow with {@link #advance}. */
@@ -71,14 +71,14 @@ public final class ByteSink {
         put(source, 0, source.length);
     }
 
-    /** As UTF-8. */
+    /** As {@link ByteText}. */
     public void put(String text) {
         int count = text.length();
         reserve(count);
         for (int i = 0; i < count; i++) {
             char c = text.charAt(i);
             if (c >= 0x80) {
-                put(text.substring(i).getBytes(StandardCharsets.UTF_8));
+                put(ByteText.encode(text.substring(i)));
                 return;
             }
             bytes[length++] = (byte) c;

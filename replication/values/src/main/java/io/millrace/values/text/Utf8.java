@@ -34,6 +34,21 @@ public final class Utf8 {
         return q;
     }
 
+    /** Copies the bytes, with one U+FFFD for each stretch of malformed ones. */
+    public static void repair(byte[] b, int from, int end, ByteSink out) {
+        int copied = from;
+        for (int p = from; p < end;) {
+            int size = sequence(b, p, end);
+            if (size == 0) {
+                out.put(b, copied, p - copied);
+                out.put("\uFFFD");
+                copied = endOfMalformed(b, p, end);
+            }
+            p = size == 0 ? copied : p + size;
+        }
+        out.put(b, copied, end - copied);
+    }
+
     /** Columns a monospaced terminal gives the bytes; malformed ones count one each, control characters none. */
     public static int width(byte[] b, int from, int length) {
         int width = 0;

@@ -1,5 +1,6 @@
 package io.millrace.values.type;
 
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.Shape;
 import io.millrace.values.text.FieldText;
@@ -8,7 +9,6 @@ import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
-import java.nio.charset.StandardCharsets;
 
 /** Reads a value inside an array, a tuple or a map, where NULL may stand for the default. */
 public final class ElementReader {
@@ -28,7 +28,7 @@ public final class ElementReader {
         boolean isOneField = !(type.shape() instanceof Shape.OfTuple);
         this.nullCsvAsDefault = isOneField && nullAsDefault;
         this.emptyCsvAsDefault = isOneField && settings.isOn(FormatSetting.INPUT_FORMAT_CSV_EMPTY_AS_DEFAULT);
-        this.csvNull = settings.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION).getBytes(StandardCharsets.UTF_8);
+        this.csvNull = ByteText.encode(settings.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION));
     }
 
     public void bind(ColumnBuilder target) {

@@ -1,5 +1,6 @@
 package io.millrace.values.type;
 
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.DictionaryColumnBuilder;
 import io.millrace.values.column.NullableColumnBuilder;
@@ -25,8 +26,8 @@ public final class NullableReader extends ValueReader {
         super(context, to);
         FormatSettings s = context.settings;
         this.inner = inner;
-        this.tsvNull = s.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION).getBytes(StandardCharsets.UTF_8);
-        this.csvNull = s.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION).getBytes(StandardCharsets.UTF_8);
+        this.tsvNull = ByteText.encode(s.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION));
+        this.csvNull = ByteText.encode(s.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION));
         this.emptyCsvIsNull = s.isOn(FormatSetting.INPUT_FORMAT_CSV_EMPTY_AS_DEFAULT);
         this.emptyTsvIsNull = s.isOn(FormatSetting.INPUT_FORMAT_TSV_EMPTY_AS_DEFAULT);
     }

@@ -1,5 +1,6 @@
 package io.millrace.values.type;
 
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.DictionaryColumn;
 import io.millrace.values.column.NullableColumn;
@@ -22,8 +23,8 @@ final class NullableWriter extends ValueWriter {
     NullableWriter(ValueWriter inner, boolean nullable, FormatSettings settings) {
         this.inner = inner;
         this.nullable = nullable;
-        this.tsvNull = settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION).getBytes(StandardCharsets.UTF_8);
-        this.csvNull = settings.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION).getBytes(StandardCharsets.UTF_8);
+        this.tsvNull = ByteText.encode(settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION));
+        this.csvNull = ByteText.encode(settings.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION));
     }
 
     private static Column values(Column c) {

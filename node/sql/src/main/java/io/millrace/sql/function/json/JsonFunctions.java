@@ -78,7 +78,7 @@ public final class JsonFunctions implements FunctionFamily {
         });
         r.add("JSONExtractKeysAndValuesRaw",
                 (a, c) -> members("JSONExtractKeysAndValuesRaw", a, StringType.STRING, JsonFunctions::rawReader));
-        r.add("JSONExtractRaw", (a, c) -> strings("JSONExtractRaw", a, JsonCursor::minified));
+        r.add("JSONExtractRaw", (a, c) -> strings("JSONExtractRaw", a, JsonCursor::raw));
         r.add("JSONExtractArrayRaw", (a, c) -> arrays("JSONExtractArrayRaw", a, '['));
         r.add("JSONExtractKeys", (a, c) -> keys("JSONExtractKeys", a));
         r.add("JSONHas", (a, c) -> answer("JSONHas", a, NumberType.UINT8, cursor -> 1));
@@ -209,7 +209,7 @@ public final class JsonFunctions implements FunctionFamily {
         ByteSink text = new ByteSink(64);
         return (cursor, out) -> {
             text.clear();
-            cursor.minified(text);
+            cursor.raw(text);
             ((StringColumnBuilder) out).append(text.array(), 0, text.length());
             return true;
         };
@@ -308,7 +308,7 @@ public final class JsonFunctions implements FunctionFamily {
                     cursor.forEach((nameFrom, nameEnd, start, stop) -> {
                         each.open(cursor.bytes(), start, stop);
                         text.clear();
-                        each.minified(text);
+                        each.raw(text);
                         add.accept(text.copyBytes());
                     });
                 }

@@ -8,14 +8,15 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.json.JsonCursor;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.TextEscapes;
 import io.millrace.values.type.ColumnShapes;
-import io.millrace.values.type.DataType;
 import io.millrace.values.type.NullableType;
 import io.millrace.values.type.ValueText;
 import io.millrace.values.type.number.NumberType;
@@ -132,20 +133,19 @@ public final class JsonMergeFunctions implements FunctionFamily {
     }
 
     private static String quoted(String text) {
-        return json(StringType.STRING, ColumnShapes.string(text));
+        byte[] bytes = ByteText.encode(text);
+        ByteSink out = new ByteSink(bytes.length + 2);
+        TextEscapes.json(bytes, 0, bytes.length, false, false, out);
+        return out.copyString();
     }
 
     /** A number with a point or an exponent stays one that shows it is a float. */
     private static String number(String written) {
-        String text = json(NumberType.FLOAT64,
-                ColumnShapes.ofDoubles(NumberType.FLOAT64, new double[] {Double.parseDouble(written)}, 1));
-        return text.matches("-?\\d+") ? text + ".0" : text;
-    }
-
-    private static String json(DataType type, Column one) {
+        Column value = ColumnShapes.ofDoubles(NumberType.FLOAT64, new double[] {Double.parseDouble(written)}, 1);
         ByteSink out = new ByteSink(32);
-        new ValueText(type, FormatSettings.defaults(ZoneOffset.UTC)).writeJson(one, 0, out);
-        return out.copyString();
+        new ValueText(NumberType.FLOAT64, FormatSettings.defaults(ZoneOffset.UTC)).writeJson(value, 0, out);
+        String text = out.copyString();
+        return text.matches("-?\\d+") ? text + ".0" : text;
     }
 
     @SuppressWarnings("unchecked") // a Map here is always one that members() made

@@ -2,10 +2,10 @@ package io.millrace.sql.function.json;
 
 import io.millrace.sql.json.JsonCursor;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +57,7 @@ final class JsonPath {
                             ? new Elements(Stream.of(step.group(group).split(",", -1))
                                     .map(text -> range(text.strip()).orElseThrow(wrong))
                                     .toList())
-                            : new Member(step.group(group).getBytes(StandardCharsets.UTF_8)));
+                            : new Member(ByteText.encode(step.group(group))));
         }
     }
 

@@ -9,6 +9,7 @@ import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.string.TextSearch;
 import io.millrace.sql.json.JsonCursor;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.text.ByteSink;
@@ -18,7 +19,6 @@ import io.millrace.values.type.DataType;
 import io.millrace.values.type.ValueText;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
-import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -54,7 +54,7 @@ public final class SimpleJsonFunctions implements FunctionFamily {
     private static byte[] key(String name, List<Argument> a) {
         Signatures.count(name, a, 2);
         Signatures.string(name, a, 0);
-        return ("\"" + Signatures.constantString(name, a, 1) + "\":").getBytes(StandardCharsets.UTF_8);
+        return ByteText.encode("\"" + Signatures.constantString(name, a, 1) + "\":");
     }
 
     /** Where the field's value begins, or -1. */

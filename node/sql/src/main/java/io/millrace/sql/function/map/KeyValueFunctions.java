@@ -8,13 +8,13 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.settings.QuerySettings;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.string.StringType;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 
@@ -76,7 +76,7 @@ public final class KeyValueFunctions implements FunctionFamily {
 
     private static String option(String name, List<Argument> a, int index, String usual, int maxBytes) {
         String given = index < a.size() ? Signatures.constantString(name, a, index) : "";
-        if (given.getBytes(StandardCharsets.UTF_8).length > maxBytes) {
+        if (ByteText.encode(given).length > maxBytes) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "Argument " + (index + 1) + " of function " + name
                     + " is longer than " + maxBytes + " bytes: '" + given + "'");
         }

@@ -1,8 +1,8 @@
 package io.millrace.sql.function.map;
 
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.type.ValueText;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** Finds the {@code key:value} pairs in a text and skips everything else. Used by one thread. */
@@ -35,7 +35,7 @@ final class KeyValueScanner {
         this.text = text;
         this.keys = keys;
         this.values = values;
-        for (byte delimiter : syntax.delimiters().getBytes(StandardCharsets.UTF_8)) {
+        for (byte delimiter : ByteText.encode(syntax.delimiters())) {
             isDelimiter[delimiter & 0xFF] = true;
         }
     }

@@ -25,14 +25,16 @@ enum Letters {
             case BYTES -> in.latin1(row);
             case UTF8 -> in.string(row);
             case ASCII_ANY_CASE -> lowered(in.latin1(row), 'Z');
-            case UTF8_ANY_CASE -> lowered(in.string(row), Character.MAX_VALUE);
+            case UTF8_ANY_CASE -> lowered(in.string(row), Character.MAX_CODE_POINT);
         };
     }
 
-    private static String lowered(String text, char highest) {
+    /** Letter by letter, so that positions stay and a letter's neighbours do not count. */
+    private static String lowered(String text, int highest) {
         char[] chars = text.toCharArray();
-        for (int i = 0; i < chars.length; i++) {
-            chars[i] = chars[i] <= highest ? Character.toLowerCase(chars[i]) : chars[i];
+        for (int i = 0; i < chars.length;) {
+            int letter = Character.codePointAt(chars, i);
+            i += Character.toChars(letter <= highest ? Character.toLowerCase(letter) : letter, chars, i);
         }
         return new String(chars);
     }

@@ -1,9 +1,9 @@
 package io.millrace.sql.function.string;
 
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -67,7 +67,7 @@ final class LikePattern {
     }
 
     private byte[] bytes(String text) {
-        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = ByteText.encode(text);
         return ignoresCase ? AsciiCase.lower(bytes, 0, bytes.length) : bytes;
     }
 

@@ -29,7 +29,6 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.IntFunction;
 import java.util.function.ToLongFunction;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Searches for several texts at once, for subsequences, and without regard to case. */
@@ -68,8 +67,6 @@ public final class MultiSearchFunctions implements FunctionFamily {
             String pattern = "(?i)" + Signatures.constantString("countMatchesCaseInsensitive", a, 1);
             return Composition.of(f -> f.call("countMatches", f.argument(0), f.text(pattern))).resolve(a, c);
         });
-        r.add("countSubstringsCaseInsensitiveUTF8", takes(TEXT, TEXT), Composition.of(f -> f.call("countSubstrings",
-                f.call("lowerUTF8", f.argument(0)), f.call("lowerUTF8", f.argument(1)))));
     }
 
     private static void search(FunctionRegistry.Registration r, String stem, Letters letters, DataType type,
@@ -131,12 +128,12 @@ public final class MultiSearchFunctions implements FunctionFamily {
 
     private static Column matching(Column[] columns, int n) {
         StringInput texts = StringInput.of(columns[0]);
-        IntFunction<List<Pattern>> needles = needles(columns[1], (in, e) -> SearchFunctions.compile(in.string(e), 0));
+        IntFunction<List<RegularExpression>> needles = needles(columns[1],
+                (in, e) -> new RegularExpression(in.string(e)));
         return Kernels.arrays(NumberType.UINT64, n, (row, out) -> {
-            String text = texts.latin1(row);
-            List<Pattern> patterns = needles.apply(row);
+            List<RegularExpression> patterns = needles.apply(row);
             for (int i = 0; i < patterns.size(); i++) {
-                if (WatchedText.matcher(patterns.get(i), text).find()) {
+                if (patterns.get(i).in(texts, row).find()) {
                     Append.bits(out, i + 1L);
                 }
             }

@@ -7,12 +7,12 @@ import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.string.StringType;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Strings that are padded or repeated. */
@@ -44,7 +44,7 @@ public final class PaddingFunctions implements FunctionFamily {
         Signatures.string(name, a, 0);
         Signatures.integer(name, a, 1);
         String fill = a.size() == 3 ? Signatures.constantString(name, a, 2) : " ";
-        byte[] padding = (fill.isEmpty() ? " " : fill).getBytes(StandardCharsets.UTF_8);
+        byte[] padding = ByteText.encode(fill.isEmpty() ? " " : fill);
         return new Resolved(StringType.STRING, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             LongInput length = Kernels.integers(columns, a, 1);

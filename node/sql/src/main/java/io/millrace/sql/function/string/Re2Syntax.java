@@ -1,20 +1,29 @@
 package io.millrace.sql.function.string;
 
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Writes RE2's character classes and braces as Java reads them. */
+/** Writes RE2's character classes, scripts and braces as Java reads them. */
 final class Re2Syntax {
     private static final Pattern POSIX = Pattern.compile("\\[:(\\^?)([a-z]+):]");
     private static final Pattern REPETITION = Pattern.compile("\\{\\d+(,\\d*)?}");
     private static final Map<String, String> IRREGULAR = Map.of("ascii", "ASCII", "xdigit", "XDigit");
+    private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\([pP])\\{(\\^?)(\\w+)}");
+    private static final Set<String> SCRIPTS = Stream.of(Character.UnicodeScript.values())
+            .map(Enum::name)
+            .collect(Collectors.toUnmodifiableSet());
 
     private Re2Syntax() {}
 
     static String toJava(String regexp) {
         StringBuilder out = new StringBuilder();
         Matcher posix = POSIX.matcher(regexp);
+        Matcher unicode = UNICODE_CLASS.matcher(regexp);
         int classStart = -1;
         for (int at = 0, end; at < regexp.length(); at = end) {
             char c = regexp.charAt(at);
@@ -22,6 +31,10 @@ final class Re2Syntax {
             if (classStart >= 0 && posix.region(at, regexp.length()).lookingAt()) {
                 out.append(posixClass(posix.group(2), !posix.group(1).isEmpty()));
                 end = posix.end();
+                continue;
+            }
+            if (c == '\\' && unicode.region(at, end).matches()) {
+                out.append(unicodeClass(unicode.group(3), unicode.group(1).equals("P") == unicode.group(2).isEmpty()));
                 continue;
             }
             if (classStart >= 0 ? c == '[' || c == '&'
@@ -42,6 +55,12 @@ final class Re2Syntax {
                 : regexp.startsWith("{", at + 2) && "pPx".indexOf(regexp.charAt(at + 1)) >= 0 ? "}" : "";
         int found = regexp.indexOf(closing, at + 2);
         return found < 0 ? regexp.length() : found + closing.length();
+    }
+
+    private static String unicodeClass(String name, boolean isNegated) {
+        String inJava = name.equals("Any") ? "all"
+                : SCRIPTS.contains(name.toUpperCase(Locale.ROOT)) ? "Is" + name : name;
+        return (isNegated ? "\\P{" : "\\p{") + inJava + "}";
     }
 
     private static String posixClass(String name, boolean isNegated) {

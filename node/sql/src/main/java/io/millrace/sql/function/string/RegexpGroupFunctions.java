@@ -12,11 +12,9 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.string.StringType;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** What the groups of a regular expression match: of the first match, or of all. */
 public final class RegexpGroupFunctions implements FunctionFamily {
@@ -24,13 +22,14 @@ public final class RegexpGroupFunctions implements FunctionFamily {
     @Override
     public void register(FunctionRegistry.Registration r) {
         r.add("extractGroups", (a, c) -> {
-            Pattern pattern = pattern("extractGroups", a);
+            RegularExpression pattern = pattern("extractGroups", a);
+            int groupCount = pattern.groupCount();
             return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
                 return SplitFunctions.arrays(n, (row, add) -> {
-                    Matcher m = WatchedText.matcher(pattern, in.latin1(row));
-                    if (m.find()) {
-                        groups(m).forEach(add);
+                    RegularExpression.Search search = pattern.in(in, row);
+                    if (search.find()) {
+                        groups(search, groupCount).forEach(add);
                     }
                 });
             });
@@ -40,38 +39,33 @@ public final class RegexpGroupFunctions implements FunctionFamily {
         r.add("extractAllGroupsHorizontal", (a, c) -> all("extractAllGroupsHorizontal", a, true));
     }
 
-    private static Pattern pattern(String name, List<Argument> a) {
+    private static RegularExpression pattern(String name, List<Argument> a) {
         Signatures.count(name, a, 2);
         Signatures.string(name, a, 0);
-        Pattern pattern = SearchFunctions.pattern(name, a, 1, 0);
-        if (pattern.matcher("").groupCount() == 0) {
+        RegularExpression pattern = RegularExpression.of(name, a, 1);
+        if (pattern.groupCount() == 0) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS, "There are no groups in regexp: " + a.get(1).string());
         }
         return pattern;
     }
 
-    private static List<byte[]> groups(Matcher m) {
-        List<byte[]> groups = new ArrayList<>();
-        for (int g = 1; g <= m.groupCount(); g++) {
-            String text = m.group(g);
-            groups.add(text == null ? new byte[0] : text.getBytes(StandardCharsets.ISO_8859_1));
-        }
-        return groups;
+    private static List<byte[]> groups(RegularExpression.Search search, int groupCount) {
+        return IntStream.rangeClosed(1, groupCount).mapToObj(search::group).toList();
     }
 
     /** @param byGroup an array for each group, not for each match */
     private static Resolved all(String name, List<Argument> a, boolean byGroup) {
-        Pattern pattern = pattern(name, a);
-        int groupCount = pattern.matcher("").groupCount();
+        RegularExpression pattern = pattern(name, a);
+        int groupCount = pattern.groupCount();
         ArrayType type = new ArrayType(new ArrayType(StringType.STRING));
         return new Resolved(type, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             ArrayColumnBuilder out = (ArrayColumnBuilder) type.newBuilder(n);
             for (int row = 0; row < n; row++) {
                 List<List<byte[]>> matches = new ArrayList<>();
-                Matcher m = WatchedText.matcher(pattern, in.latin1(row));
-                while (m.find() && m.start() < in.length(row)) {
-                    matches.add(groups(m));
+                RegularExpression.Search search = pattern.in(in, row);
+                while (search.find() && !search.startsAtEnd()) {
+                    matches.add(groups(search, groupCount));
                 }
                 if (byGroup) {
                     for (int g = 0; g < groupCount; g++) {

@@ -7,17 +7,28 @@ import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.string.StringType;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Replacing in strings: texts, regular expressions and single bytes. */
 public final class ReplaceFunctions implements FunctionFamily {
-    private static final Pattern GROUP_REFERENCE = Pattern.compile("\\\\(\\d)");
+    private static final int NO_GROUP = -1;
+
+    /** Of a replacement: a text, and the group that follows it. */
+    private static final class Piece {
+        final byte[] text;
+        final int group;
+
+        Piece(StringBuilder text, int group) {
+            this.text = ByteText.encode(text.toString());
+            this.group = group;
+        }
+    }
 
     @Override
     public void register(FunctionRegistry.Registration r) {
@@ -61,55 +72,61 @@ public final class ReplaceFunctions implements FunctionFamily {
     private static Resolved replaceRegexp(String name, List<Argument> a, boolean all) {
         Signatures.count(name, a, 3);
         Signatures.string(name, a, 0);
-        Pattern pattern = SearchFunctions.pattern(name, a, 1, 0);
-        String written = Signatures.constantString(name, a, 2);
-        String replacement = javaReplacement(written);
-        Matcher reference = GROUP_REFERENCE.matcher(written.replace("\\\\", ""));
-        int groupCount = pattern.matcher("").groupCount();
-        while (reference.find()) {
-            if (Integer.parseInt(reference.group(1)) > groupCount) {
-                throw new UserException(ErrorCode.BAD_ARGUMENTS, "Substitution '" + reference.group()
-                        + "' in replacement argument is invalid, regexp has only " + groupCount + " capturing groups");
+        RegularExpression pattern = RegularExpression.of(name, a, 1);
+        List<Piece> replacement = pieces(Signatures.constantString(name, a, 2), pattern.groupCount());
+        long most = a.get(1).string().isEmpty() ? 0 : all ? Long.MAX_VALUE : 1;
+        return Kernels.mapString(name, a.subList(0, 1), (b, from, end, out) -> {
+            RegularExpression.Search search = pattern.in(b, from, end);
+            for (long done = 0; done < most && search.find(); done++) {
+                out.put(search.takeBefore());
+                for (Piece piece : replacement) {
+                    out.put(piece.text);
+                    if (piece.group != NO_GROUP) {
+                        out.put(search.group(piece.group));
+                    }
+                }
             }
-        }
-        boolean nothing = a.get(1).string().isEmpty();
-        return new Resolved(StringType.STRING, (columns, n) -> {
-            StringInput text = StringInput.of(columns[0]);
-            return Kernels.strings(n, (row, out) -> {
-                Matcher m = WatchedText.matcher(pattern, text.latin1(row));
-                SearchFunctions.put(out,
-                        nothing ? text.latin1(row) : all ? m.replaceAll(replacement) : m.replaceFirst(replacement));
-            });
+            out.put(search.rest());
         });
     }
 
-    /** {@code \1} becomes {@code $1}; everything else stands for itself. */
-    private static String javaReplacement(String text) {
-        StringBuilder out = new StringBuilder();
-        String bytes = SearchFunctions.latin1(text);
-        for (int i = 0; i < bytes.length(); i++) {
-            char ch = bytes.charAt(i);
-            if (ch == '\\' && i + 1 < bytes.length() && Character.isDigit(bytes.charAt(i + 1))) {
-                out.append('$').append(bytes.charAt(++i));
-            } else if (ch == '\\' && i + 1 < bytes.length() && bytes.charAt(i + 1) == '\\') {
-                out.append("\\\\");
-                i++;
-            } else if (ch == '$' || ch == '\\') {
-                out.append('\\').append(ch);
-            } else {
-                out.append(ch);
+    /** {@code \1} is a group and {@code \\} a backslash; everything else stands for itself. */
+    private static List<Piece> pieces(String replacement, int groupCount) {
+        List<Piece> pieces = new ArrayList<>();
+        StringBuilder text = new StringBuilder();
+        int i = 0;
+        while (i < replacement.length()) {
+            char ch = replacement.charAt(i++);
+            char escaped = ch == '\\' && i < replacement.length() ? replacement.charAt(i) : 0;
+            if (escaped < '0' || escaped > '9') {
+                text.append(ch);
+                i += escaped == '\\' ? 1 : 0;
+                continue;
             }
+            if (escaped - '0' > groupCount) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS, "Substitution '\\" + escaped
+                        + "' in replacement argument is invalid, regexp has only " + groupCount + " capturing groups");
+            }
+            pieces.add(new Piece(text, escaped - '0'));
+            text.setLength(0);
+            i++;
         }
-        return out.toString();
+        pieces.add(new Piece(text, NO_GROUP));
+        return pieces;
     }
 
     private static Resolved translate(List<Argument> a) {
         Signatures.count("translate", a, 3);
         String from = Signatures.constantString("translate", a, 1);
         String to = Signatures.constantString("translate", a, 2);
+        if ((from + to).chars().anyMatch(c -> c >= 0x80)) {
+            // Byte by byte, other characters that share a byte with these would break.
+            return Kernels.mapString("translate", a.subList(0, 1),
+                    TextEditFunctions.translation(from.codePoints().toArray(), to.codePoints().toArray()));
+        }
         return Kernels.mapString("translate", a.subList(0, 1), (b, start, end, out) -> {
             for (int i = start; i < end; i++) {
-                int at = from.indexOf(b[i] & 0xFF);
+                int at = from.lastIndexOf(b[i] & 0xFF);
                 if (at < 0) {
                     out.put(b[i]);
                 } else if (at < to.length()) {

@@ -9,6 +9,7 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
@@ -24,18 +25,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
 import java.util.stream.IntStream;
 
-/** Finding in strings: plain, LIKE, and regular expressions (Java's, which are close to RE2's). */
+/** Finding in strings: plain, LIKE, and regular expressions. */
 public final class SearchFunctions implements FunctionFamily {
     @Override
     public void register(FunctionRegistry.Registration r) {
-        position(r, "position", List.of(), false, false);
+        for (Letters letters : Letters.values()) {
+            position(r, letters);
+        }
         r.add("locate", (a, c) -> {
             // MySQL's order: what is looked for comes first.
             Signatures.count("locate", a, 2, 3);
@@ -50,11 +49,9 @@ public final class SearchFunctions implements FunctionFamily {
                 return position.kernel().apply(order, n);
             });
         }, Trait.ANY_CASE);
-        position(r, "positionCaseInsensitive", List.of(), true, false);
-        position(r, "positionUTF8", List.of(), false, true);
-        position(r, "positionCaseInsensitiveUTF8", List.of(), true, true);
-        count(r, "countSubstrings", false);
-        count(r, "countSubstringsCaseInsensitive", true);
+        count(r, Letters.BYTES);
+        count(r, Letters.ASCII_ANY_CASE);
+        count(r, Letters.UTF8_ANY_CASE);
         like(r, "like", false, false);
         like(r, "notLike", false, true);
         like(r, "ilike", true, false);
@@ -64,12 +61,12 @@ public final class SearchFunctions implements FunctionFamily {
         r.add("regexpExtract", List.of("REGEXP_EXTRACT"), (a, c) -> regexpExtract(a));
         r.add("extractAll", (a, c) -> extractAll(a));
         r.add("countMatches", (a, c) -> {
-            Pattern pattern = pattern("countMatches", a, 1, 0);
+            RegularExpression pattern = RegularExpression.of("countMatches", a, 1);
             return Kernels.measureString("countMatches", a.subList(0, 1), NumberType.UINT64, (b, from, end) -> {
-                Matcher m = WatchedText.matcher(pattern, latin1(b, from, end));
+                RegularExpression.Search search = pattern.in(b, from, end);
                 long n = 0;
-                while (m.find()) {
-                    n += m.end() > m.start() ? 1 : 0;
+                while (search.find()) {
+                    n += search.isEmpty() ? 0 : 1;
                 }
                 return n;
             });
@@ -117,13 +114,13 @@ public final class SearchFunctions implements FunctionFamily {
         return false;
     }
 
-    /** Regular expressions see one char per byte, so that positions are byte positions and nothing is malformed. */
+    /** One char per byte, so that positions are byte positions. */
     static String latin1(byte[] b, int from, int end) {
         return new String(b, from, end - from, StandardCharsets.ISO_8859_1);
     }
 
     static String latin1(String text) {
-        return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        return new String(ByteText.encode(text), StandardCharsets.ISO_8859_1);
     }
 
     static void put(ByteSink out, String latin1) {
@@ -132,29 +129,9 @@ public final class SearchFunctions implements FunctionFamily {
         }
     }
 
-    static Pattern pattern(String name, List<Argument> a, int index, int flags) {
-        if (a.size() <= index) {
-            Signatures.count(name, a, index + 1);
-        }
-        String regexp = Signatures.constantString(name, a, index);
-        return compile(regexp, flags);
-    }
-
-    static Pattern compile(String regexp, int flags) {
-        try {
-            // RE2's (?s) is on by default in ClickHouse's match; named groups are written (?P<name>…).
-            return Pattern.compile(latin1(Re2Syntax.toJava(regexp).replace("(?P<", "(?<")), flags | Pattern.DOTALL);
-        } catch (PatternSyntaxException e) {
-            throw new UserException(ErrorCode.CANNOT_COMPILE_REGEXP,
-                    "OptimizedRegularExpression: cannot compile re2: " + regexp
-                            + ", error: " + e.getDescription(),
-                    e);
-        }
-    }
-
-    private static void position(FunctionRegistry.Registration r, String name, List<String> aliases, boolean fold,
-            boolean utf8) {
-        r.add(name, aliases, (a, c) -> {
+    private static void position(FunctionRegistry.Registration r, Letters letters) {
+        String name = "position" + letters.suffix();
+        r.add(name, (a, c) -> {
             Signatures.count(name, a, 2, 3);
             Signatures.string(name, a, 0);
             Signatures.string(name, a, 1);
@@ -167,29 +144,27 @@ public final class SearchFunctions implements FunctionFamily {
                 LongInput start = a.size() == 3 ? Kernels.integers(columns, a, 2) : null;
                 return Kernels.longs(NumberType.UINT64, n, row -> {
                     long from = start == null ? 0 : Math.max(0, start.at(row) - 1);
-                    if (!fold && !utf8 && from <= text.length(row)) {
+                    if (letters == Letters.BYTES && from <= text.length(row)) {
                         int at = TextSearch.indexOf(text.bytes(), text.start(row) + (int) from, text.end(row),
                                 part.bytes(), part.start(row), part.end(row));
                         return at < 0 ? 0 : at - text.start(row) + 1;
                     }
-                    String t = utf8 ? text.string(row) : text.latin1(row);
-                    String p = utf8 ? part.string(row) : part.latin1(row);
-                    if (from > t.length()) {
+                    String t = letters.read(text, row);
+                    if (from > t.codePointCount(0, t.length())) {
                         return 0;
                     }
-                    int at = fold
-                            ? TextSearch.indexOf(t.toLowerCase(Locale.ROOT), p.toLowerCase(Locale.ROOT), (int) from)
-                            : TextSearch.indexOf(t, p, (int) from);
-                    return at < 0 ? 0 : utf8 ? t.codePointCount(0, at) + 1 : at + 1;
+                    int at = TextSearch.indexOf(t, letters.read(part, row), t.offsetByCodePoints(0, (int) from));
+                    return at < 0 ? 0 : t.codePointCount(0, at) + 1;
                 });
             });
         }, Trait.ANY_CASE);
     }
 
-    private static void count(FunctionRegistry.Registration r, String name, boolean fold) {
+    private static void count(FunctionRegistry.Registration r, Letters letters) {
+        String name = "countSubstrings" + letters.suffix();
         r.add(name, (a, c) -> Kernels.compareStrings(name, a, NumberType.UINT64, (text, part, row) -> {
-            String t = fold ? text.latin1(row).toLowerCase(Locale.ROOT) : text.latin1(row);
-            String p = fold ? part.latin1(row).toLowerCase(Locale.ROOT) : part.latin1(row);
+            String t = letters.read(text, row);
+            String p = letters.read(part, row);
             long n = 0;
             for (int at = TextSearch.indexOf(t, p, 0); at >= 0 && !p.isEmpty(); at = TextSearch.indexOf(t, p,
                     at + p.length())) {
@@ -216,14 +191,12 @@ public final class SearchFunctions implements FunctionFamily {
             if (!regexp) {
                 return anyPart(IntStream.range(0, count).mapToObj(parts::copy).toList());
             }
-            Pattern[] patterns = new Pattern[count];
-            for (int i = 0; i < count; i++) {
-                patterns[i] = compile(parts.string(i), 0);
-            }
+            List<RegularExpression> patterns = IntStream.range(0, count)
+                    .mapToObj(i -> new RegularExpression(parts.string(i)))
+                    .toList();
             return Kernels.measureString(name, a.subList(0, 1), Kernels.UINT8, (b, from, end) -> {
-                String text = latin1(b, from, end);
-                for (Pattern p : patterns) {
-                    if (WatchedText.matcher(p, text).find()) {
+                for (RegularExpression pattern : patterns) {
+                    if (pattern.in(b, from, end).find()) {
                         return 1;
                     }
                 }
@@ -276,36 +249,35 @@ public final class SearchFunctions implements FunctionFamily {
         Signatures.count(name, a, 2);
         if (!a.get(1).isConstant()) {
             return Kernels.compareStrings(name, a, Kernels.UINT8,
-                    (text, pattern,
-                            row) -> WatchedText.matcher(compile(pattern.string(row), 0), text.latin1(row)).find() ? 1
-                                    : 0);
+                    (text, pattern, row) -> new RegularExpression(pattern.string(row)).in(text, row).find() ? 1 : 0);
         }
-        Pattern pattern = pattern(name, a, 1, 0);
+        RegularExpression pattern = RegularExpression.of(name, a, 1);
         return Kernels.measureString(name, a.subList(0, 1), Kernels.UINT8,
-                (b, from, end) -> WatchedText.matcher(pattern, latin1(b, from, end)).find() ? 1 : 0);
+                (b, from, end) -> pattern.in(b, from, end).find() ? 1 : 0);
     }
 
     private static Resolved extract(List<Argument> a) {
         Signatures.count("extract", a, 2);
-        Pattern pattern = pattern("extract", a, 1, 0);
-        return Kernels.mapString("extract", a.subList(0, 1), (b, from, end, out) -> {
-            Matcher m = WatchedText.matcher(pattern, latin1(b, from, end));
-            if (m.find()) {
-                String found = m.groupCount() > 0 ? m.group(1) : m.group();
-                put(out, found == null ? "" : found);
-            }
-        });
+        RegularExpression pattern = RegularExpression.of("extract", a, 1);
+        return firstMatch("extract", a, pattern, Math.min(1, pattern.groupCount()));
     }
 
     private static Resolved regexpExtract(List<Argument> a) {
         Signatures.count("regexpExtract", a, 2, 3);
-        Pattern pattern = pattern("regexpExtract", a, 1, 0);
-        long group = a.size() == 3 ? Signatures.constantInteger("regexpExtract", a, 2) : 1;
-        return Kernels.mapString("regexpExtract", a.subList(0, 1), (b, from, end, out) -> {
-            Matcher m = WatchedText.matcher(pattern, latin1(b, from, end));
-            if (m.find() && group <= m.groupCount()) {
-                String found = m.group((int) group);
-                put(out, found == null ? "" : found);
+        return firstMatch("regexpExtract", a, RegularExpression.of("regexpExtract", a, 1),
+                a.size() == 3 ? Signatures.constantInteger("regexpExtract", a, 2) : 1);
+    }
+
+    private static Resolved firstMatch(String name, List<Argument> a, RegularExpression pattern, long group) {
+        if (group < 0) {
+            throw new UserException(ErrorCode.INDEX_OF_POSITIONAL_ARGUMENT_IS_OUT_OF_RANGE,
+                    "The group in function " + name + " must not be negative, but is " + group);
+        }
+        boolean hasGroup = group <= pattern.groupCount();
+        return Kernels.mapString(name, a.subList(0, 1), (b, from, end, out) -> {
+            RegularExpression.Search search = pattern.in(b, from, end);
+            if (hasGroup && search.find()) {
+                out.put(search.group((int) group));
             }
         });
     }
@@ -313,15 +285,15 @@ public final class SearchFunctions implements FunctionFamily {
     private static Resolved extractAll(List<Argument> a) {
         Signatures.count("extractAll", a, 2);
         Signatures.string("extractAll", a, 0);
-        Pattern pattern = pattern("extractAll", a, 1, 0);
+        RegularExpression pattern = RegularExpression.of("extractAll", a, 1);
+        int group = Math.min(1, pattern.groupCount());
         return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
             StringInput text = StringInput.of(columns[0]);
             return SplitFunctions.arrays(n, (row, add) -> {
-                Matcher m = WatchedText.matcher(pattern, text.latin1(row));
+                RegularExpression.Search search = pattern.in(text, row);
                 // Nothing can follow a match of nothing.
-                while (m.find() && m.end() > m.start()) {
-                    String found = m.groupCount() > 0 ? m.group(1) : m.group();
-                    add.accept((found == null ? "" : found).getBytes(StandardCharsets.ISO_8859_1));
+                while (search.find() && !search.isEmpty()) {
+                    add.accept(search.group(group));
                 }
             });
         });

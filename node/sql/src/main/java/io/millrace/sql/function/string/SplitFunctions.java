@@ -11,6 +11,7 @@ import io.millrace.sql.function.Trait;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.ArrayColumn;
 import io.millrace.values.column.ArrayColumnBuilder;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringColumnBuilder;
 import io.millrace.values.column.StringInput;
@@ -110,7 +111,7 @@ public final class SplitFunctions implements FunctionFamily {
     private static Resolved split(String name, List<Argument> a, String separator) {
         Signatures.count(name, a, 2, 3);
         Signatures.string(name, a, 1);
-        byte[] by = separator.getBytes(StandardCharsets.UTF_8);
+        byte[] by = ByteText.encode(separator);
         long most = a.size() == 3 ? Signatures.constantInteger(name, a, 2) : 0;
         return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
             StringInput in = StringInput.of(columns[1]);
@@ -143,20 +144,17 @@ public final class SplitFunctions implements FunctionFamily {
         if (regexp.isEmpty()) {
             return split("splitByRegexp", a, "");
         }
-        Pattern pattern = SearchFunctions.pattern("splitByRegexp", a, 0, 0);
+        RegularExpression pattern = new RegularExpression(regexp);
         return new Resolved(new ArrayType(StringType.STRING), (columns, n) -> {
             StringInput in = StringInput.of(columns[1]);
             return arrays(n, (row, add) -> {
-                String text = in.latin1(row);
-                Matcher m = WatchedText.matcher(pattern, text);
-                int at = 0;
-                while (m.find()) {
-                    if (m.end() > m.start()) {
-                        add.accept(text.substring(at, m.start()).getBytes(StandardCharsets.ISO_8859_1));
-                        at = m.end();
+                RegularExpression.Search search = pattern.in(in, row);
+                while (search.find()) {
+                    if (!search.isEmpty()) {
+                        add.accept(search.takeBefore());
                     }
                 }
-                add.accept(text.substring(at).getBytes(StandardCharsets.ISO_8859_1));
+                add.accept(search.rest());
             });
         });
     }

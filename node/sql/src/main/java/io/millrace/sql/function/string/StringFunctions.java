@@ -12,11 +12,13 @@ import io.millrace.sql.function.Trait;
 import io.millrace.sql.function.array.ArrayFunctions;
 import io.millrace.values.cast.Casts;
 import io.millrace.values.column.ArrayColumn;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
+import io.millrace.values.text.Utf8;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.DoubleInput;
@@ -96,12 +98,13 @@ public final class StringFunctions implements FunctionFamily {
         r.add("appendTrailingCharIfAbsent", (a, c) -> {
             Signatures.count("appendTrailingCharIfAbsent", a, 2);
             Signatures.string("appendTrailingCharIfAbsent", a, 0);
-            String suffix = Signatures.constantString("appendTrailingCharIfAbsent", a, 1);
+            byte[] suffix = ByteText.encode(Signatures.constantString("appendTrailingCharIfAbsent", a, 1));
             return new Resolved(StringType.STRING, (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
                 return Kernels.strings(n, (row, out) -> {
                     out.put(in.bytes(), in.start(row), in.length(row));
-                    if (in.length(row) > 0 && in.bytes()[in.end(row) - 1] != suffix.charAt(0)) {
+                    int last = Math.max(in.start(row), in.end(row) - suffix.length);
+                    if (in.length(row) > 0 && !Arrays.equals(in.bytes(), last, in.end(row), suffix, 0, suffix.length)) {
                         out.put(suffix);
                     }
                 });
@@ -116,12 +119,12 @@ public final class StringFunctions implements FunctionFamily {
             }
         }));
         r.add("toValidUTF8",
-                (a, c) -> Kernels.mapString("toValidUTF8", a, (b, from, end, out) -> out.put(text(b, from, end))));
+                (a, c) -> Kernels.mapString("toValidUTF8", a, Utf8::repair));
         r.add("format", (a, c) -> format(a, c));
     }
 
     static String text(byte[] bytes, int from, int end) {
-        return new String(bytes, from, end - from, StandardCharsets.UTF_8);
+        return ByteText.decode(bytes, from, end);
     }
 
     private static void letters(byte[] b, int from, int end, ByteSink out, char first, char last) {
@@ -187,7 +190,7 @@ public final class StringFunctions implements FunctionFamily {
         r.add(name, List.of(alias), (a, c) -> {
             Signatures.count(name, a, 1, 2);
             Signatures.string(name, a, 0);
-            String strip = a.size() > 1 ? Signatures.constantString(name, a, 1) : " ";
+            String strip = SearchFunctions.latin1(a.size() > 1 ? Signatures.constantString(name, a, 1) : " ");
             return new Resolved(StringType.STRING, (columns, n) -> {
                 StringInput in = StringInput.of(columns[0]);
                 return Kernels.strings(n, (row, out) -> {

@@ -12,12 +12,12 @@ import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
 import io.millrace.sql.function.Trait;
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.StringInput;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.string.StringType;
-import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 import java.util.HashMap;
 import java.util.List;
@@ -82,7 +82,7 @@ public final class TextEditFunctions implements FunctionFamily {
     private static void unicode(FunctionRegistry.Registration r, String name, UnaryOperator<String> edit) {
         map(r, name, (b, from, end, out) -> {
             Allowance.ask(4L * (end - from));
-            out.put(edit.apply(new String(b, from, end - from, StandardCharsets.UTF_8)));
+            out.put(edit.apply(ByteText.decode(b, from, end)));
         });
     }
 
@@ -174,12 +174,17 @@ public final class TextEditFunctions implements FunctionFamily {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "Function translateUTF8 has " + with.length + " replacements for " + old.length + " characters");
         }
+        return Kernels.mapString("translateUTF8", a.subList(0, 1), translation(old, with));
+    }
+
+    /** Replaces each code point of {@code old} by the one at its place in {@code with}, or removes it if there is none. */
+    static Kernels.StringToString translation(int[] old, int[] with) {
         Map<Integer, String> replacements = new HashMap<>();
         for (int i = 0; i < old.length; i++) {
             replacements.put(old[i], i < with.length ? Character.toString(with[i]) : "");
         }
-        return Kernels.mapString("translateUTF8", a.subList(0, 1),
-                (b, from, end, out) -> new String(b, from, end - from, StandardCharsets.UTF_8).codePoints()
-                        .forEach(letter -> out.put(replacements.getOrDefault(letter, Character.toString(letter)))));
+        return (b, from, end, out) -> ByteText.decode(b, from, end)
+                .codePoints()
+                .forEach(letter -> out.put(replacements.getOrDefault(letter, Character.toString(letter))));
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.values.type.dynamic;
 
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.text.FieldText;
 import io.millrace.values.text.FormatSetting;
@@ -16,10 +17,8 @@ abstract class MixedReader extends SchemalessReader {
 
     MixedReader(ReadContext context, ColumnBuilder to, MixedType type) {
         super(context, to, type);
-        this.tsvNull = context.settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION)
-                .getBytes(StandardCharsets.UTF_8);
-        this.csvNull = context.settings.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION)
-                .getBytes(StandardCharsets.UTF_8);
+        this.tsvNull = ByteText.encode(context.settings.text(FormatSetting.FORMAT_TSV_NULL_REPRESENTATION));
+        this.csvNull = ByteText.encode(context.settings.text(FormatSetting.FORMAT_CSV_NULL_REPRESENTATION));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.millrace.values.type.enumeration;
 
 import io.millrace.values.column.Append;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.Shape;
 import io.millrace.values.text.FormatSettings;
@@ -18,7 +19,6 @@ import io.millrace.values.type.ValueCast;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
-import java.nio.charset.StandardCharsets;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -93,7 +93,7 @@ public final class EnumType implements DataType {
 
     /** The entries' names as UTF-8, in ascending order of value: for decoders that compare bytes. */
     public List<byte[]> utf8Names() {
-        return entries.stream().map(e -> e.name().getBytes(StandardCharsets.UTF_8)).toList();
+        return entries.stream().map(e -> ByteText.encode(e.name())).toList();
     }
 
     @Override

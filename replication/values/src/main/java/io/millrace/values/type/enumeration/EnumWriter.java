@@ -1,11 +1,11 @@
 package io.millrace.values.type.enumeration;
 
+import io.millrace.values.column.ByteText;
 import io.millrace.values.column.Cells;
 import io.millrace.values.column.Column;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.string.BytesWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -17,7 +17,7 @@ final class EnumWriter extends BytesWriter {
     EnumWriter(EnumType type, FormatSettings settings) {
         super(settings);
         this.type = type;
-        type.entries().forEach(entry -> names.put(entry.value(), entry.name().getBytes(StandardCharsets.UTF_8)));
+        type.entries().forEach(entry -> names.put(entry.value(), ByteText.encode(entry.name())));
     }
 
     @Override
