@@ -1,5 +1,7 @@
 package io.millrace.values.type;
 
+import java.util.HexFormat;
+import io.millrace.values.column.ByteText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.StringJoiner;
@@ -163,14 +165,22 @@ public final class DataTypeParser {
                     at++;
                 } else {
                     at++;
-                    return out.toString();
+                    return ByteText.decode(ByteText.encode(out.toString())); // escaped bytes may form a character
                 }
+            } else if (isEscapedByte()) {
+                c = ByteText.decode(HexFormat.of().parseHex(text, at + 2, at + 4)).charAt(0);
+                at += 3;
             } else if (c == '\\' && at + 1 < text.length()) {
                 c = unescaped(text.charAt(++at));
             }
             out.append(c);
         }
         throw syntax("a quoted string does not end");
+    }
+
+    private boolean isEscapedByte() {
+        return text.startsWith("\\x", at) && at + 3 < text.length() && HexFormat.isHexDigit(text.charAt(at + 2))
+                && HexFormat.isHexDigit(text.charAt(at + 3));
     }
 
     private static char unescaped(char c) {

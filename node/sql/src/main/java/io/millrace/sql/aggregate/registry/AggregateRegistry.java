@@ -1,5 +1,7 @@
 package io.millrace.sql.aggregate.registry;
 
+import io.millrace.values.type.string.StringType;
+import io.millrace.values.text.TextEscapes;
 import io.millrace.sql.aggregate.AggregateDefinition;
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.AggregateUse;
@@ -125,6 +127,9 @@ public final class AggregateRegistry {
     }
 
     private static String literal(Argument parameter) {
+        if (parameter.type() == StringType.STRING) {
+            return TextEscapes.quote(parameter.string()); // in the spelling of a state's type
+        }
         ByteSink out = new ByteSink(16);
         parameter.type()
                 .newWriter(FormatSettings.defaults(ZoneOffset.UTC))

@@ -1,5 +1,6 @@
 package io.millrace.values.type.state;
 
+import io.millrace.values.text.TextEscapes;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.ColumnShapes;
@@ -24,18 +25,11 @@ public record AggregateName(String name, List<String> parameters) {
         List<String> parameters = new ArrayList<>();
         if (parser.skip('(') && !parser.skip(')')) {
             do {
-                parameters.add(parser.peek('\'') ? quoted(parser.string()) : parser.token());
+                parameters.add(parser.peek('\'') ? TextEscapes.quote(parser.string()) : parser.token());
             } while (parser.comma());
             parser.close();
         }
         return new AggregateName(name, parameters);
-    }
-
-    /** In the one spelling that a call of the function has too. */
-    private static String quoted(String text) {
-        ByteSink out = new ByteSink(16);
-        StringType.STRING.newWriter(FormatSettings.defaults(ZoneOffset.UTC)).quoted(ColumnShapes.string(text), 0, out);
-        return out.copyString();
     }
 
     public String text() {
