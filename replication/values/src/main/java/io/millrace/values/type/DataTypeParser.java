@@ -1,9 +1,9 @@
 package io.millrace.values.type;
 
-import java.util.HexFormat;
 import io.millrace.values.column.ByteText;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import java.util.HexFormat;
 import java.util.StringJoiner;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

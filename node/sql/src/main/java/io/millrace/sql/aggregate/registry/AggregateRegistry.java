@@ -1,7 +1,5 @@
 package io.millrace.sql.aggregate.registry;
 
-import io.millrace.values.type.string.StringType;
-import io.millrace.values.text.TextEscapes;
 import io.millrace.sql.aggregate.AggregateDefinition;
 import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.AggregateUse;
@@ -21,6 +19,7 @@ import io.millrace.values.error.NearestNames;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.TextEscapes;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
@@ -29,6 +28,7 @@ import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.state.AggregateName;
 import io.millrace.values.type.state.StateFunctions;
+import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.tuple.TupleType;
 import java.time.ZoneOffset;
 import java.util.HashMap;

@@ -17,10 +17,9 @@ import org.jspecify.annotations.Nullable;
  * pattern or text is not ASCII. Immutable.
  */
 final class LikePattern {
-    /** A character of UTF-8 where each byte is a char. */
-    private static final String ANY_CHARACTER = "(?>[\\xC0-\\xFF][\\x80-\\xBF]*+|.)";
-
     private final boolean ignoresCase;
+    /** A pattern that is not UTF-8 is matched byte by byte, as in ClickHouse. */
+    private final boolean seesBytes;
     /** The texts around each {@code %}; null if there is a {@code _}, or bytes cannot tell the case. */
     private final byte @Nullable [][] parts;
     /** Bytes that every match contains; may be empty. */
@@ -29,6 +28,7 @@ final class LikePattern {
 
     LikePattern(String like, boolean ignoresCase) {
         this.ignoresCase = ignoresCase;
+        this.seesBytes = !ignoresCase && !ByteText.isUtf8(like);
         List<List<String>> pieces = split(like);
         boolean hasBytes = !ignoresCase || like.chars().allMatch(c -> c < 0x80);
         this.parts = hasBytes && pieces.stream().allMatch(part -> part.size() == 1)
@@ -78,7 +78,7 @@ final class LikePattern {
     private Pattern compile(List<List<String>> pieces) {
         StringBuilder whole = new StringBuilder();
         for (int p = 0; p < pieces.size(); p++) {
-            String part = String.join(ignoresCase ? "." : ANY_CHARACTER,
+            String part = String.join(".",
                     pieces.get(p).stream().map(this::quoted).toList());
             whole.append(p == 0 ? part
                     : p == pieces.size() - 1 ? ".*" + part : part.isEmpty() ? "" : "(?>.*?" + part + ")");
@@ -90,7 +90,7 @@ final class LikePattern {
     /** Character by character, because the JDK prepares a longer literal in quadratic time. */
     private String quoted(String text) {
         StringBuilder quoted = new StringBuilder();
-        (ignoresCase ? text : SearchFunctions.latin1(text)).codePoints()
+        (seesBytes ? SearchFunctions.latin1(text) : text).codePoints()
                 .forEach(c -> quoted.append("\\x{").append(Integer.toHexString(c)).append('}'));
         return quoted.toString();
     }
@@ -118,7 +118,7 @@ final class LikePattern {
             return hasParts(parts, texts.bytes(), texts.start(row), texts.end(row));
         }
         return regexp != null
-                && WatchedText.matcher(regexp, ignoresCase ? texts.string(row) : texts.latin1(row)).matches();
+                && WatchedText.matcher(regexp, seesBytes ? texts.latin1(row) : texts.string(row)).matches();
     }
 
     private static boolean isAscii(StringInput texts, int row) {

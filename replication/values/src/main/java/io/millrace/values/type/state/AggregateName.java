@@ -1,12 +1,7 @@
 package io.millrace.values.type.state;
 
 import io.millrace.values.text.TextEscapes;
-import io.millrace.values.text.ByteSink;
-import io.millrace.values.text.FormatSettings;
-import io.millrace.values.type.ColumnShapes;
 import io.millrace.values.type.DataTypeParser;
-import io.millrace.values.type.string.StringType;
-import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 
