@@ -71,11 +71,23 @@ final class CallRewriter {
     private static Expression caseWithExpression(List<Expression> a) {
         List<Expression> out = new ArrayList<>();
         for (int i = 1; i + 1 < a.size(); i += 2) {
-            out.add(FunctionCall.of("equals", a.getFirst().withoutAlias(), a.get(i)));
+            out.add(matches(a.getFirst().withoutAlias(), a.get(i)));
             out.add(a.get(i + 1));
         }
         out.add(a.size() % 2 == 0 ? a.getLast() : Literal.NullLiteral.NULL);
         return FunctionCall.of("multiIf", out);
+    }
+
+    /** As in ClickHouse, NULL matches NULL. Not by isNotDistinctFrom, which needs a common type and lets NaN match. */
+    private static Expression matches(Expression operand, Expression candidate) {
+        Expression isNull = FunctionCall.of("isNull", operand);
+        Expression equals = FunctionCall.of("equals", operand, candidate);
+        return switch (candidate.withoutAlias()) {
+            case Literal.NullLiteral _ -> isNull;
+            case Literal _ -> equals;
+            default -> FunctionCall.of("or", equals,
+                    FunctionCall.of("and", isNull, FunctionCall.of("isNull", candidate)));
+        };
     }
 
     private static @Nullable Expression interval(FunctionCall call,
