@@ -11,6 +11,8 @@ import io.millrace.database.session.QueryResult;
 import io.millrace.database.session.QueryService;
 import io.millrace.database.table.LiveTables;
 import io.millrace.database.table.asyncinsert.AsyncInserts;
+import io.millrace.sql.settings.KnownSetting;
+import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
 import io.millrace.sql.syntax.DdlStatement;
@@ -146,14 +148,38 @@ public final class StatementRunner implements QueryService {
         if (parsed.statement() instanceof Statement.Insert insert) {
             // SETTINGS at the end of the SELECT count for all of the statement.
             if (insert.source() instanceof Statement.InsertSource.FromQuery source) {
-                all.addAll(clauseOf(source.query()));
+                all.addAll(source.query() instanceof Query.Select select ? select.settings()
+                        : forStatement(members(source.query())));
             }
             all.addAll(insert.settings());
         }
+        if (parsed.statement() instanceof DdlStatement.CreateTable create
+                && create.as() instanceof DdlStatement.CreateSource.OfQuery source) {
+            all.addAll(forStatement(members(source.query())));
+        }
         if (parsed.statement() instanceof Statement.SelectStatement select) {
-            all.addAll(clauseOf(select.query()));
+            all.addAll(select.query() instanceof Query.Select only ? only.settings()
+                    : forStatement(List.of(members(select.query()).getLast())));
         }
         return all;
+    }
+
+    private static List<Query> members(Query query) {
+        return query instanceof Query.Union union ? union.members() : List.of(query);
+    }
+
+    /**
+     * What the clauses of these SELECTs say about a statement that has more in it. Such a clause may have any names and values, as
+     * that of a subquery, and its {@code limit} and {@code offset} are about its own rows.
+     */
+    private static List<Setting> forStatement(List<Query> selects) {
+        return selects.stream()
+                .flatMap(select -> clauseOf(select).stream())
+                .filter(setting -> KnownSettings.get().isKnown(setting.name())
+                        && KnownSettings.get().find(setting.name()).effect() != KnownSetting.Effect.DEFAULT
+                        && !setting.name().equals(QuerySettings.LIMIT.name())
+                        && !setting.name().equals(QuerySettings.OFFSET.name()))
+                .toList();
     }
 
     public static List<Setting> clauseOf(Query query) {

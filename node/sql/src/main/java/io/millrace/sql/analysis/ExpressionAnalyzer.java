@@ -75,7 +75,7 @@ public final class ExpressionAnalyzer {
     public Bound bind(Expression expression) {
         Bound bound = scope.withoutAggregates("in an expression without a query", () -> binder.bind(expression));
         if (!scope.unfoldings().isEmpty()) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+            throw new UserException(ErrorCode.ILLEGAL_COLUMN,
                     "arrayJoin makes several rows, which only a query can have: " + QueryLine.of(expression));
         }
         return bound;
