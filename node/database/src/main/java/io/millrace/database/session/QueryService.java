@@ -1,6 +1,7 @@
 package io.millrace.database.session;
 
 import io.millrace.values.allowance.Allowance;
+import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 
 /** Runs statements. Thread-safe; each call runs on the caller's thread and may block. */
@@ -28,5 +29,16 @@ public interface QueryService {
     /** Whether the database is known not to exist. Never waits. */
     default boolean lacksDatabase(String name) {
         return false;
+    }
+
+    /**
+     * For the database that a client names when it connects or with a request. Drivers name {@code default} when the user gave none.
+     *
+     * @throws UserException UNKNOWN_DATABASE (81)
+     */
+    default void requireDatabase(String name) {
+        if (!name.equals("default") && lacksDatabase(name)) {
+            throw new UserException(ErrorCode.UNKNOWN_DATABASE, "Database " + name + " does not exist");
+        }
     }
 }

@@ -174,6 +174,7 @@ final class StatementExchange implements ClientLink {
         StatementParameters parameters = StatementParameters.of(pairs);
         reserved = parameters.reserved();
         Optional<String> database = headerOr("X-ClickHouse-Database", parameters.text("database"));
+        database.ifPresent(queries::requireDatabase);
         SessionRegistry.Held session = sessions.hold(known.name(), parameters, database);
         held = session;
         session.session()

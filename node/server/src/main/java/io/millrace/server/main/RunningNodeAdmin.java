@@ -66,6 +66,7 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker) implem
 
     @Override
     public List<ConsumerView> consumers(TableFilter filter) {
+        filter.database().ifPresent(node.tables()::requireDatabase);
         LedgerCounters counters = new LedgerCounters();
         return node.tables()
                 .consumption()
@@ -138,6 +139,7 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker) implem
 
     @Override
     public List<TableView> tables(TableFilter filter) {
+        filter.database().ifPresent(node.tables()::requireDatabase);
         return node.catalog()
                 .tables()
                 .filter(table -> accepts(filter, table))
@@ -197,6 +199,7 @@ record RunningNodeAdmin(RunningNode node, Ledgers ledgers, Ticker ticker) implem
 
     @Override
     public List<QueueEntryView> queue(TableFilter filter) {
+        filter.database().ifPresent(node.tables()::requireDatabase);
         Map<UUID, TableEntry> byId = new HashMap<>();
         node.catalog().tables().filter(table -> accepts(filter, table)).forEach(table -> byId.put(table.uuid(), table));
         long nowNs = ticker.nanoTime();

@@ -1,11 +1,9 @@
 package io.millrace.server.tcp;
 
-import io.millrace.database.catalog.Catalog;
 import io.millrace.database.session.Session;
 import io.millrace.server.config.NodeConfig;
 import io.millrace.server.login.Verdict;
 import io.millrace.server.wire.ClientGoneException;
-import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import java.util.concurrent.Executor;
@@ -71,9 +69,7 @@ final class Conversation implements Runnable {
         tooSlow.cancel(false);
         Session session = new Session(hello.database());
         authenticate(hello, session);
-        if (!hello.database().equals(Catalog.DEFAULT_DATABASE) && services.queries().lacksDatabase(hello.database())) {
-            throw new UserException(ErrorCode.UNKNOWN_DATABASE, "Database " + hello.database() + " does not exist");
-        }
+        services.queries().requireDatabase(hello.database());
         socket.send(new ServerPackets(hello.revision()).hello(config.nodeName(), config.zone()));
         try {
             return serve(hello, session);

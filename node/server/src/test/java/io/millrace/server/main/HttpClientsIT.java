@@ -175,6 +175,20 @@ final class HttpClientsIT {
     }
 
     @Test
+    void aDatabaseMustExistBeforeARequestNamesIt() throws Exception {
+        try (Client mistyped = client().setDefaultDatabase("shop").build()) {
+            assertThatThrownBy(() -> mistyped.queryAll("SELECT 1")).hasStackTraceContaining("Code: 81");
+        }
+        assertThat(node.send("database=shop&session_id=s", "SELECT 1").statusCode()).isEqualTo(404);
+        assertThat(node.ask("database=shop", "CREATE DATABASE shop")).startsWith("Code: 81");
+        node.run("CREATE DATABASE shop");
+        for (String name : List.of("shop", "system", "INFORMATION_SCHEMA")) {
+            assertThat(node.ask("database=" + name, "SELECT currentDatabase()")).isEqualTo(name);
+        }
+        node.run("DROP DATABASE shop");
+    }
+
+    @Test
     void jdbcCancels() throws Exception {
         try (Connection connection = jdbc(); Statement statement = connection.createStatement()) {
             FutureTask<Boolean> endless = new FutureTask<>(
