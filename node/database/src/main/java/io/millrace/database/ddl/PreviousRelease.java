@@ -9,6 +9,7 @@ import io.millrace.sql.execution.FunctionCatalog;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.AlterAction;
 import io.millrace.sql.syntax.DdlStatement;
+import io.millrace.sql.syntax.DictionaryClauses;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Literal;
@@ -89,6 +90,7 @@ final class PreviousRelease {
                     .filter(assignment -> isInKey(assignment.column(), tree))
                     .map(assignment -> "SET of key column " + assignment.column() + " in a TTL");
             case Setting setting -> setting(setting.name(), setting.value());
+            case DictionaryClauses dictionary -> dictionary(dictionary);
             case TypeName type -> words(type.name());
             case Expression.FunctionCall call -> call(call);
             case FromItem.Function from when from.database() == null -> unlisted("table function", from.call().name());
@@ -124,6 +126,16 @@ final class PreviousRelease {
                 .filter(DdlStatement.Key.class::isInstance)
                 .anyMatch(key -> SyntaxTrees.any(key,
                         node -> node instanceof Expression.Identifier name && name.joined().equals(column)));
+    }
+
+    private static Stream<String> dictionary(DictionaryClauses clauses) {
+        if (!clauses.layout().name().matches("(COMPLEX_KEY_)?(FLAT|HASHED|SPARSE_HASHED|HASHED_ARRAY)")) {
+            return Stream.of("the layout " + clauses.layout().name());
+        }
+        if (!Set.of("CLICKHOUSE", "FILE").contains(clauses.source().name())) {
+            return Stream.of("the source " + clauses.source().name());
+        }
+        return Stream.of("INVALIDATE_QUERY").filter(clauses.source().options()::containsKey);
     }
 
     private Stream<String> arguments(DdlStatement.Engine engine) {
