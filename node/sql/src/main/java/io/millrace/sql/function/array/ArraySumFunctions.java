@@ -19,9 +19,13 @@ import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.wide.WideIntegerType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.math.MathContext;
 
 /** Sums over arrays: arraySum, arrayAvg and arrayProduct give one number, arrayCumSum and arrayDifference one per element. */
 public final class ArraySumFunctions implements FunctionFamily {
@@ -42,7 +46,7 @@ public final class ArraySumFunctions implements FunctionFamily {
     }
 
     private static DecimalType widest(DecimalType type) {
-        return new DecimalType(Math.max(38, type.precision()), type.scale());
+        return new DecimalType(type.precision() > 38 ? 76 : 38, type.scale());
     }
 
     private static void append(DataType type, ColumnBuilder out, BigInteger value) {
@@ -80,8 +84,8 @@ public final class ArraySumFunctions implements FunctionFamily {
 
         @Override
         public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
-            if (lambdaType instanceof DecimalType d && this != PRODUCT) {
-                return exactly(results, widest(d), array);
+            if (lambdaType instanceof DecimalType d) {
+                return this == PRODUCT ? products(results, d, array) : exactly(results, widest(d), array);
             }
             if (lambdaType instanceof WideIntegerType && this == SUM) {
                 return exactly(results, lambdaType, array);
@@ -108,6 +112,18 @@ public final class ArraySumFunctions implements FunctionFamily {
                 out[row] = this == AVERAGE && array.lengthAt(row) > 0 ? value / array.lengthAt(row) : value;
             }
             return ColumnShapes.ofDoubles(NumberType.FLOAT64, out, n);
+        }
+
+        /** In decimal digits, so that 1.5 times 0.2 is 0.3. */
+        private static Column products(Column results, DecimalType type, ArrayColumn array) {
+            return Kernels.doubles(NumberType.FLOAT64, array.rowCount(), row -> {
+                BigDecimal product = array.lengthAt(row) > 0 ? BigDecimal.ONE : BigDecimal.ZERO;
+                for (int e = array.startAt(row); e < array.endAt(row); e++) {
+                    product = product.multiply(new BigDecimal(WideIntegers.at(results, e), type.scale()),
+                            MathContext.DECIMAL128);
+                }
+                return product.doubleValue();
+            });
         }
 
         /** An average keeps the scale: what is beyond it is cut. */
@@ -148,6 +164,11 @@ public final class ArraySumFunctions implements FunctionFamily {
             if (lambdaType instanceof DecimalType d) {
                 return new ArrayType(this == DIFFERENCE ? d : widest(d));
             }
+            if (this == DIFFERENCE && TimeType.isTime(lambdaType)) {
+                // In days or seconds.
+                return new ArrayType(lambdaType instanceof DateTime64Type t ? new DecimalType(18, t.precision())
+                        : lambdaType == DateType.DATE ? NumberType.INT32 : NumberType.INT64);
+            }
             NumberType number = NumberRules.number(lambdaType);
             if (number == null) {
                 throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT,
@@ -157,8 +178,7 @@ public final class ArraySumFunctions implements FunctionFamily {
                 return new ArrayType(NumberType.FLOAT64);
             }
             return new ArrayType(switch (this) {
-                case SUM -> number.isSigned() ? NumberType.INT64 : NumberType.UINT64;
-                case SUM_NON_NEGATIVE -> NumberType.INT64;
+                case SUM, SUM_NON_NEGATIVE -> number.isSigned() ? NumberType.INT64 : NumberType.UINT64;
                 case DIFFERENCE -> NumberRules.integer(true, Math.min(8, number.widthBytes() * 2));
             });
         }
@@ -167,7 +187,7 @@ public final class ArraySumFunctions implements FunctionFamily {
         public Column apply(Column results, DataType lambdaType, ArrayColumn array, DataType elementType) {
             int total = results.rowCount();
             DataType type = ((ArrayType) resultType(function, lambdaType, elementType)).element();
-            if (type instanceof DecimalType || type instanceof WideIntegerType) {
+            if (lambdaType instanceof DecimalType || lambdaType instanceof WideIntegerType) {
                 return ColumnShapes.withElements(array, exactly(results, type, array));
             }
             if (NumberRules.isFloating(type)) {
@@ -187,12 +207,13 @@ public final class ArraySumFunctions implements FunctionFamily {
             }
             LongInput in = LongInput.of(results, lambdaType);
             long[] out = new long[total];
+            long least = type == NumberType.UINT64 ? Long.MIN_VALUE : 0;
             for (int row = 0; row < array.rowCount(); row++) {
                 for (int e = array.startAt(row); e < array.endAt(row); e++) {
                     boolean first = e == array.startAt(row);
                     out[e] = switch (this) {
                         case SUM -> (first ? 0 : out[e - 1]) + in.at(e);
-                        case SUM_NON_NEGATIVE -> Math.max(0, (first ? 0 : out[e - 1]) + in.at(e));
+                        case SUM_NON_NEGATIVE -> Math.max(least, (first ? 0 : out[e - 1]) + in.at(e));
                         case DIFFERENCE -> first ? 0 : in.at(e) - in.at(e - 1);
                     };
                 }
