@@ -39,6 +39,9 @@ final class AltersIT {
                 totals = count + "\t" + count + "\t" + count;
                 expect(first, totals);
                 expect(second, totals);
+                second.run(
+                        "CREATE TABLE s (latest AggregateFunction(sumArgMax, UInt8, UInt8)) ENGINE = AggregatingMergeTree ORDER BY ()",
+                        "INSERT INTO s SELECT sumArgMaxState(3, 2)", "INSERT INTO s SELECT sumArgMaxState(50, 1)");
                 first.run("RENAME TABLE t TO u", "DROP TABLE u");
             }
             readsOldPartsAndRefusesWhatWouldBreak(first);
@@ -46,6 +49,10 @@ final class AltersIT {
                     "ALTER TABLE t MODIFY COLUMN v Float64", "OPTIMIZE TABLE t FINAL");
             try (TestNode restarted = start("n2", zooKeeper)) {
                 expect(restarted, totals);
+                restarted.run("INSERT INTO s SELECT sumArgMaxState(4, 2)", "OPTIMIZE TABLE s FINAL");
+                assertThat(restarted.ask("SELECT finalizeAggregation(latest) FROM s"))
+                        .as("states after a restart and a merge")
+                        .isEqualTo("7");
                 first.run("DROP TABLE t",
                         "CREATE TABLE t (k UInt8, v UInt8) ENGINE = ReplicatedReplacingMergeTree('/t/t', '{replica}') ORDER BY k",
                         "INSERT INTO t VALUES (1, 1)");

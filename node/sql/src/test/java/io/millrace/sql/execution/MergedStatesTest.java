@@ -53,7 +53,7 @@ class MergedStatesTest {
     private static final int GROUPS = 4;
     private static final int[] CUTS = {0, 2, 2, 25, ROWS};
     private static final List<String> SUFFIXES = List.of("", "If", "Distinct", "Array", "OrNull", "OrDefault",
-            "ForEach", "Map", "Resample", "ArrayIf", "OrNullForEach", "ArrayMap");
+            "ForEach", "Map", "Resample", "ArgMin", "ArgMax", "ArrayIf", "OrNullForEach", "ArrayMap");
     private static final List<List<String>> PARAMETERS = List.of(List.of(), List.of("3"), List.of("0.1"),
             List.of("0.1", "0.9"));
     /** A histogram merges exactly only if it has a bin for each value. */

@@ -129,7 +129,7 @@ public final class BasicAggregates {
         return type;
     }
 
-    private static boolean hasNoOrder(DataType type) {
+    static boolean hasNoOrder(DataType type) {
         return StateType.isIn(type) || SchemalessType.isIn(type);
     }
 

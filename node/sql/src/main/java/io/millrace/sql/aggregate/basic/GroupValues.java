@@ -6,6 +6,7 @@ import io.millrace.sql.aggregate.state.ValueLayout;
 import io.millrace.values.allowance.Allowance;
 import io.millrace.values.column.Column;
 import io.millrace.values.column.ColumnBuilder;
+import io.millrace.values.column.Shape;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.string.StringType;
@@ -85,8 +86,26 @@ final class GroupValues {
         if (!has(group)) {
             return true;
         }
-        left.over(candidate.bytes(), candidate.position(), candidate.position() + candidate.remaining());
-        return choice.replaces(choice.compares() ? codec.compare(left, right.over(values[group])) : 0);
+        return choice.replaces(choice.compares() ? codec.compare(atCandidate(), right.over(values[group])) : 0);
+    }
+
+    /** Above 0 if the candidate beats the group's value, 0 if they are equal. Every number beats nan. */
+    int rankOfCandidate(int group, ValueChoice choice) {
+        if (!has(group)) {
+            return 1;
+        }
+        int order = codec.compare(atCandidate(), right.over(values[group]));
+        if (choice == ValueChoice.LEAST) {
+            return -order; // nan is the greatest
+        }
+        boolean hasNan = type.shape() instanceof Shape.OfFloat f
+                && (Double.isNaN(atCandidate().floating(f.widthBytes()))
+                        || Double.isNaN(right.over(values[group]).floating(f.widthBytes())));
+        return hasNan ? -order : order;
+    }
+
+    private StateInput atCandidate() {
+        return left.over(candidate.bytes(), candidate.position(), candidate.position() + candidate.remaining());
     }
 
     void takeCandidate(int group) {

@@ -5,6 +5,7 @@ import io.millrace.sql.aggregate.AggregateFunction;
 import io.millrace.sql.aggregate.AggregateSignature;
 import io.millrace.sql.aggregate.AggregateUse;
 import io.millrace.sql.aggregate.ArrayElements;
+import io.millrace.sql.aggregate.basic.ExtremeRows;
 import io.millrace.sql.function.logic.LogicFunctions;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** A suffix that makes one aggregate function of another. */
 public enum Combinator {
     IF("If"), DISTINCT("Distinct"), ARRAY("Array"), OR_NULL("OrNull"), OR_DEFAULT("OrDefault"), FOR_EACH("ForEach"),
-    MAP("Map"), RESAMPLE("Resample"), MERGE("Merge"),
+    MAP("Map"), RESAMPLE("Resample"), ARG_MIN("ArgMin"), ARG_MAX("ArgMax"), MERGE("Merge"),
     /** Before {@link #STATE}, with whose suffix it ends. */
     SIMPLE_STATE("SimpleState"), STATE("State");
 
@@ -83,6 +84,8 @@ public enum Combinator {
                         () -> new ByMapKey(nested.newAccumulator(), map.key()));
             }
             case RESAMPLE -> resampled(use, functions);
+            case ARG_MIN, ARG_MAX ->
+                ExtremeRows.around(functions.bind(inner.withTypes(allButLast(use))), use, this == ARG_MAX);
             case MERGE -> merging(use, functions);
             case SIMPLE_STATE -> {
                 AggregateFunction nested = functions.bind(inner);

@@ -66,6 +66,7 @@
  * -ForEach                      u64 length, inner states
  * -Map                          n, (key, inner state)
  * -Resample                     an inner state for each interval
+ * -ArgMin, -ArgMax              the inner state, then the key as for min
  * Nullable arguments            flag, the inner state if set; no flag for count and a few others, see AggregateRegistry
  * </pre>
  *
