@@ -66,6 +66,6 @@ public final class Composition {
     /** An array of the terms, in their common type. */
     public Term array(List<Term> elements) {
         Term type = text(Supertype.of(elements.stream().map(term -> term.described().type()).toList()).text());
-        return call("array", elements.stream().map(term -> call("CAST", term, type)).toList());
+        return call("array", elements.stream().map(term -> call("_CAST", term, type)).toList());
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.sql.time;
 
 import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.calendar.ZoneClock;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a date and time as a {@link TimePattern} reads them. Of several ways to name a day the last one counts; what is
@@ -28,6 +29,7 @@ final class ParsedTime {
     private int nanos;
     private int offsetSeconds;
     private boolean hasOffset;
+    private @Nullable ZoneClock namedClock;
 
     void clear() {
         dayBy = DayBy.NOTHING;
@@ -46,6 +48,7 @@ final class ParsedTime {
         nanos = 0;
         offsetSeconds = 0;
         hasOffset = false;
+        namedClock = null;
     }
 
     private static boolean isWithin(int value, int least, int most) {
@@ -132,6 +135,11 @@ final class ParsedTime {
         return true;
     }
 
+    boolean zone(ZoneClock clock) {
+        namedClock = clock;
+        return true;
+    }
+
     int nanos() {
         return nanos;
     }
@@ -164,6 +172,6 @@ final class ParsedTime {
         };
         int fullHour = isHalfDay && isAfternoon ? hour + 12 : hour;
         long local = epochDay * 86_400L + fullHour * 3600L + minute * 60L + second;
-        return hasOffset ? local - offsetSeconds : clock.toUnix(local);
+        return hasOffset ? local - offsetSeconds : (namedClock == null ? clock : namedClock).toUnix(local);
     }
 }

@@ -4,9 +4,15 @@ import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntPredicate;
+import java.util.function.IntSupplier;
 
 /**
  * Reads dates and times that are written by a pattern: MySQL's ({@code %Y-%m-%d}) or Joda's ({@code yyyy-MM-dd}). Used by one
@@ -18,9 +24,16 @@ public final class TimePattern {
         boolean read();
     }
 
+    private static final int MICROSECONDS = 6;
+    private static final int NANOSECONDS = 9;
+    /** ClickHouse has these zones, and Java's own names lack them. */
+    private static final Map<String, String> FIXED_ZONES = Map.of("EST", "-05:00", "MST", "-07:00", "HST", "-10:00");
+
     private final String function;
     private final List<Step> steps = new ArrayList<>();
     private final ParsedTime time = new ParsedTime();
+    private final Map<String, ZoneClock> namedClocks = new HashMap<>();
+    private int fractionDigits;
     private byte[] bytes = new byte[0];
     private int at;
     private int end;
@@ -33,14 +46,27 @@ public final class TimePattern {
     public static TimePattern ofMySql(String function, String pattern) {
         TimePattern made = new TimePattern(function);
         made.addMySql(pattern);
+        made.fractionDigits = MICROSECONDS;
         return made;
     }
 
     /** @throws UserException as {@link #ofMySql} does */
     public static TimePattern ofJoda(String function, String pattern) {
         TimePattern made = new TimePattern(function);
-        made.addJoda(pattern);
+        made.addJoda(JodaToken.split(pattern));
         return made;
+    }
+
+    /** Also reads a point and microseconds at the end, if the text has them. */
+    public TimePattern withOptionalFraction() {
+        fractionDigits = MICROSECONDS;
+        steps.add(() -> at == end || (bytes[at++] == '.' && fraction(MICROSECONDS)));
+        return this;
+    }
+
+    /** How many digits after the point its times have. */
+    public int fractionDigits() {
+        return fractionDigits;
     }
 
     /** @return whether the whole text is such a time, in a year of the range */
@@ -57,7 +83,7 @@ public final class TimePattern {
         return at == end && time.isYearWithin(leastYear, mostYear) && time.exists();
     }
 
-    /** Of the last parse, with local time in the clock's zone unless the text had an offset. */
+    /** Of the last parse, with local time in the clock's zone unless the text had an offset or a zone. */
     public long epochSecond(ZoneClock clock) {
         return time.epochSecond(clock);
     }
@@ -104,7 +130,7 @@ public final class TimePattern {
             case 'l' -> padded(this::clockHour);
             case 'i' -> number(2, 2, time::minute);
             case 's', 'S' -> number(2, 2, time::second);
-            case 'f' -> steps.add(this::fraction);
+            case 'f' -> steps.add(() -> fraction(MICROSECONDS));
             case 'p' -> steps.add(this::half);
             case 'z' -> steps.add(this::offset);
             case 'D' -> addMySql("%m/%d/%y");
@@ -121,68 +147,75 @@ public final class TimePattern {
         }
     }
 
-    private void addJoda(String pattern) {
-        int i = 0;
-        while (i < pattern.length()) {
-            char letter = pattern.charAt(i);
-            int from = i;
-            if (letter == '\'') {
-                int close = pattern.indexOf('\'', i + 1);
-                if (close < 0) {
-                    throw new UserException(ErrorCode.BAD_ARGUMENTS, "No closing single quote for literal");
-                }
-                literal(close == i + 1 ? "'" : pattern.substring(i + 1, close));
-                i = close + 1;
-                continue;
+    private void addJoda(List<JodaToken> tokens) {
+        // From the end, because a number must leave enough digits for the numbers that follow it at once.
+        int digitsAfter = 0;
+        for (JodaToken token : tokens.reversed()) {
+            switch (token) {
+                case JodaToken.Verbatim verbatim -> literal(verbatim.text());
+                case JodaToken.Letters letters -> jodaField(letters, digitsAfter);
             }
-            while (i < pattern.length() && pattern.charAt(i) == letter) {
-                i++;
-            }
-            if (Character.isLetter(letter) && letter < 128) {
-                // Where another number follows at once, only the letters' count says where this one ends.
-                boolean open = i == pattern.length() || !Character.isLetter(pattern.charAt(i));
-                jodaField(letter, i - from, open, pattern);
-            } else {
-                literal(pattern.substring(from, i));
-            }
+            digitsAfter = token instanceof JodaToken.Letters letters && isNumber(letters)
+                    ? digitsAfter + letters.count()
+                    : 0;
         }
+        Collections.reverse(steps);
     }
 
-    private void jodaField(char letter, int count, boolean open, String pattern) {
-        int most = open ? Math.max(count, 2) : count;
-        switch (letter) {
+    private static boolean isNumber(JodaToken.Letters letters) {
+        return letters.letter() == 'M' ? letters.count() < 3 : "GEazZ".indexOf(letters.letter()) < 0;
+    }
+
+    /** Adds exactly one step. */
+    private void jodaField(JodaToken.Letters letters, int digitsAfter) {
+        int count = letters.count();
+        IntSupplier two = () -> width(count, 2, digitsAfter);
+        switch (letters.letter()) {
             case 'G' -> name(List.of("BC", "AD"), 0, era -> era == 2);
-            case 'C' -> number(1, most, century -> time.year(century * 100));
+            case 'C' -> number(1, two, century -> time.year(century * 100));
             case 'y', 'Y', 'x' -> {
                 if (count == 2) {
                     number(2, 2, time::shortYear);
                 } else {
-                    number(1, open ? Math.max(count, 4) : count, time::year);
+                    number(1, () -> width(count, 4, digitsAfter), time::year);
                 }
             }
             case 'M' -> {
-                if (count >= 3) {
-                    name(TimeNames.MONTHS, count == 3 ? 3 : 0, time::month);
+                if (isNumber(letters)) {
+                    number(1, two, time::month);
                 } else {
-                    number(1, most, time::month);
+                    longOrShortName(TimeNames.MONTHS, time::month);
                 }
             }
-            case 'd' -> number(1, most, time::day);
-            case 'D' -> number(1, open ? 3 : count, time::dayOfYear);
-            case 'w' -> number(1, most, time::week);
-            case 'e' -> number(1, most, time::dayOfWeek);
-            case 'E' -> name(TimeNames.DAYS, count <= 3 ? 3 : 0, time::dayOfWeek);
+            case 'd' -> number(1, two, time::day);
+            case 'D' -> number(1, () -> width(count, 3, digitsAfter), time::dayOfYear);
+            case 'w' -> number(1, two, time::week);
+            case 'e' -> number(1, two, time::dayOfWeek);
+            case 'E' -> longOrShortName(TimeNames.DAYS, time::dayOfWeek);
             case 'a' -> steps.add(this::half);
-            case 'K' -> number(1, most, time::halfDayHour);
-            case 'h' -> number(1, most, this::clockHour);
-            case 'H' -> number(1, most, time::hour);
-            case 'k' -> number(1, most, hour -> hour >= 1 && time.hour(hour == 24 ? 0 : hour));
-            case 'm' -> number(1, most, time::minute);
-            case 's' -> number(1, most, time::second);
-            case 'S' -> steps.add(this::fraction);
-            default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED, "format is not supported for '" + letter
-                    + "' in '" + pattern + "' for function " + function);
+            case 'K' -> number(1, two, time::halfDayHour);
+            case 'h' -> number(1, two, this::clockHour);
+            case 'H' -> number(1, two, time::hour);
+            case 'k' -> number(1, two, hour -> hour >= 1 && time.hour(hour == 24 ? 0 : hour));
+            case 'm' -> number(1, two, time::minute);
+            case 's' -> number(1, two, time::second);
+            case 'S' -> {
+                fractionDigits = Math.min(count, NANOSECONDS);
+                steps.add(() -> fraction(width(count, MICROSECONDS, digitsAfter)));
+            }
+            case 'Z' -> steps.add(this::offset);
+            case 'z' -> steps.add(this::zone);
+            default -> throw letters.unsupported();
         }
+    }
+
+    /** The most digits for a number of {@code count} letters. It may have its {@code usual} width if the next numbers leave room. */
+    private int width(int count, int usual, int digitsAfter) {
+        int run = 0;
+        while (run < usual + digitsAfter && at + run < end && isDigit(bytes[at + run])) {
+            run++;
+        }
+        return Math.max(count, run - digitsAfter);
     }
 
     private boolean clockHour(int hour) {
@@ -202,9 +235,13 @@ public final class TimePattern {
     }
 
     private void number(int least, int most, IntPredicate take) {
+        number(least, () -> most, take);
+    }
+
+    private void number(int least, IntSupplier most, IntPredicate take) {
         steps.add(() -> {
             int start = at;
-            int value = digits(most);
+            int value = digits(most.getAsInt());
             return at - start >= least && take.test(value);
         });
     }
@@ -228,18 +265,24 @@ public final class TimePattern {
         return value;
     }
 
-    /** @param length letters that count; 0 for all */
     private void name(List<String> names, int length, IntPredicate take) {
-        steps.add(() -> {
-            for (int i = 0; i < names.size(); i++) {
-                String name = length == 0 ? names.get(i) : names.get(i).substring(0, length);
-                if (startsWith(name)) {
-                    at += name.length();
-                    return take.test(i + 1);
-                }
+        steps.add(() -> readName(names, length, take));
+    }
+
+    private void longOrShortName(List<String> names, IntPredicate take) {
+        steps.add(() -> readName(names, 0, take) || readName(names, 3, take));
+    }
+
+    /** @param length letters that count; 0 for all */
+    private boolean readName(List<String> names, int length, IntPredicate take) {
+        for (int i = 0; i < names.size(); i++) {
+            String name = length == 0 ? names.get(i) : names.get(i).substring(0, length);
+            if (startsWith(name)) {
+                at += name.length();
+                return take.test(i + 1);
             }
-            return false;
-        });
+        }
+        return false;
     }
 
     private boolean startsWith(String name) {
@@ -254,11 +297,11 @@ public final class TimePattern {
         return true;
     }
 
-    private boolean fraction() {
+    private boolean fraction(int mostDigits) {
         int start = at;
         int scale = 100_000_000;
         int nanos = 0;
-        for (; at < end && at - start < 6 && isDigit(bytes[at]); at++, scale /= 10) {
+        for (; at < end && at - start < mostDigits && isDigit(bytes[at]); at++, scale /= 10) {
             nanos += (bytes[at] - '0') * scale;
         }
         return at > start && time.nanos(nanos);
@@ -280,7 +323,21 @@ public final class TimePattern {
         int sign = bytes[at++] == '-' ? -1 : 1;
         int start = at;
         int value = digits(4);
-        return at - start == 4 && time.offset(sign * (value / 100 * 3600 + value % 100 * 60));
+        return at - start == 4 && value / 100 < 24 && value % 100 < 60
+                && time.offset(sign * (value / 100 * 3600 + value % 100 * 60));
+    }
+
+    private boolean zone() {
+        int start = at;
+        while (at < end && (Character.isLetterOrDigit(bytes[at]) || "/_+-".indexOf(bytes[at]) >= 0)) {
+            at++;
+        }
+        String name = new String(bytes, start, at - start, StandardCharsets.US_ASCII);
+        try {
+            return time.zone(namedClocks.computeIfAbsent(name, id -> new ZoneClock(ZoneId.of(id, FIXED_ZONES))));
+        } catch (DateTimeException e) {
+            return false; // no zone has the name, so the text is no time
+        }
     }
 
     private static boolean isDigit(byte b) {

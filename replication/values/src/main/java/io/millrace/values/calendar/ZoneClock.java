@@ -16,10 +16,11 @@ import org.jspecify.annotations.Nullable;
  * offset ends, the new offset counts.
  */
 public final class ZoneClock {
+    /** The years 0 to 9999, the range of DateTime64. A second beyond them counts, and is printed, as the first or last of them. */
+    public static final long FIRST_SECOND = -62_167_219_200L;
+    public static final long LAST_SECOND = 253_402_300_799L;
+
     private static final long DAY_SECONDS = 86_400;
-    /** Seconds of the years 0 to 9999: what is beyond them counts as the first or last of them, as it is printed. */
-    private static final long FIRST_SECOND = -62_167_219_200L;
-    private static final long LAST_SECOND = 253_402_300_799L;
     /** No zone is further from UTC than 18 hours. */
     private static final long FAR_SECONDS = 2 * DAY_SECONDS;
 

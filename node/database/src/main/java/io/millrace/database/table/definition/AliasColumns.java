@@ -2,7 +2,6 @@ package io.millrace.database.table.definition;
 
 import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.TableEntry;
-import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.DdlStatement.DefaultKind;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.values.error.ErrorCode;
@@ -93,7 +92,7 @@ public final class AliasColumns {
             }
             Expression written = column.written().defaultExpression();
             return written == null ? name
-                    : new Expression.Cast(expand(written, Set.of(), longer), SqlParser.parseType(column.type().text()));
+                    : SmallRows.cast(expand(written, Set.of(), longer), column.type());
         }
     }
 }

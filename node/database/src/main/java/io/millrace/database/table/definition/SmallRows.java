@@ -1,13 +1,16 @@
 package io.millrace.database.table.definition;
 
+import io.millrace.sql.function.Takes;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
+import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.Query;
 import io.millrace.sql.table.BlockStream;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.TypeTraits;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntPredicate;
@@ -29,8 +32,11 @@ public final class SmallRows {
         return select(List.of(new Expression.Asterisk(List.of(), List.of())), from, null);
     }
 
+    /** To exactly that type. CAST would leave a time in its own zone if the type names none. */
     public static Expression cast(Expression value, DataType type) {
-        return new Expression.Cast(value, SqlParser.parseType(type.text()));
+        return Takes.INSTANT.test(TypeTraits.plain(type))
+                ? Expression.FunctionCall.of("_CAST", value, new Literal.StringLiteral(type.text()))
+                : new Expression.Cast(value, SqlParser.parseType(type.text()));
     }
 
     public static Schema schema(Schema all, List<String> names) {

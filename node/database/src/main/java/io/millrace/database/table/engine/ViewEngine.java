@@ -8,7 +8,6 @@ import io.millrace.database.table.definition.Definitions;
 import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.execution.SelectExecutor;
-import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Query;
@@ -108,7 +107,7 @@ record ViewEngine(TableEntry entry, ServerDefaults server, TableResolver resolve
         for (CatalogColumn column : view.columns()) {
             Expression value = Expression.Identifier.of(INNER, column.name());
             columns.add(new Expression.Aliased(
-                    new Expression.Cast(value, SqlParser.parseType(column.type().text())), column.name()));
+                    SmallRows.cast(value, column.type()), column.name()));
         }
         return SmallRows.select(columns, new FromItem.QuerySource(written, INNER), null);
     }

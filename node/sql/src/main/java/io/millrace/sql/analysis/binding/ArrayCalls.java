@@ -18,6 +18,7 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.tuple.TupleType;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -150,7 +151,7 @@ final class ArrayCalls {
         }
         Bound body = lambdaBody(lambda, parameters);
         analyzer.freeParameters(parameters.size());
-        if (!body.type().equals(type)) {
+        if (!TimeType.areAlike(body.type(), type)) {
             throw calls.inScope(new UserException(ErrorCode.TYPE_MISMATCH,
                     "Return type of lambda function must be the same as the accumulator type, inferred return type of "
                             + "lambda: " + body.type().text() + ", inferred type of accumulator: " + type.text()));

@@ -22,6 +22,7 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.number.NumberRules;
+import io.millrace.values.type.time.TimeType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -94,7 +95,11 @@ final class JoinAnalyzer {
             if (isAsof(join) && name.equals(names.getLast())) {
                 using.put(name, keys.setAsof(leftValue, rightValue, true, false).left());
             } else {
-                keySlots.add(analyzer.newSlot(keys.addKeys(leftValue, rightValue), name));
+                DataType common = keys.addKeys(leftValue, rightValue);
+                // The values of a RIGHT JOIN's key come from the right side, and so does their zone.
+                boolean isRights = join.kind() == FromItem.JoinKind.RIGHT
+                        && TimeType.areAlike(common, rightValue.type());
+                keySlots.add(analyzer.newSlot(isRights ? rightValue.type() : common, name));
                 using.put(name, keySlots.getLast());
             }
         }

@@ -64,6 +64,7 @@ import io.millrace.sql.function.time.ParseTimeFunctions;
 import io.millrace.sql.function.time.TimeFunctions;
 import io.millrace.sql.function.time.TimeRoundFunctions;
 import io.millrace.sql.function.time.TimeShiftFunctions;
+import io.millrace.sql.function.time.ZonesOfRows;
 import io.millrace.sql.function.tuple.TupleArithmetic;
 import io.millrace.sql.function.tuple.TupleFunctions;
 import io.millrace.sql.function.tuple.TupleNameFunctions;
@@ -143,6 +144,7 @@ public final class BuiltInFunctions {
             new UrlFunctions(),
             new VectorFunctions(),
             new WktFunctions(),
+            new ZonesOfRows(),
             new OtherNames()));
 
     private BuiltInFunctions() {}

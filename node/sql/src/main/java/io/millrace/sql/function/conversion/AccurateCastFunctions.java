@@ -61,7 +61,8 @@ public final class AccurateCastFunctions implements FunctionFamily {
         r.add("accurateCast", (a, c) -> strict(a, c), Trait.HANDLES_NULLS, Trait.MAY_THROW);
         r.add("accurateCastOrNull", (a, c) -> {
             Signatures.count("accurateCastOrNull", a, 2);
-            return orNull("accurateCastOrNull", a, c);
+            return orNull("accurateCastOrNull", a,
+                    ConversionFunctions.keepingZone(a.getFirst().type(), target("accurateCastOrNull", a)), c);
         }, Trait.HANDLES_NULLS);
         r.add("accurateCastOrDefault", (a, c) -> orDefault(a, c), Trait.HANDLES_NULLS);
     }
@@ -178,8 +179,8 @@ public final class AccurateCastFunctions implements FunctionFamily {
 
     private static Resolved strict(List<Argument> a, FunctionContext c) {
         Signatures.count("accurateCast", a, 2);
-        DataType to = target("accurateCast", a);
         DataType from = a.getFirst().type();
+        DataType to = ConversionFunctions.keepingZone(from, target("accurateCast", a));
         if (NothingType.isNothing(from) && from.isNullable() && !to.isNullable()) {
             throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE, "Cannot convert NULL to a non-nullable type");
         }
@@ -246,8 +247,8 @@ public final class AccurateCastFunctions implements FunctionFamily {
                 .toList(), column.rowCount()));
     }
 
-    private static Resolved orNull(String name, List<Argument> a, FunctionContext c) {
-        DataType to = TypeTraits.withoutNullable(target(name, a));
+    private static Resolved orNull(String name, List<Argument> a, DataType target, FunctionContext c) {
+        DataType to = TypeTraits.withoutNullable(target);
         if (!to.canBeNullable() || to instanceof LowCardinalityType) {
             throw new UserException(ErrorCode.ILLEGAL_TYPE_OF_ARGUMENT, "Type " + to.text() + " is not supported for "
                     + name + " because it cannot be inside Nullable");
@@ -274,7 +275,7 @@ public final class AccurateCastFunctions implements FunctionFamily {
 
     private static Resolved orDefault(List<Argument> a, FunctionContext c) {
         Signatures.count("accurateCastOrDefault", a, 2, 3);
-        Resolved attempt = orNull("accurateCastOrDefault", a, c);
+        Resolved attempt = orNull("accurateCastOrDefault", a, target("accurateCastOrDefault", a), c);
         DataType to = TypeTraits.withoutNullable(attempt.type());
         return withDefault(attempt, to, a.size() == 3 ? Casts.of(a.get(2).type(), to, c.serverZone()) : null);
     }

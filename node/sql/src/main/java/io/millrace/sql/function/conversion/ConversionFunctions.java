@@ -31,6 +31,7 @@ import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.uuid.UuidType;
 import io.millrace.values.type.wide.WideIntegerType;
 import java.time.DateTimeException;
@@ -74,10 +75,10 @@ public final class ConversionFunctions implements FunctionFamily {
             }
             return cast(a.getFirst().type(), new FixedStringType((int) length), c);
         }, Trait.MAY_THROW);
-        r.add("CAST", (a, c) -> castTo("CAST", a, c), Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY,
+        r.add("CAST", (a, c) -> castTo("CAST", a, c, true), Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY,
                 Trait.MAY_THROW,
                 Trait.ANY_CASE);
-        r.add("_CAST", (a, c) -> castTo("_CAST", a, c), Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY,
+        r.add("_CAST", (a, c) -> castTo("_CAST", a, c, false), Trait.HANDLES_NULLS, Trait.HANDLES_LOW_CARDINALITY,
                 Trait.MAY_THROW);
         r.add("toLowCardinality", (a, c) -> {
             Signatures.count("toLowCardinality", a, 1);
@@ -109,7 +110,7 @@ public final class ConversionFunctions implements FunctionFamily {
             Signatures.count(name, a, 1, most);
             DataType to = target.of(a, a.getFirst().type());
             if (a.size() == 2 && (to == DateType.DATE || to == DateType.DATE32)) {
-                return inZone(name, a, to, c);
+                return dayInZone(name, a, to, c);
             }
             return cast(a.getFirst().type(), to, c);
         }, anyCase);
@@ -144,16 +145,23 @@ public final class ConversionFunctions implements FunctionFamily {
         return a.size() > 1 && NumberRules.isInteger(a.get(1).type());
     }
 
-    private static Resolved inZone(String name, List<Argument> a, DataType to, FunctionContext c) {
+    private static Resolved dayInZone(String name, List<Argument> a, DataType to, FunctionContext c) {
         ZoneId zone = zone(name, a, 1);
         DataType from = a.getFirst().type();
-        DataType zoned = zone == null ? from
-                : switch (from) {
-                    case DateTimeType t -> new DateTimeType(zone);
-                    case DateTime64Type t -> new DateTime64Type(t.precision(), zone);
-                    default -> from;
-                };
-        return cast(zoned, to, c);
+        if (zone != null && NumberRules.isNumber(from)) {
+            Conversion conversion = Casts.of(from, to, zone); // a large number counts seconds
+            return new Resolved(to, (columns, n) -> conversion.apply(columns[0]));
+        }
+        return cast(inZone(from, zone), to, c);
+    }
+
+    /** A time's type with another zone, if one is given. Other types stay. */
+    public static DataType inZone(DataType type, @Nullable ZoneId zone) {
+        return zone == null ? type : switch (type) {
+            case DateTimeType _ -> new DateTimeType(zone);
+            case DateTime64Type t -> new DateTime64Type(t.precision(), zone);
+            default -> type;
+        };
     }
 
     public static @Nullable ZoneId zone(String name, List<Argument> a, int index) {
@@ -179,14 +187,7 @@ public final class ConversionFunctions implements FunctionFamily {
         }
         Signatures.count(name, a, 1, 2);
         ZoneId zone = zone(name, a, 1);
-        if (zone == null) {
-            zone = switch (from) {
-                case DateTimeType t -> t.zone();
-                case DateTime64Type t -> t.zone();
-                default -> null;
-            };
-        }
-        return new DateTimeType(zone);
+        return new DateTimeType(zone == null ? ownZone(from) : zone);
     }
 
     /** Digits of a second's fraction: a constant argument, 3 without it. */
@@ -202,14 +203,7 @@ public final class ConversionFunctions implements FunctionFamily {
     private static DataType dateTime64(String name, List<Argument> a, DataType from, int precisionAt) {
         int precision = precision(name, a, precisionAt);
         ZoneId zone = zone(name, a, precisionAt + 1);
-        if (zone == null) {
-            zone = switch (from) {
-                case DateTimeType t -> t.zone();
-                case DateTime64Type t -> t.zone();
-                default -> null;
-            };
-        }
-        return new DateTime64Type(precision, zone);
+        return new DateTime64Type(precision, zone == null ? ownZone(from) : zone);
     }
 
     private static DataType decimal(String name, List<Argument> a, int precision) {
@@ -247,14 +241,38 @@ public final class ConversionFunctions implements FunctionFamily {
         return cast(from, StringType.STRING, c);
     }
 
-    private static Resolved castTo(String name, List<Argument> a, FunctionContext c) {
+    private static Resolved castTo(String name, List<Argument> a, FunctionContext c, boolean keepsZone) {
         Signatures.count(name, a, 2);
-        DataType to = DataTypes.parseDeclared(Signatures.constantString(name, a, 1));
+        DataType written = DataTypes.parseDeclared(Signatures.constantString(name, a, 1));
         DataType from = a.getFirst().type();
+        DataType to = keepsZone ? keepingZone(from, written) : written;
         if (NothingType.isNothing(from) && from.isNullable() && !to.isNullable() && !(to instanceof MixedType)) {
             throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE, "Cannot convert NULL to a non-nullable type");
         }
         return new Resolved(to, cast(from, to.valueType(), c).kernel());
+    }
+
+    /** A time that is cast to a type without a zone keeps its own. As in ClickHouse, those in arrays, tuples and maps do not. */
+    static DataType keepingZone(DataType from, DataType to) {
+        ZoneId zone = ownZone(TypeTraits.plain(from));
+        if (zone == null) {
+            return to;
+        }
+        return switch (to) {
+            case DateTimeType t when t.zone() == null -> new DateTimeType(zone);
+            case DateTime64Type t when t.zone() == null -> new DateTime64Type(t.precision(), zone);
+            case NullableType _,LowCardinalityType _ -> to.mapInnerTypes(inner -> keepingZone(from, inner));
+            default -> to;
+        };
+    }
+
+    /** Null for a time without a zone, and for all other types. */
+    public static @Nullable ZoneId ownZone(DataType type) {
+        return switch (type) {
+            case DateTimeType t -> t.zone();
+            case DateTime64Type t -> t.zone();
+            default -> null;
+        };
     }
 
     private static void requireString(String name, List<Argument> a) {
@@ -290,7 +308,7 @@ public final class ConversionFunctions implements FunctionFamily {
                 && (!takesParameters(name) || !NumberRules.isInteger(last) && !StringType.isStringLike(last));
         DataType from = a.getFirst().type();
         DataType to = target.of(hasDefault ? a.subList(0, a.size() - 1) : a, TypeTraits.plain(from));
-        if (hasDefault && !last.equals(to)) {
+        if (hasDefault && !TimeType.areAlike(last, to)) {
             throw new UserException(ErrorCode.BAD_ARGUMENTS,
                     "The default value of function " + name + " must be " + to.text() + ", not " + last.text());
         }

@@ -29,6 +29,7 @@ import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.nothing.NothingType;
 import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
+import io.millrace.values.type.time.TimeType;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -103,7 +104,7 @@ public final class ConditionalFunctions implements FunctionFamily {
             types.add(a.get(2 * i + 1).type());
         }
         types.add(a.getLast().type());
-        DataType type = CastSettings.commonOrVariant(types.stream().map(TypeTraits::withoutLowCardinality).toList(),
+        DataType type = branchType(name, a.getFirst(), types.stream().map(TypeTraits::withoutLowCardinality).toList(),
                 context);
         Conversion[] conversions = types.stream()
                 .map(t -> Casts.widening(t, type, context.serverZone()))
@@ -138,6 +139,16 @@ public final class ConditionalFunctions implements FunctionFamily {
             }
             return choose(type, conversions, values, choice, n);
         });
+    }
+
+    /** An {@code if} whose condition is always false has the zone of the value that it returns, as in ClickHouse. */
+    private static DataType branchType(String name, Argument condition, List<DataType> types, FunctionContext context) {
+        Column constant = condition.constant();
+        boolean isAlwaysElse = name.equals("if") && constant != null && !constant.isNull(0)
+                && LogicFunctions.truths(constant, condition.type(), 1)[0] != 1;
+        return isAlwaysElse && TimeType.areAlike(types.getFirst(), types.getLast())
+                ? types.getLast()
+                : CastSettings.commonOrVariant(types, context);
     }
 
     /** Row by row {@code values[choice[row]]}; converts only values that were chosen at all. */

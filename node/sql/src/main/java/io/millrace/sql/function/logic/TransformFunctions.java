@@ -60,7 +60,7 @@ public final class TransformFunctions implements FunctionFamily {
                     "Second and third arguments of function transform must be constant arrays.");
         }
         DataType keyType = Supertype.of(a.getFirst().type(), from);
-        DataType type = Supertype.of(a.size() == 4 ? a.get(3).type() : a.getFirst().type(), to);
+        DataType type = Supertype.of(to, a.size() == 4 ? a.get(3).type() : a.getFirst().type());
         Conversion toKey = Casts.of(a.getFirst().type(), keyType, c.serverZone());
         Conversion fallback = Casts.of(a.size() == 4 ? a.get(3).type() : a.getFirst().type(), type, c.serverZone());
         ArrayColumn keys = ColumnShapes.compact(fromConstant);

@@ -29,6 +29,7 @@ import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.array.ArrayType;
 import io.millrace.values.type.map.MapType;
 import io.millrace.values.type.nothing.NothingType;
+import io.millrace.values.type.time.TimeType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -151,7 +152,7 @@ public final class MapFunctions implements FunctionFamily {
     private static Resolved update(List<Argument> a) {
         Signatures.count("mapUpdate", a, 2);
         MapType type = mapAt("mapUpdate", a, 0);
-        if (!type.equals(a.get(1).type())) {
+        if (!TimeType.areAlike(type, a.get(1).type())) {
             throw Signatures.illegalPair("mapUpdate", a);
         }
         return new Resolved(type, (columns, n) -> {

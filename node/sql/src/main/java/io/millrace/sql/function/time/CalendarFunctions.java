@@ -73,9 +73,8 @@ public final class CalendarFunctions implements FunctionFamily {
         r.add("toLastDayOfWeek", takes(TIME).optional(INTEGER).optional(TEXT), (a, c) -> {
             int lastDay = a.size() > 1 && (Signatures.constantInteger("toLastDayOfWeek", a, 1) & 1) != 0 ? 7 : 6;
             ZoneId zone = zone("toLastDayOfWeek", a, 2, c);
-            return new Resolved(DateType.DATE,
-                    (columns, n) -> TimeFunctions.parts(columns[0], a.getFirst().type(), zone, DateType.DATE, n,
-                            (day, second) -> day + Math.floorMod(lastDay - CivilDate.dayOfWeek(day), 7)));
+            return TimeRoundFunctions.toDate(a.getFirst().type(), zone,
+                    day -> day + Math.floorMod(lastDay - CivilDate.dayOfWeek(day), 7));
         });
         r.add("timeDiff", takes(TIME, TIME),
                 Composition.of(f -> f.call("dateDiff", f.text("second"), f.argument(0), f.argument(1))),

@@ -24,6 +24,7 @@ import io.millrace.values.text.Integers;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.LongInput;
 import io.millrace.values.type.NullableType;
+import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.BestEffort;
@@ -32,7 +33,6 @@ import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
 import java.time.InstantSource;
 import java.time.ZoneId;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -48,8 +48,7 @@ public final class DateTimeTextFunctions implements FunctionFamily {
         r.add("dateName", (a, c) -> dateName(a, c), Trait.ANY_CASE);
         r.add("monthName", (a, c) -> {
             Signatures.count("monthName", a, 1);
-            return name("monthName", a, 0, c,
-                    (day, out) -> out.put(TimeNames.MONTHS.get(CivilDate.of(day).month() - 1)));
+            return name("monthName", a, 0, c, "month");
         }, Trait.ANY_CASE);
         for (boolean us : new boolean[] {false, true}) {
             for (OnFailure failure : OnFailure.values()) {
@@ -61,25 +60,26 @@ public final class DateTimeTextFunctions implements FunctionFamily {
                 String name = "parseDateTimeBestEffort" + (us ? "US" : "") + suffix;
                 Trait[] traits = us || failure != OnFailure.THROW ? new Trait[] {Trait.MAY_THROW}
                         : new Trait[] {Trait.MAY_THROW, Trait.ANY_CASE};
-                r.add(name, (a, c) -> bestEffort(name, a, c, us, failure, -1), traits);
+                r.add(name, (a, c) -> bestEffort(name, a, c, us, failure, false), traits);
                 String name64 = "parseDateTime64BestEffort" + (us ? "US" : "") + suffix;
-                r.add(name64, (a, c) -> bestEffort(name64, a, c, us, failure, 3), Trait.MAY_THROW);
+                r.add(name64, (a, c) -> bestEffort(name64, a, c, us, failure, true), Trait.MAY_THROW);
                 if (!us) {
                     String name32 = "parseDateTime32BestEffort" + suffix;
-                    r.add(name32, (a, c) -> bestEffort(name32, a, c, false, failure, -1), Trait.MAY_THROW);
+                    r.add(name32, (a, c) -> bestEffort(name32, a, c, false, failure, false), Trait.MAY_THROW);
                 }
             }
         }
     }
 
     private static Resolved bestEffort(String name, List<Argument> a, FunctionContext c, boolean us, OnFailure failure,
-            int precision) {
-        boolean wide = precision >= 0;
-        Signatures.count(name, a, 1, wide ? 3 : 2);
+            boolean is64) {
+        // The others, too, give a DateTime64 if they are asked for digits.
+        boolean hasDigits = is64 || (a.size() > 1 && NumberRules.isInteger(a.get(1).type()));
+        Signatures.count(name, a, 1, hasDigits ? 3 : 2);
         Signatures.string(name, a, 0);
-        int digits = wide ? ConversionFunctions.precision(name, a, 1) : 0;
-        ZoneId given = ConversionFunctions.zone(name, a, wide ? 2 : 1);
-        DataType plain = wide ? new DateTime64Type(digits, given) : new DateTimeType(given);
+        int digits = hasDigits ? ConversionFunctions.precision(name, a, 1) : 0;
+        ZoneId given = ConversionFunctions.zone(name, a, hasDigits ? 2 : 1);
+        DataType plain = is64 || digits > 0 ? new DateTime64Type(digits, given) : new DateTimeType(given);
         DataType type = failure == OnFailure.NULL ? new NullableType(plain) : plain;
         ZoneId zone = given == null ? c.serverZone() : given;
         long perSecond = Integers.powerOfTen(digits);
@@ -93,6 +93,14 @@ public final class DateTimeTextFunctions implements FunctionFamily {
                 if (!parsed && failure == OnFailure.THROW) {
                     throw new UserException(ErrorCode.CANNOT_PARSE_DATETIME,
                             "Cannot parse DateTime: '" + in.string(i) + "' is no date or time: in function " + name);
+                }
+                if (parsed && Math.abs(parser.epochSecond()) >= Long.MAX_VALUE / perSecond) {
+                    if (failure == OnFailure.THROW) {
+                        throw new UserException(ErrorCode.DECIMAL_OVERFLOW,
+                                "The time '" + in.string(i) + "' does not fit " + plain.text() + ": in function "
+                                        + name);
+                    }
+                    parsed = false;
                 }
                 if (!parsed && out instanceof NullableColumnBuilder b) {
                     b.appendNull();
@@ -112,40 +120,46 @@ public final class DateTimeTextFunctions implements FunctionFamily {
         });
     }
 
-    private interface DayText {
-        void put(long day, ByteSink out);
-    }
-
-    private static Resolved name(String function, List<Argument> a, int index, FunctionContext c, DayText text) {
-        TimeFunctions.time(function, a, index);
-        DataType from = a.get(index).type();
-        ZoneId zone = TimeFunctions.zone(from, c);
-        return new Resolved(StringType.STRING, (columns, n) -> {
-            LongInput days = LongInput
-                    .of(TimeFunctions.parts(columns[index], from, zone, NumberType.INT64,
-                            n, (day, second) -> day), true);
-            return Kernels.strings(n, (row, out) -> text.put(days.at(row), out));
-        });
-    }
-
     private static Resolved dateName(List<Argument> a, FunctionContext c) {
         Signatures.count("dateName", a, 2, 3);
-        String part = Signatures.constantString("dateName", a, 0);
-        return switch (part) {
-            case "weekday" ->
-                name("dateName", a, 1, c, (day, out) -> out.put(TimeNames.DAYS.get(CivilDate.dayOfWeek(day) - 1)));
-            case "month" ->
-                name("dateName", a, 1, c, (day, out) -> out.put(TimeNames.MONTHS.get(CivilDate.of(day).month() - 1)));
-            case "year" -> name("dateName", a, 1, c, (day, out) -> out.putLong(CivilDate.of(day).year()));
-            case "day" -> name("dateName", a, 1, c, (day, out) -> out.putLong(CivilDate.of(day).day()));
-            case "quarter" ->
-                name("dateName", a, 1, c, (day, out) -> out.putLong((CivilDate.of(day).month() + 2) / 3));
-            case "dayofyear" ->
-                name("dateName", a, 1, c, (day, out) -> out.putLong(CivilDate.of(day).dayOfYear()));
-            case "week" -> name("dateName", a, 1, c, (day, out) -> out.putLong(TimeFunctions.isoWeek(day)));
+        return name("dateName", a, 1, c, Signatures.constantString("dateName", a, 0));
+    }
+
+    /** @param index of the time, which a zone may follow */
+    private static Resolved name(String function, List<Argument> a, int index, FunctionContext c, String part) {
+        TimeFunctions.time(function, a, index);
+        DataType from = ConversionFunctions.inZone(a.get(index).type(),
+                ConversionFunctions.zone(function, a, index + 1));
+        if (from instanceof DateType && List.of("hour", "minute", "second").contains(part)) {
+            throw Signatures.illegal(function, a, index);
+        }
+        TimeFunctions.LocalPart number = switch (part) {
+            case "year" -> (day, second) -> CivilDate.of(day).year();
+            case "quarter" -> (day, second) -> (CivilDate.of(day).month() + 2) / 3;
+            case "month" -> (day, second) -> CivilDate.of(day).month();
+            case "week" -> (day, second) -> TimeFunctions.isoWeek(day);
+            case "dayofyear" -> (day, second) -> CivilDate.of(day).dayOfYear();
+            case "day" -> (day, second) -> CivilDate.of(day).day();
+            case "weekday" -> (day, second) -> CivilDate.dayOfWeek(day);
+            case "hour" -> (day, second) -> second / 3600;
+            case "minute" -> (day, second) -> second / 60 % 60;
+            case "second" -> (day, second) -> second % 60;
             default -> throw new UserException(ErrorCode.BAD_ARGUMENTS,
-                    part + " isn't a valid date part in function dateName");
+                    part + " isn't a valid date part in function " + function);
         };
+        List<String> names = Map.of("month", TimeNames.MONTHS, "weekday", TimeNames.DAYS).get(part);
+        ZoneId zone = TimeFunctions.zone(from, c);
+        return new Resolved(StringType.STRING, (columns, n) -> {
+            LongInput numbers = LongInput
+                    .of(TimeFunctions.parts(columns[index], from, zone, NumberType.INT64, n, number), true);
+            return Kernels.strings(n, (row, out) -> {
+                if (names == null) {
+                    out.putLong(numbers.at(row));
+                } else {
+                    out.put(names.get((int) numbers.at(row) - 1));
+                }
+            });
+        });
     }
 
     static Resolved format(List<Argument> a, FunctionContext c) {
@@ -157,25 +171,14 @@ public final class DateTimeTextFunctions implements FunctionFamily {
                     "'%' must not be the last character in the format string, use '%%' instead");
         }
         DataType from = a.getFirst().type();
-        boolean zoneOfRow = a.size() == 3 && !a.get(2).isConstant();
-        if (zoneOfRow) {
-            Signatures.string("formatDateTime", a, 2);
-        }
-        ZoneId given = zoneOfRow ? null : ConversionFunctions.zone("formatDateTime", a, 2);
-        ZoneId zone = given == null ? TimeFunctions.zone(from, c) : given;
+        ZoneId zone = CalendarFunctions.zone("formatDateTime", a, 2, c);
         boolean date = from == DateType.DATE || from == DateType.DATE32;
         int digits = from instanceof DateTime64Type t ? t.precision() : 0;
         long ticks = Integers.powerOfTen(digits);
         return new Resolved(StringType.STRING, (columns, n) -> {
             LongInput in = LongInput.of(columns[0], from);
-            ZoneClock same = new ZoneClock(zone);
-            StringInput zones = zoneOfRow ? StringInput.of(columns[2]) : null;
-            Map<String, ZoneClock> clocks = new HashMap<>();
+            ZoneClock clock = new ZoneClock(zone);
             return Kernels.strings(n, (row, out) -> {
-                ZoneClock clock = zones == null ? same : clocks.computeIfAbsent(zones.string(row), id -> {
-                    ZoneId named = ConversionFunctions.zoneOf(id);
-                    return named == null ? same : new ZoneClock(named);
-                });
                 long v = in.at(row);
                 long epoch = date ? v * 86_400L : Math.floorDiv(v, ticks);
                 long local = date ? epoch : clock.toWall(epoch);

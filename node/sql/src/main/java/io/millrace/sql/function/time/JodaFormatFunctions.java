@@ -12,10 +12,9 @@ import io.millrace.sql.function.FunctionRegistry;
 import io.millrace.sql.function.Kernels;
 import io.millrace.sql.function.Resolved;
 import io.millrace.sql.function.Signatures;
+import io.millrace.sql.time.JodaToken;
 import io.millrace.sql.time.TimeNames;
 import io.millrace.values.calendar.ZoneClock;
-import io.millrace.values.error.ErrorCode;
-import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.Integers;
 import io.millrace.values.type.DataType;
@@ -28,7 +27,6 @@ import java.time.ZoneOffset;
 import java.time.temporal.ChronoField;
 import java.time.temporal.IsoFields;
 import java.time.temporal.TemporalField;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Writes times by a pattern such as {@code yyyy-MM-dd}. */
@@ -69,32 +67,15 @@ public final class JodaFormatFunctions implements FunctionFamily {
     }
 
     private static List<Piece> parse(String pattern, ZoneId zone) {
-        List<Piece> pieces = new ArrayList<>();
-        boolean isQuoted = false;
-        for (int at = 0, end; at < pattern.length(); at = end) {
-            int character = pattern.codePointAt(at);
-            end = at + Character.charCount(character);
-            if (pattern.startsWith("''", at)) {
-                pieces.add(text("'"));
-                end++;
-            } else if (character == '\'') {
-                isQuoted = !isQuoted;
-            } else if (isQuoted || character > 'z' || !Character.isLetter(character)) {
-                pieces.add(text(pattern.substring(at, end)));
-            } else {
-                while (end < pattern.length() && pattern.charAt(end) == character) {
-                    end++;
-                }
-                pieces.add(field((char) character, end - at, zone));
-            }
-        }
-        if (isQuoted) {
-            throw new UserException(ErrorCode.BAD_ARGUMENTS, "No closing single quote in the pattern " + pattern);
-        }
-        return pieces;
+        return JodaToken.split(pattern).stream().map(token -> switch (token) {
+            case JodaToken.Verbatim verbatim -> text(verbatim.text());
+            case JodaToken.Letters letters -> field(letters, zone);
+        }).toList();
     }
 
-    private static Piece field(char letter, int count, ZoneId zone) {
+    private static Piece field(JodaToken.Letters letters, ZoneId zone) {
+        char letter = letters.letter();
+        int count = letters.count();
         if (letter == 'z' && count > 3) {
             return text(zone.getId());
         }
@@ -123,8 +104,7 @@ public final class JodaFormatFunctions implements FunctionFamily {
                         Math.min(9, count));
                 out.repeat("0", Math.max(0, count - 9));
             };
-            default -> throw new UserException(ErrorCode.NOT_IMPLEMENTED,
-                    "Not supported in a Joda pattern: " + String.valueOf(letter).repeat(count));
+            default -> throw letters.unsupported();
         };
     }
 

@@ -22,10 +22,12 @@ import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import java.time.ZoneId;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** parseDateTime and its kin: times from texts by a pattern. */
 public final class ParseTimeFunctions implements FunctionFamily {
-    private static final int MICROSECONDS = 6;
+    private static final long MAX_SECONDS = 0xFFFFFFFFL;
+    private static final String USUAL_JODA = "yyyy-MM-dd HH:mm:ss";
 
     private enum OnFailure {
         THROW(""), NULL("OrNull"), ZERO("OrZero");
@@ -37,41 +39,51 @@ public final class ParseTimeFunctions implements FunctionFamily {
         }
     }
 
-    /** From a function's name and a pattern to what reads by it. */
+    /** From a function's name and a pattern, if the call has one, to what reads by it. */
     private interface Syntax {
-        TimePattern compile(String function, String pattern);
+        TimePattern compile(String function, @Nullable String pattern);
     }
 
     @Override
     public void register(FunctionRegistry.Registration r) {
         for (OnFailure failure : OnFailure.values()) {
             List<String> aliases = failure == OnFailure.NULL ? List.of("str_to_date") : List.of();
-            add(r, "parseDateTime", aliases, failure, "%Y-%m-%d %H:%i:%s", TimePattern::ofMySql, false);
-            add(r, "parseDateTime64", List.of(), failure, "%Y-%m-%d %H:%i:%s.%f", TimePattern::ofMySql, true);
-            add(r, "parseDateTimeInJodaSyntax", List.of(), failure, "yyyy-MM-dd HH:mm:ss", TimePattern::ofJoda, false);
-            add(r, "parseDateTime64InJodaSyntax", List.of(), failure, "yyyy-MM-dd HH:mm:ss.SSSSSS", TimePattern::ofJoda,
+            add(r, "parseDateTime", aliases, failure, mySql("%Y-%m-%d %H:%i:%s"), false);
+            add(r, "parseDateTime64", List.of(), failure, mySql("%Y-%m-%d %H:%i:%s.%f"), true);
+            add(r, "parseDateTimeInJodaSyntax", List.of(), failure,
+                    (name, pattern) -> TimePattern.ofJoda(name, pattern == null ? USUAL_JODA : pattern), false);
+            // ClickHouse takes no fraction without a pattern. Stored views may rely on it.
+            add(r, "parseDateTime64InJodaSyntax", List.of(), failure,
+                    (name, pattern) -> pattern == null ? TimePattern.ofJoda(name, USUAL_JODA).withOptionalFraction()
+                            : TimePattern.ofJoda(name, pattern),
                     true);
         }
     }
 
+    private static Syntax mySql(String usual) {
+        return (name, pattern) -> TimePattern.ofMySql(name, pattern == null ? usual : pattern);
+    }
+
     private static void add(FunctionRegistry.Registration r, String stem, List<String> aliases, OnFailure failure,
-            String usual, Syntax syntax, boolean fractions) {
+            Syntax syntax, boolean fractions) {
         String name = stem + failure.suffix;
-        r.add(name, aliases, (a, c) -> resolve(name, a, c, failure, usual, syntax, fractions), Trait.MAY_THROW,
+        r.add(name, aliases, (a, c) -> resolve(name, a, c, failure, syntax, fractions), Trait.MAY_THROW,
                 Trait.ANY_CASE);
     }
 
-    private static Resolved resolve(String name, List<Argument> a, FunctionContext c, OnFailure failure, String usual,
+    private static Resolved resolve(String name, List<Argument> a, FunctionContext c, OnFailure failure,
             Syntax syntax, boolean fractions) {
         Signatures.count(name, a, 1, 3);
         Signatures.string(name, a, 0);
-        String pattern = a.size() > 1 ? Signatures.constantString(name, a, 1) : usual;
+        String pattern = a.size() > 1 ? Signatures.constantString(name, a, 1) : null;
         ZoneId given = ConversionFunctions.zone(name, a, 2);
         ZoneId zone = given == null ? c.serverZone() : given;
-        syntax.compile(name, pattern); // a wrong pattern is refused without any text, too
-        DataType plain = fractions ? new DateTime64Type(MICROSECONDS, zone) : new DateTimeType(zone);
+        int digits = syntax.compile(name, pattern).fractionDigits();
+        DataType plain = fractions ? new DateTime64Type(digits, zone) : new DateTimeType(zone);
         DataType type = failure == OnFailure.NULL ? new NullableType(plain) : plain;
-        long ticks = fractions ? Integers.powerOfTen(MICROSECONDS) : 1;
+        long ticks = fractions ? Integers.powerOfTen(digits) : 1;
+        long leastSecond = fractions ? Long.MIN_VALUE / ticks : 0;
+        long mostSecond = fractions ? Long.MAX_VALUE / ticks - 1 : MAX_SECONDS;
         return new Resolved(type, (columns, n) -> {
             StringInput in = StringInput.of(columns[0]);
             TimePattern parser = syntax.compile(name, pattern);
@@ -79,14 +91,19 @@ public final class ParseTimeFunctions implements FunctionFamily {
             long[] out = new long[n];
             byte[] failed = new byte[n];
             for (int i = 0; i < n; i++) {
-                if (parser.parse(in.bytes(), in.start(i), in.end(i), fractions ? 1900 : 1970,
-                        fractions ? 2299 : 2106)) {
-                    out[i] = parser.epochSecond(clock) * ticks + parser.nanos() * ticks / 1_000_000_000L;
-                } else if (failure == OnFailure.THROW) {
-                    throw new UserException(ErrorCode.CANNOT_PARSE_DATETIME,
-                            "Cannot parse '" + in.string(i) + "' by the format '" + pattern + "'");
-                } else {
+                boolean isRead = parser.parse(in.bytes(), in.start(i), in.end(i), fractions ? 0 : 1970,
+                        fractions ? 9999 : 2106);
+                long second = isRead ? parser.epochSecond(clock) : 0;
+                if (isRead && second >= leastSecond && second <= mostSecond) {
+                    out[i] = second * ticks + parser.nanos() * ticks / 1_000_000_000L;
+                } else if (failure != OnFailure.THROW) {
                     failed[i] = 1;
+                } else if (isRead) {
+                    throw new UserException(ErrorCode.VALUE_IS_OUT_OF_RANGE_OF_DATA_TYPE,
+                            "The time '" + in.string(i) + "' does not fit " + plain.text() + ": in function " + name);
+                } else {
+                    throw new UserException(ErrorCode.CANNOT_PARSE_DATETIME, "Cannot parse '" + in.string(i) + "' by "
+                            + (pattern == null ? "the default format of " + name : "the format '" + pattern + "'"));
                 }
             }
             Column values = ColumnShapes.ofLongs(plain, out, n);

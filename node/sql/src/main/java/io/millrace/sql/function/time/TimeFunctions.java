@@ -93,11 +93,15 @@ public final class TimeFunctions implements FunctionFamily {
         for (int[] unit : new int[][] {{0, 0}, {3, 1}, {6, 2}, {9, 3}}) {
             String suffix = List.of("Second", "Milli", "Micro", "Nano").get(unit[1]);
             int precision = unit[0];
-            r.add("toUnixTimestamp64" + suffix, (a, c) -> toUnix64("toUnixTimestamp64" + suffix, a, precision));
+            r.add("toUnixTimestamp64" + suffix, (a, c) -> toUnix64("toUnixTimestamp64" + suffix, a, precision),
+                    Trait.MAY_THROW);
             r.add("fromUnixTimestamp64" + suffix, (a, c) -> fromUnix64("fromUnixTimestamp64" + suffix, a, precision));
         }
         r.add("fromUnixTimestamp", List.of("FROM_UNIXTIME"), (a, c) -> {
             Signatures.count("fromUnixTimestamp", a, 1, 3);
+            if (a.size() > 1 && TimeType.isTime(a.getFirst().type())) {
+                return DateTimeTextFunctions.format(a, c);
+            }
             Signatures.integer("fromUnixTimestamp", a, 0);
             DataType type = new DateTimeType(null);
             Resolved time = ArithmeticFunctions.longs(type, a.subList(0, 1), (x, y) -> Math.clamp(x, 0L, 0xFFFFFFFFL));
@@ -161,11 +165,7 @@ public final class TimeFunctions implements FunctionFamily {
     }
 
     static ZoneId zone(DataType type, FunctionContext c) {
-        ZoneId zone = switch (type) {
-            case DateTimeType t -> t.zone();
-            case DateTime64Type t -> t.zone();
-            default -> null;
-        };
+        ZoneId zone = ConversionFunctions.ownZone(type);
         return zone == null ? c.serverZone() : zone;
     }
 
@@ -291,7 +291,13 @@ public final class TimeFunctions implements FunctionFamily {
         }
         long up = Integers.powerOfTen(Math.max(0, precision - t.precision()));
         long down = Integers.powerOfTen(Math.max(0, t.precision() - precision));
-        return ArithmeticFunctions.longs(NumberType.INT64, a, (x, y) -> x * up / down);
+        return ArithmeticFunctions.longs(NumberType.INT64, a, (x, y) -> {
+            if (Math.multiplyHigh(x, up) != x * up >> 63) {
+                throw new UserException(ErrorCode.DECIMAL_OVERFLOW,
+                        "The time " + x + " of " + t.text() + " does not fit Int64: in function " + name);
+            }
+            return x * up / down;
+        });
     }
 
     private static Resolved fromUnix64(String name, List<Argument> a, int precision) {

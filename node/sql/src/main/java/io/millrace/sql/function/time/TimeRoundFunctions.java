@@ -72,8 +72,8 @@ public final class TimeRoundFunctions implements FunctionFamily {
             Signatures.count("toTime", a, 1, 2);
             TimeFunctions.time("toTime", a, 0);
             DataType from = a.getFirst().type();
-            ZoneId zone = TimeFunctions.zone(from, c);
-            DataType type = new DateTimeType(from instanceof DateTimeType t ? t.zone() : null);
+            ZoneId zone = CalendarFunctions.zone("toTime", a, 1, c);
+            DataType type = new DateTimeType(a.size() > 1 ? zone : ConversionFunctions.ownZone(from));
             return new Resolved(type, (columns, n) -> {
                 ZoneClock clock = new ZoneClock(zone);
                 return TimeFunctions.parts(columns[0], from, zone, type, n,
@@ -95,9 +95,7 @@ public final class TimeRoundFunctions implements FunctionFamily {
         DataType from = a.getFirst().type();
         ZoneId given = ConversionFunctions.zone(name, a, zoneAt);
         ZoneId zone = given == null ? TimeFunctions.zone(from, c) : given;
-        return new Resolved(DateType.DATE,
-                (columns, n) -> TimeFunctions.parts(columns[0], from, zone, DateType.DATE, n, (day,
-                        second) -> Math.max(0, operator.applyAsLong(day))));
+        return toDate(from, zone, operator);
     }
 
     private static void toSeconds(FunctionRegistry.Registration r, String name, long unit) {
@@ -143,7 +141,8 @@ public final class TimeRoundFunctions implements FunctionFamily {
             if (!(a.getFirst().type() instanceof DateTime64Type t)) {
                 throw Signatures.illegal(name, a, 0);
             }
-            DataType type = new DateTime64Type(Math.max(t.precision(), digits), t.zone());
+            ZoneId given = ConversionFunctions.zone(name, a, 1);
+            DataType type = new DateTime64Type(Math.max(t.precision(), digits), given == null ? t.zone() : given);
             long up = Integers.powerOfTen(Math.max(0, digits - t.precision()));
             long cut = Integers.powerOfTen(Math.max(0, t.precision() - digits));
             return ArithmeticFunctions.longs(type, a.subList(0, 1), (x, y) -> Math.floorDiv(x * up, cut) * cut);
@@ -233,10 +232,11 @@ public final class TimeRoundFunctions implements FunctionFamily {
         return Kernels.longs(type, n, row -> Math.floorDiv(Math.floorDiv(in.at(row), ticks), seconds) * seconds);
     }
 
-    private static Resolved toDate(DataType from, ZoneId zone, LongUnaryOperator operator) {
+    /** A day that Date does not have becomes its first or last. */
+    static Resolved toDate(DataType from, ZoneId zone, LongUnaryOperator operator) {
         return new Resolved(DateType.DATE,
                 (columns, n) -> TimeFunctions.parts(columns[0], from, zone, DateType.DATE, n, (day,
-                        second) -> Math.max(0, operator.applyAsLong(day))));
+                        second) -> Math.clamp(operator.applyAsLong(day), 0, CivilDate.MAX_DATE)));
     }
 
     private static Resolved truncate(List<Argument> a, FunctionContext c) {

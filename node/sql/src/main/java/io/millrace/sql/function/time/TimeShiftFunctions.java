@@ -24,13 +24,20 @@ import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
 import io.millrace.values.type.time.TimeType;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.LongBinaryOperator;
 
 /** addDays, subtractHours and their kin; dateDiff. */
 public final class TimeShiftFunctions implements FunctionFamily {
     private static final long DAY = 86_400L;
+    private static final long SECOND_NANOS = 1_000_000_000L;
+    /** Far beyond all years, and well within what an Instant holds. */
+    private static final long FARTHEST_SECOND = 1L << 50;
 
     @Override
     public void register(FunctionRegistry.Registration r) {
@@ -64,8 +71,9 @@ public final class TimeShiftFunctions implements FunctionFamily {
         }
         TimeFunctions.time(name, a, 0);
         boolean date = from == DateType.DATE || from == DateType.DATE32;
-        DataType type = result(from, unit, date);
-        ZoneId zone = TimeFunctions.zone(from, c);
+        DataType zoned = ConversionFunctions.inZone(from, ConversionFunctions.zone(name, a, 2));
+        DataType type = result(zoned, unit, date);
+        ZoneId zone = TimeFunctions.zone(zoned, c);
         Conversion counts = Casts.of(countType, NumberType.INT64, c.serverZone());
         return new Resolved(type, (columns, n) -> {
             LongInput in = LongInput.of(columns[0], from);
@@ -138,7 +146,6 @@ public final class TimeShiftFunctions implements FunctionFamily {
         TimeUnit unit = TimeUnit.of(name, Signatures.constantString(name, a, 0));
         DataType left = a.get(1).type();
         DataType right = a.get(2).type();
-        DataType nine = new DateTime64Type(9, null);
         for (int i = 1; i <= 2; i++) {
             if (!TimeType.isTime(a.get(i).type()) && !StringType.isStringLike(a.get(i).type())) {
                 throw Signatures.illegal(name, a, i);
@@ -147,30 +154,50 @@ public final class TimeShiftFunctions implements FunctionFamily {
         ZoneId given = ConversionFunctions.zone(name, a, 3);
         ZoneId leftZone = given == null ? TimeFunctions.zone(left, c) : given;
         ZoneId rightZone = given == null ? TimeFunctions.zone(right, c) : given;
-        Conversion toLeft = Casts.of(left, nine, leftZone);
-        Conversion toRight = Casts.of(right, nine, rightZone);
+        Function<Column, IntFunction<Instant>> lefts = instants(left, leftZone);
+        Function<Column, IntFunction<Instant>> rights = instants(right, rightZone);
         return new Resolved(NumberType.INT64, (columns, n) -> {
-            LongInput x = LongInput.of(toLeft.apply(columns[1]), true);
-            LongInput y = LongInput.of(toRight.apply(columns[2]), true);
+            IntFunction<Instant> x = lefts.apply(columns[1]);
+            IntFunction<Instant> y = rights.apply(columns[2]);
             ZoneClock leftClock = new ZoneClock(leftZone);
             ZoneClock rightClock = new ZoneClock(rightZone);
             return Kernels.longs(NumberType.INT64, n, row -> whole
-                    ? complete(unit, x.at(row), y.at(row), leftClock, rightClock)
-                    : boundaries(unit, y.at(row), rightClock) - boundaries(unit, x.at(row), leftClock));
+                    ? complete(unit, x.apply(row), y.apply(row), leftClock, rightClock)
+                    : boundaries(unit, y.apply(row), rightClock) - boundaries(unit, x.apply(row), leftClock));
         });
     }
 
+    /** Instants, because a long of nanoseconds ends in 2262. */
+    private static Function<Column, IntFunction<Instant>> instants(DataType type, ZoneId zone) {
+        int digits = TimeType.isTime(type) ? TimeFunctions.fractionDigits(type) : 9;
+        Conversion toTicks = Casts.of(type, new DateTime64Type(digits, null), zone);
+        long perSecond = Integers.powerOfTen(digits);
+        return column -> {
+            LongInput ticks = LongInput.of(toTicks.apply(column), true);
+            return row -> Instant.ofEpochSecond(
+                    Math.clamp(Math.floorDiv(ticks.at(row), perSecond), -FARTHEST_SECOND, FARTHEST_SECOND),
+                    Math.floorMod(ticks.at(row), perSecond) * (SECOND_NANOS / perSecond));
+        };
+    }
+
+    /** Whole units in so many seconds and the nanoseconds after them. */
+    private static long wholeUnits(TimeUnit unit, long seconds, int nanos) {
+        return unit.isSubSecond() ? seconds * (SECOND_NANOS / unit.nanos()) + nanos / unit.nanos()
+                : Math.floorDiv(seconds, unit.nanos() / SECOND_NANOS);
+    }
+
     /** How many starts of the unit lie before the time. */
-    private static long boundaries(TimeUnit unit, long nanos, ZoneClock clock) {
+    private static long boundaries(TimeUnit unit, Instant time, ZoneClock clock) {
+        long second = time.getEpochSecond();
+        int nanos = time.getNano();
         if (unit == TimeUnit.HOUR) {
             // Hours go by whatever the clock shows; only their starts are those of the zone.
-            long second = Math.floorDiv(nanos, 1_000_000_000L);
             return Math.floorDiv(second + Math.floorMod(clock.offsetAt(second), 3600), 3600L);
         }
         if (!unit.isDayOrLonger()) {
-            return Math.floorDiv(nanos, unit.nanos());
+            return wholeUnits(unit, second, nanos);
         }
-        long day = Math.floorDiv(clock.toWall(Math.floorDiv(nanos, 1_000_000_000L)), DAY);
+        long day = clock.localDay(second);
         return switch (unit) {
             case DAY -> day;
             case WEEK -> Math.floorDiv(day + 3, 7L);
@@ -181,29 +208,26 @@ public final class TimeShiftFunctions implements FunctionFamily {
         };
     }
 
-    private static long complete(TimeUnit unit, long x, long y, ZoneClock leftClock, ZoneClock rightClock) {
-        if (x > y) {
+    private static long complete(TimeUnit unit, Instant x, Instant y, ZoneClock leftClock, ZoneClock rightClock) {
+        if (x.isAfter(y)) {
             return -complete(unit, y, x, rightClock, leftClock);
         }
         if (!unit.isDayOrLonger()) {
-            return (y - x) / unit.nanos();
+            Duration between = x.until(y);
+            return wholeUnits(unit, between.toSeconds(), between.toNanosPart());
         }
         // Days go by the clock on the wall: one that it is put back in has 25 hours.
-        long from = localNanos(x, leftClock);
-        long to = localNanos(y, rightClock);
+        long from = leftClock.toWall(x.getEpochSecond());
+        // A second is not complete until its fraction is reached again.
+        long to = rightClock.toWall(y.getEpochSecond()) - (y.getNano() < x.getNano() ? 1 : 0);
         if (!unit.isCalendar()) {
-            return (to - from) / unit.nanos();
+            return (to - from) / (unit.nanos() / SECOND_NANOS);
         }
-        long dayNanos = TimeUnit.DAY.nanos();
-        CivilDate start = CivilDate.of(Math.floorDiv(from, dayNanos));
-        CivilDate end = CivilDate.of(Math.floorDiv(to, dayNanos));
+        CivilDate start = CivilDate.of(Math.floorDiv(from, DAY));
+        CivilDate end = CivilDate.of(Math.floorDiv(to, DAY));
         long months = (end.year() - start.year()) * 12L + end.month() - start.month();
         boolean early = end.day() < start.day()
-                || end.day() == start.day() && Math.floorMod(to, dayNanos) < Math.floorMod(from, dayNanos);
+                || end.day() == start.day() && Math.floorMod(to, DAY) < Math.floorMod(from, DAY);
         return (months - (early ? 1 : 0)) / unit.months();
-    }
-
-    private static long localNanos(long nanos, ZoneClock clock) {
-        return nanos + clock.offsetAt(Math.floorDiv(nanos, 1_000_000_000L)) * 1_000_000_000L;
     }
 }

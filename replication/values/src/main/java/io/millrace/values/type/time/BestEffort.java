@@ -257,11 +257,12 @@ public final class BestEffort {
         readDigits(b, end, 19);
         if (digitCount == 0) {
             parts.day = first;
-            parts.month = TimeWords.month(b, at, end);
+            int wordEnd = endOfWord(b, end);
+            parts.month = TimeWords.month(b, at, wordEnd);
             if (parts.month == 0) {
                 throw bad("unexpected word");
             }
-            at += 3;
+            at = wordEnd;
         } else if (digitCount <= 2) {
             parts.day = monthFirst ? (int) digits : first;
             parts.month = monthFirst ? first : (int) digits;
@@ -343,11 +344,16 @@ public final class BestEffort {
         parts.offsetSeconds = (hours * 60 + minutes) * 60 * (negative ? -1 : 1);
     }
 
-    private void word(byte[] b, int end) {
+    private int endOfWord(byte[] b, int end) {
         int q = at;
         while (q < end && isAlpha(b[q])) {
             q++;
         }
+        return q;
+    }
+
+    private void word(byte[] b, int end) {
+        int q = endOfWord(b, end);
         int length = q - at;
         if (length == 1) {
             throw bad("unexpected alphabetical character");
@@ -361,14 +367,12 @@ public final class BestEffort {
             at = q;
             return;
         }
-        int found = TimeWords.month(b, at, end);
+        int found = TimeWords.month(b, at, q);
         if (found > 0) {
             parts.month = found;
-        } else if (TimeWords.isDay(b, at, end)) {
+        } else if (TimeWords.isDay(b, at, q)) {
             if (q < end && b[q] == ',') {
                 q++;
-            } else if (q >= end) {
-                throw bad("unexpected word after day of week");
             }
         } else {
             int hours = length == 3 ? TimeWords.zoneHours(b, at) : TimeWords.NO_ZONE;

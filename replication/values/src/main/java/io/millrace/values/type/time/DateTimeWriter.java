@@ -13,9 +13,6 @@ import java.time.ZoneId;
 /** DateTime and DateTime64 in their zone, or as {@code date_time_output_format} says. */
 final class DateTimeWriter extends PlainTextWriter {
     private static final int DAY_SECONDS = 86_400;
-    /** 0000-01-01 00:00:00 and 9999-12-31 23:59:59: what four digits can show; times beyond are shown as these. */
-    private static final long FIRST_SECOND = -62_167_219_200L;
-    private static final long LAST_SECOND = 253_402_300_799L;
 
     private enum Style {
         SIMPLE, ISO, UNIX
@@ -44,7 +41,7 @@ final class DateTimeWriter extends PlainTextWriter {
         long fraction = Math.floorMod(value, unit);
         switch (style) {
             case SIMPLE -> {
-                face(clock.toLocal(Math.clamp(seconds, FIRST_SECOND, LAST_SECOND)), ' ', out);
+                face(clock.toWall(seconds), ' ', out);
                 fraction(fraction, out);
             }
             case ISO -> {
@@ -65,7 +62,7 @@ final class DateTimeWriter extends PlainTextWriter {
     }
 
     private static void face(long seconds, char separator, ByteSink out) {
-        long localSeconds = Math.clamp(seconds, FIRST_SECOND, LAST_SECOND);
+        long localSeconds = Math.clamp(seconds, ZoneClock.FIRST_SECOND, ZoneClock.LAST_SECOND);
         DateWriter.write((int) Math.floorDiv(localSeconds, DAY_SECONDS), out);
         int second = Math.floorMod(localSeconds, DAY_SECONDS);
         out.put(separator);

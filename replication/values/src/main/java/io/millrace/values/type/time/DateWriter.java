@@ -8,6 +8,10 @@ import io.millrace.values.text.PlainTextWriter;
 
 /** Date and Date32 as {@code YYYY-MM-DD}. */
 final class DateWriter extends PlainTextWriter {
+    /** Arithmetic can take a Date32 beyond the years that four digits show. */
+    private static final int FIRST_DAY = CivilDate.days(0, 1, 1);
+    private static final int LAST_DAY = CivilDate.days(9999, 12, 31);
+
     private final boolean wide;
 
     DateWriter(boolean wide) {
@@ -16,7 +20,7 @@ final class DateWriter extends PlainTextWriter {
 
     @Override
     public void text(Column c, int row, ByteSink out) {
-        write((int) Cells.integer(c, row, wide), out);
+        write(Math.clamp(Cells.integer(c, row, wide), FIRST_DAY, LAST_DAY), out);
     }
 
     static void write(int days, ByteSink out) {

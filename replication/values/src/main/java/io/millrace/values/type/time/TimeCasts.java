@@ -1,5 +1,6 @@
 package io.millrace.values.type.time;
 
+import io.millrace.values.calendar.CivilDate;
 import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.WideIntegers;
 import io.millrace.values.error.ErrorCode;
@@ -18,6 +19,8 @@ import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import java.math.BigDecimal;
 import java.time.ZoneId;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -26,8 +29,6 @@ import org.jspecify.annotations.Nullable;
 /** Among dates and times, and between them and numbers. What is out of range is cut to the nearest value that is in it. */
 final class TimeCasts {
     private static final long MAX_SECONDS = 0xFFFFFFFFL;
-    private static final long MIN_SECONDS_64 = -2208988800L;
-    private static final long MAX_SECONDS_64 = 10413791999L;
 
     private TimeCasts() {}
 
@@ -87,8 +88,9 @@ final class TimeCasts {
         ZoneId fromZone = zoneOf(from, serverZone);
         ZoneId toZone = zoneOf(to, serverZone);
         if (to == DateType.DATE || to == DateType.DATE32) {
-            long least = to == DateType.DATE ? 0 : -25567;
-            long most = to == DateType.DATE ? 0xFFFF : 120529;
+            // Text and numbers give a Date32 from 1900 to 2299, but it holds the day of every DateTime64.
+            long least = to == DateType.DATE ? 0 : Integer.MIN_VALUE;
+            long most = to == DateType.DATE ? CivilDate.MAX_DATE : Integer.MAX_VALUE;
             return () -> {
                 ZoneClock clock = new ZoneClock(fromZone);
                 return fromDate ? v -> Math.clamp(v, least, most)
@@ -127,7 +129,8 @@ final class TimeCasts {
         if (to == DateType.DATE32) {
             return () -> {
                 ZoneClock clock = new ZoneClock(serverZone);
-                return v -> v <= 120529 ? Math.max(v, -25567) : Math.min(clock.localDay(v), 120529);
+                return v -> Math.clamp(v <= CivilDate.MAX_DATE32 ? v : clock.localDay(v), CivilDate.MIN_DATE32,
+                        CivilDate.MAX_DATE32);
             };
         }
         if (to instanceof DateTimeType) {
@@ -135,7 +138,7 @@ final class TimeCasts {
         }
         long ticks = Integers.powerOfTen(((DateTime64Type) to).precision());
         return () -> v -> nearestTicks(
-                Math.clamp(unsigned && v < 0 ? Long.MAX_VALUE : v, MIN_SECONDS_64, MAX_SECONDS_64),
+                Math.clamp(unsigned && v < 0 ? Long.MAX_VALUE : v, ZoneClock.FIRST_SECOND, ZoneClock.LAST_SECOND),
                 ticks);
     }
 
@@ -154,8 +157,8 @@ final class TimeCasts {
     /** Exact: a double has too few digits for nanoseconds. */
     private static Conversion fromDecimal(DecimalType from, DateTime64Type to) {
         long ticks = Integers.powerOfTen(to.precision());
-        BigDecimal least = BigDecimal.valueOf(nearestTicks(MIN_SECONDS_64, ticks));
-        BigDecimal most = BigDecimal.valueOf(nearestTicks(MAX_SECONDS_64, ticks));
+        BigDecimal least = BigDecimal.valueOf(nearestTicks(Long.MIN_VALUE, ticks));
+        BigDecimal most = BigDecimal.valueOf(nearestTicks(Long.MAX_VALUE, ticks));
         return column -> {
             long[] out = new long[column.rowCount()];
             for (int i = 0; i < out.length; i++) {
@@ -169,16 +172,21 @@ final class TimeCasts {
 
     private static Conversion fromFloat(DataType from, DataType to, ZoneId serverZone) {
         if (to instanceof DateTime64Type t) {
-            double ticks = Integers.powerOfTen(t.precision());
+            long ticks = Integers.powerOfTen(t.precision());
+            long least = nearestTicks(ZoneClock.FIRST_SECOND, ticks);
+            long most = nearestTicks(ZoneClock.LAST_SECOND, ticks);
             return column -> {
                 DoubleInput in = DoubleInput.of(column, from);
                 long[] out = new long[column.rowCount()];
                 for (int i = 0; i < out.length; i++) {
-                    double seconds = Math.clamp(in.at(i), -2208988800.0, 10413791999.0);
+                    double seconds = in.at(i);
                     if (Double.isNaN(seconds)) {
                         throw new UserException(ErrorCode.DECIMAL_OVERFLOW, "Cannot convert NaN to " + to.text());
                     }
-                    out[i] = Math.round(seconds * ticks);
+                    // As in ClickHouse, a Float32 is scaled in its own precision.
+                    long cut = from == NumberType.FLOAT32 ? (long) ((float) seconds * (float) ticks)
+                            : wholeTicks(seconds, (double) ticks);
+                    out[i] = Math.clamp(cut, least, most);
                 }
                 return ColumnShapes.ofLongs(to, out, out.length);
             };
@@ -192,6 +200,12 @@ final class TimeCasts {
             }
             return whole.apply(ColumnShapes.ofLongs(NumberType.INT64, cut, cut.length));
         };
+    }
+
+    /** Drops surplus digits, but not a tick that only the binary form lacks: 1.005 is a little less than 1005 ms. */
+    private static long wholeTicks(double seconds, double perSecond) {
+        double nearest = Math.rint(seconds * perSecond);
+        return (long) (nearest / perSecond == seconds ? nearest : seconds * perSecond);
     }
 
     private static Conversion toNumber(DataType from, NumberType to) {
@@ -216,29 +230,21 @@ final class TimeCasts {
         };
     }
 
-    /** Of dates and times. */
+    /** Of dates and times. Which of several zones the result has is ClickHouse's choice. */
     static DataType common(List<DataType> types) {
-        int precision = -1;
-        boolean dateTime = false;
-        boolean date32 = false;
-        DataType zoned = new DateTimeType(null);
-        for (DataType t : types) {
-            if (t instanceof DateTime64Type d) {
-                precision = Math.max(precision, d.precision());
-                zoned = new DateTimeType(d.zone());
-            } else if (t instanceof DateTimeType d) {
-                dateTime = true;
-                zoned = d;
-            } else if (t == DateType.DATE32) {
-                date32 = true;
-            }
+        List<DateTime64Type> fine = types.stream()
+                .filter(DateTime64Type.class::isInstance)
+                .map(DateTime64Type.class::cast)
+                .toList();
+        if (!fine.isEmpty()) {
+            // The first of the finest if only the zones differ, else the last.
+            return types.stream().allMatch(t -> TimeType.areAlike(t, fine.getFirst())) ? fine.getFirst()
+                    : Collections.max(fine.reversed(), Comparator.comparingInt(DateTime64Type::precision));
         }
-        if (precision >= 0) {
-            return new DateTime64Type(precision, ((DateTimeType) zoned).zone());
+        DataType first = types.stream().filter(DateTimeType.class::isInstance).findFirst().orElse(null);
+        if (types.contains(DateType.DATE32)) {
+            return first == null ? DateType.DATE32 : new DateTime64Type(0, null);
         }
-        if (dateTime) {
-            return date32 ? new DateTime64Type(0, ((DateTimeType) zoned).zone()) : zoned;
-        }
-        return date32 ? DateType.DATE32 : DateType.DATE;
+        return first == null ? DateType.DATE : first;
     }
 }

@@ -15,6 +15,19 @@ public sealed interface TimeType extends DataType permits DateType, DateTimeType
         return type instanceof TimeType;
     }
 
+    /** Whether two types are equal but for zones. They then hold the same values, and only show them differently. */
+    static boolean areAlike(DataType a, DataType b) {
+        return withoutZones(a).equals(withoutZones(b));
+    }
+
+    private static DataType withoutZones(DataType type) {
+        return switch (type) {
+            case DateTimeType _ -> new DateTimeType(null);
+            case DateTime64Type t -> new DateTime64Type(t.precision(), null);
+            default -> type.mapInnerTypes(TimeType::withoutZones);
+        };
+    }
+
     @Override
     default @Nullable ValueCast valueCastFrom(DataType from, ZoneId serverZone) {
         return TimeCasts.ofValue(from, this, serverZone);

@@ -1,22 +1,28 @@
 package io.millrace.values.type.time;
 
-/** The words in times: names of months and days by their first three letters, and the few zones ClickHouse knows. */
+import java.util.List;
+
+/** The words in times: English names of months and days, whole or short, and the few zones ClickHouse knows. */
 final class TimeWords {
     /** What {@link #zoneHours} gives for another word. */
     static final int NO_ZONE = Integer.MIN_VALUE;
 
-    private static final String MONTHS = "janfebmaraprmayjunjulaugsepoctnovdec";
-    private static final String DAYS = "montuewedthufrisatsun";
+    private static final List<String> MONTHS = List.of("january", "february", "march", "april", "may", "june", "july",
+            "august", "september", "october", "november", "december");
+    private static final List<String> DAYS = List.of("monday", "tuesday", "wednesday", "thursday", "friday",
+            "saturday", "sunday");
+    /** Short forms of more than three letters. ClickHouse has none of them. */
+    private static final List<String> LONGER = List.of("sept", "tues", "thur", "thurs");
 
     private TimeWords() {}
 
-    /** 1 to 12, or 0 for none. */
-    static int month(byte[] b, int p, int end) {
-        return p + 3 <= end ? indexOfThree(MONTHS, b, p) + 1 : 0;
+    /** 1 to 12, or 0 if the word is no month. */
+    static int month(byte[] b, int from, int endExclusive) {
+        return indexOf(MONTHS, b, from, endExclusive) + 1;
     }
 
-    static boolean isDay(byte[] b, int p, int end) {
-        return p + 3 <= end && indexOfThree(DAYS, b, p) >= 0;
+    static boolean isDay(byte[] b, int from, int endExclusive) {
+        return indexOf(DAYS, b, from, endExclusive) >= 0;
     }
 
     /** Hours east of UTC. */
@@ -30,13 +36,22 @@ final class TimeWords {
         };
     }
 
-    private static int indexOfThree(String table, byte[] b, int p) {
-        for (int i = 0; i < table.length(); i += 3) {
-            if ((b[p] | 0x20) == table.charAt(i) && (b[p + 1] | 0x20) == table.charAt(i + 1)
-                    && (b[p + 2] | 0x20) == table.charAt(i + 2)) {
-                return i / 3;
+    private static int indexOf(List<String> names, byte[] b, int from, int end) {
+        int length = end - from;
+        for (int i = 0; i < names.size(); i++) {
+            String name = names.get(i);
+            if (begins(name, b, from, length)) {
+                return length == 3 || length == name.length() || LONGER.contains(name.substring(0, length)) ? i : -1;
             }
         }
         return -1;
+    }
+
+    private static boolean begins(String name, byte[] b, int from, int length) {
+        boolean isSame = length <= name.length();
+        for (int i = 0; isSame && i < length; i++) {
+            isSame = (b[from + i] | 0x20) == name.charAt(i);
+        }
+        return isSame;
     }
 }
