@@ -2,11 +2,13 @@ package io.millrace.database.catalog;
 
 import io.millrace.sql.settings.ViewSettings;
 import io.millrace.sql.syntax.AlterAction;
+import io.millrace.sql.syntax.BareCalls;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.ArrayList;
@@ -15,6 +17,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,11 +46,11 @@ public final class Completion {
     public DdlStatement complete(DdlStatement statement) {
         return switch (statement) {
             case DdlStatement.CreateDatabase s -> s;
-            case DdlStatement.CreateTable s -> table(s);
+            case DdlStatement.CreateTable s -> withBrackets(table(s), List.of());
             case DdlStatement.CreateView s ->
                 new DdlStatement.CreateView(s.orReplace(), s.ifNotExists(), full(s.name()),
                         uuid(s.uuid()), null, typed(s.definition()), qualified(s.query()), s.comment());
-            case DdlStatement.CreateMaterializedView s -> view(s);
+            case DdlStatement.CreateMaterializedView s -> withBrackets(view(s), List.of());
             case DdlStatement.Drop s -> s.kind() == DdlStatement.EntityKind.DATABASE
                     ? s
                     : new DdlStatement.Drop(s.kind(), s.temporary(), s.ifExists(),
@@ -97,7 +101,15 @@ public final class Completion {
                 default -> action; // says all by itself
             });
         }
-        return new DdlStatement.AlterTable(full(s.name()), null, actions);
+        return withBrackets(new DdlStatement.AlterTable(full(s.name()), null, actions), columns);
+    }
+
+    /** @param others columns of the table that the statement does not define */
+    private static DdlStatement withBrackets(DdlStatement statement, List<DdlStatement.ColumnDefinition> others) {
+        Set<String> columns = SyntaxTrees.nodes(List.of(statement, others))
+                .flatMap(node -> node instanceof DdlStatement.ColumnDefinition c ? Stream.of(c.name()) : Stream.empty())
+                .collect(Collectors.toSet());
+        return BareCalls.withBrackets(statement, columns::contains);
     }
 
     private DdlStatement.TableElements typed(DdlStatement.TableElements definition) {

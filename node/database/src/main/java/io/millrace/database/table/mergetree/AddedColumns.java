@@ -9,6 +9,7 @@ import io.millrace.database.table.definition.StoredCast;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.syntax.BareCalls;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.QueryContext;
@@ -81,6 +82,12 @@ public final class AddedColumns {
     }
 
     private void compile(CatalogColumn column, Expression expression, Supplier<QueryContext> contexts) {
+        // Without any columns, one that is named like current_user would be taken for that function.
+        if (ExpressionTraits.parts(expression)
+                .anyMatch(part -> part instanceof Expression.Identifier name && BareCalls.callOf(name).isPresent())) {
+            computed(column, expression, contexts);
+            return;
+        }
         // Computed once in any case, so that an expression that always fails is refused with its statement.
         try {
             Column value = CompiledExpressions

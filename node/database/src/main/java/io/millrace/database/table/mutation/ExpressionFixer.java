@@ -4,6 +4,7 @@ import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.table.definition.AliasColumns;
 import io.millrace.database.table.definition.ExpressionTraits;
+import io.millrace.database.table.definition.SmallRows;
 import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.execution.SelectResult;
 import io.millrace.sql.function.FunctionDefinition;
@@ -11,6 +12,7 @@ import io.millrace.sql.function.Trait;
 import io.millrace.sql.parser.SqlParser;
 import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.settings.SettingValues;
+import io.millrace.sql.syntax.BareCalls;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
@@ -28,6 +30,7 @@ import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -77,13 +80,17 @@ record ExpressionFixer(TableEntry table, QueryContext context, TableResolver tab
     }
 
     private Expression column(Expression.Identifier written, Set<String> hidden) {
+        Optional<Expression> call = BareCalls.callOf(written).filter(_ -> !isColumn(written));
+        if (call.isPresent()) {
+            return fix(call.get());
+        }
         Expression.Identifier name = unqualified(written);
         CatalogColumn alias = table.column(name.joined())
                 .filter(each -> each.written().defaultKind() == DdlStatement.DefaultKind.ALIAS)
                 .orElse(null);
         Expression fixed = alias == null ? name
-                : new Expression.Cast(fix(Objects.requireNonNull(new AliasColumns(table).expressionOf(alias))),
-                        SqlParser.parseType(alias.type().text()));
+                : SmallRows.cast(fix(Objects.requireNonNull(new AliasColumns(table).expressionOf(alias))),
+                        alias.type());
         if (ExpressionTraits.parts(fixed)
                 .anyMatch(part -> part instanceof Expression.Identifier inner
                         && hidden.contains(inner.parts().getFirst()))) {

@@ -5,6 +5,7 @@ import io.millrace.sql.analysis.scope.NamedColumn;
 import io.millrace.sql.analysis.scope.ScopeTable;
 import io.millrace.sql.analysis.scope.SelectScope;
 import io.millrace.sql.expression.Bound;
+import io.millrace.sql.syntax.BareCalls;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.values.error.ErrorCode;
@@ -33,10 +34,8 @@ final class Identifiers {
 
     Bound resolve(Expression.Identifier identifier) {
         Bound found = find(identifier.parts());
-        if (found == null) {
-            throw unknown(identifier);
-        }
-        return found;
+        return found != null ? found
+                : binder.bind(BareCalls.callOf(identifier).orElseThrow(() -> unknown(identifier)));
     }
 
     @Nullable
