@@ -35,7 +35,7 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
                 end = type == Token.EOF ? text.length : token.getStartIndex();
                 break;
             }
-            tokens.add(isFraction(tokens, token) ? asNumber(token) : token);
+            tokens.add(token);
             joinUnclosedComment(tokens);
             if (isNoToken(tokens.getLast())) {
                 break;
@@ -70,7 +70,7 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
     }
 
     static Lexer newLexer(byte[] text, int from) {
-        Lexer lexer = new HeredocLexer(text, from);
+        Lexer lexer = new StatementLexer(text, from);
         lexer.removeErrorListeners();
         return lexer;
     }
@@ -82,24 +82,6 @@ record Tokens(byte[] text, List<Token> tokens, int dataOffset) {
                 true;
             default -> false;
         };
-    }
-
-    /** {@code .5} is a number where there is nothing of which it could be an element. */
-    private static boolean isFraction(List<Token> before, Token token) {
-        return token.getType() == SqlLexer.TUPLE_INDEX && !before.isEmpty() && switch (before.getLast().getType()) {
-            case SqlLexer.LPAREN, SqlLexer.LBRACKET, SqlLexer.COMMA, SqlLexer.PLUS, SqlLexer.MINUS, SqlLexer.STAR,
-                    SqlLexer.SLASH, SqlLexer.PERCENT, SqlLexer.EQUALS, SqlLexer.NOT_EQUALS, SqlLexer.LESS,
-                    SqlLexer.LESS_OR_EQUALS, SqlLexer.GREATER, SqlLexer.GREATER_OR_EQUALS, SqlLexer.QUESTION,
-                    SqlLexer.COLON, SqlLexer.ARROW ->
-                true;
-            default -> false;
-        };
-    }
-
-    private static Token asNumber(Token token) {
-        CommonToken number = new CommonToken(token);
-        number.setType(SqlLexer.NUMBER);
-        return number;
     }
 
     /** A comment without end reads as a division and a star; in a text that can be read those never touch. */

@@ -12,9 +12,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class HeredocLexerTest {
+final class StatementLexerTest {
     @Test
-    void endsOnlyAtItsOwnTag() {
+    void aWordAfterADotIsANameUnlessItHasOnlyDigits() {
+        List<String> pieces = List.of("0", "1", "e", "E", "x", "b", "p", "_", "$", "m");
+        List<String> after = List.of("", "+5", "-5", ".2", ".3d", "[1]", " AS x");
+        Random random = new Random(1);
+        for (int round = 0; round < 200; round++) {
+            String word = random.nextInt(3)
+                    + random.ints(round % 5, 0, pieces.size()).mapToObj(pieces::get).collect(Collectors.joining());
+            String rest = after.get(random.nextInt(after.size()));
+            String meant = word.matches("\\d+") ? "tupleElement(t, " + Long.parseLong(word) + ")" : "t.`" + word + "`";
+            assertThat(SqlParser.parseExpression("t." + word + rest)).isEqualTo(SqlParser.parseExpression(meant + rest));
+        }
+    }
+
+    @Test
+    void aHeredocEndsOnlyAtItsOwnTag() {
         List<String> pieces = List.of("$", "$$", "$T_1$", "$t_", "'", "\\", ";", "\n", "--", "é");
         Random random = new Random(1);
         for (int round = 0; round < 200; round++) {
@@ -30,7 +44,7 @@ final class HeredocLexerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"$", "$a$", "$$$", "$a$a$", "$a$ b $A$", "$é$$é$"})
-    void refusesWhatIsNotClosed(String text) {
+    void refusesAHeredocThatIsNotClosed(String text) {
         assertThatThrownBy(() -> SqlParser.parseExpression(text)).isInstanceOf(UserException.class)
                 .hasMessageContaining("Syntax error");
     }
