@@ -1,5 +1,6 @@
 package io.millrace.sql.aggregate;
 
+import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.column.Shape;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -51,12 +52,19 @@ public record AggregateUse(String name, List<String> parameters, List<DataType> 
         return name + parameters + types.stream().map(t -> inLayout(t).text()).toList();
     }
 
-    /** Without what only changes how a value is shown. */
+    /** Without what leaves a value and its bytes as they are: a zone, a precision within one width, the names in a tuple. */
     private static DataType inLayout(DataType type) {
         return switch (type) {
             case DateTimeType t -> new DateTimeType(null);
             case DateTime64Type t -> new DateTime64Type(t.scale(), null);
             case BoolType t -> NumberType.UINT8;
+            case DecimalType t -> new DecimalType(switch (t.widthBytes()) {
+                case 4 -> 9;
+                case 8 -> 18;
+                case 16 -> 38;
+                default -> 76;
+            }, t.scale());
+            case TupleType t -> new TupleType(t.elements().stream().map(AggregateUse::inLayout).toList());
             default -> type.mapInnerTypes(AggregateUse::inLayout);
         };
     }
