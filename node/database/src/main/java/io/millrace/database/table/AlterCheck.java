@@ -8,20 +8,16 @@ import io.millrace.database.table.definition.ExpressionTraits;
 import io.millrace.database.table.definition.StoredCast;
 import io.millrace.database.table.definition.TableServices;
 import io.millrace.database.table.engine.TableEngine;
-import io.millrace.database.table.insert.InsertPlanner;
 import io.millrace.database.table.kafka.KafkaSettingNames;
 import io.millrace.database.table.mergetree.MergeTreeDefinition;
 import io.millrace.database.table.ttl.TableTtl;
 import io.millrace.sql.function.Trait;
 import io.millrace.sql.syntax.Expression;
-import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.table.TableResolver;
-import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Refuses, before it is logged, an ALTER that would make rows unreadable or stop ingestion. Used by one thread, once. */
@@ -42,8 +38,8 @@ record AlterCheck(TableEntry before, TableEntry after, TableServices services, T
                     .filter(name -> !KafkaSettingNames.of(before).contains(name))
                     .toList());
         }
-        if (changesColumns || after.kind() == TableKind.KAFKA) {
-            checkViews(old, next);
+        if (!after.columns().equals(before.columns()) || after.kind() == TableKind.KAFKA) {
+            new ViewCheck(old, next, services, live).ofTable(before, after);
         }
         for (CatalogColumn column : after.columns()) {
             if (column.sinceVersion() > before.schemaVersion()) {
@@ -65,45 +61,6 @@ record AlterCheck(TableEntry before, TableEntry after, TableServices services, T
                 throw new UserException(ErrorCode.BAD_ARGUMENTS,
                         "A sorting key must be deterministic, but it has " + SqlText.expression(key));
             }
-        }
-    }
-
-    /** A view that fails already is no obstacle. */
-    private void checkViews(Catalog old, Catalog next) {
-        String name = SqlText.name(after.name());
-        next.tables()
-                .filter(view -> !view.isDetached() && view.kind() == TableKind.MATERIALIZED_VIEW
-                        && SqlText.format(view.create()).contains(name))
-                .forEach(view -> failure(view, next, after).filter(_ -> failure(view, old, before).isEmpty())
-                        .ifPresent(e -> {
-                            throw new UserException(ErrorCode.ALTER_OF_COLUMN_IS_FORBIDDEN,
-                                    "This change of " + after.name() + " would break materialized view " + view.name()
-                                            + ". Change or drop the view first. Cause: " + e.getMessage(),
-                                    e);
-                        }));
-    }
-
-    private Optional<UserException> failure(TableEntry view, Catalog catalog, TableEntry table) {
-        TableResolver resolver = new TableResolver() {
-            @Override
-            public Optional<TableSource> table(String database, String name) {
-                return table.name().equals(QualifiedName.of(database, name))
-                        ? Optional.of(TableEngine.of(table, services, live).withoutRows())
-                        : live.table(database, name);
-            }
-
-            @Override
-            public boolean databaseExists(String database) {
-                return live.databaseExists(database);
-            }
-        };
-        try {
-            new InsertPlanner(catalog, entry -> TableEngine.of(entry, services, resolver), resolver,
-                    services.server().zone(),
-                    services.contexts()).checkView(view);
-            return Optional.empty();
-        } catch (UserException e) {
-            return Optional.of(e);
         }
     }
 }

@@ -20,8 +20,10 @@ import io.millrace.ingest.block.ErrorPolicy;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.sql.execution.CompiledExpressions;
 import io.millrace.sql.parser.SqlParser;
+import io.millrace.sql.settings.KnownSettings;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.Expression;
+import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.TypeName;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -39,10 +41,15 @@ record StepCheck(TableServices services, LiveTables tables) {
         for (Effect effect : step.effects()) {
             DeadLetterTables.check(effect);
             switch (effect) {
-                case Effect.Appeared e -> checkTable(e.table(), step.next(),
-                        before.earlier(e.table()));
+                case Effect.Appeared e -> {
+                    checkTable(e.table(), step.next(), before.earlier(e.table()));
+                    checkQuery(e.table(), before, step.next());
+                }
                 case Effect.Altered e -> {
                     checkTable(e.after(), step.next(), Optional.of(e.before()));
+                    if (!e.after().query().equals(e.before().query())) {
+                        checkQuery(e.after(), before, step.next());
+                    }
                     new AlterCheck(e.before(), e.after(), services, tables).run(before, step.next(),
                             tables.engine(e.after().uuid()).orElse(null));
                 }
@@ -88,8 +95,6 @@ record StepCheck(TableServices services, LiveTables tables) {
         }
         if (entry.refresh().isPresent()) {
             RefreshCheck.run(entry, after, before);
-            new InsertPlanner(after, this::engineOf, tables, services.server().zone(), services.contexts())
-                    .checkView(entry);
         }
         // A materialized view must fit its source and its target, which may be made by the same statement.
         ViewSources.of(entry)
@@ -97,6 +102,24 @@ record StepCheck(TableServices services, LiveTables tables) {
                         source -> new InsertPlanner(after, this::engineOf, tables, services.server().zone(),
                                 services.contexts())
                                 .plan(after.require(source)));
+    }
+
+    private void checkQuery(TableEntry view, Catalog before, Catalog after) {
+        // ATTACH and UNDROP must take what an earlier release stored.
+        if (!before.earlier(view).flatMap(TableEntry::query).equals(view.query())) {
+            view.query().ifPresent(StepCheck::requireKnownSettings);
+        }
+        if (view.kind() == TableKind.MATERIALIZED_VIEW) {
+            new ViewCheck(before, after, services, tables).ofView(view);
+        }
+    }
+
+    /** As in ClickHouse, not those of subqueries. */
+    private static void requireKnownSettings(Query query) {
+        switch (query) {
+            case Query.Select select -> select.settings().forEach(setting -> KnownSettings.get().find(setting.name()));
+            case Query.Union union -> union.members().forEach(StepCheck::requireKnownSettings);
+        }
     }
 
     private TableEngine engineOf(TableEntry entry) {

@@ -1,6 +1,5 @@
 package io.millrace.sql.aggregate;
 
-import io.millrace.values.type.tuple.TupleType;
 import io.millrace.values.column.Shape;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
@@ -14,6 +13,7 @@ import io.millrace.values.type.number.NumberRules;
 import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.tuple.TupleType;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -18,6 +18,7 @@ import io.millrace.values.type.Schema;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -125,6 +126,18 @@ public final class CompiledExpressions {
                         .<Column> map(c -> c)
                         .orElseGet(() -> Columns.full(evaluator.evaluate(b))))
                 .toList();
+    }
+
+    /**
+     * For each expression its value, if that follows from these columns alone and is the same at all times.
+     *
+     * @param known one row, with any of the schema's columns
+     * @throws io.millrace.values.error.UserException what would be thrown for every row that has these values
+     */
+    public List<Optional<Column>> constants(Block known) {
+        List<Bound.Slot> slots = program.layout().slots();
+        KnownValues values = KnownValues.of(slots, slots.stream().map(Bound.Slot::name).toList(), known);
+        return program.bound().stream().map(b -> perQuery ? Optional.<Column> empty() : values.valueOf(b)).toList();
     }
 
     private static Evaluator evaluator(Program now, Block block) {

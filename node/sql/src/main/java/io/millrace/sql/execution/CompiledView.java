@@ -25,10 +25,12 @@ import io.millrace.values.type.Columns;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +49,8 @@ public final class CompiledView {
     private final Supplier<QueryContext> contexts;
     private final Schema schema;
     private final Set<String> required;
+    /** Whether the query reads more than the rows of the block as they pass. Its constants may then change from block to block. */
+    private final boolean looksAside;
     private final List<String> picked; // source column per result column, empty when more is computed
 
     private CompiledView(Query query, TableDefinition source, TableResolver resolver, Supplier<QueryContext> contexts) {
@@ -55,7 +59,9 @@ public final class CompiledView {
         this.resolver = resolver;
         this.contexts = contexts;
         BlockInFlight empty = new BlockInFlight(source, emptyBlock(source));
-        PlannedQuery planned = plan(contexts.get(), empty);
+        Set<String> others = new HashSet<>();
+        PlannedQuery planned = plan(contexts.get(), empty, others::add);
+        this.looksAside = !others.isEmpty() || !empty.read().isEmpty();
         this.schema = ResultColumns.ofTable(planned).schema();
         Set<String> names = new LinkedHashSet<>(empty.read());
         collectScans(planned.node(), empty, names);
@@ -82,6 +88,30 @@ public final class CompiledView {
     /** Names of the source's columns, virtual ones included, that the query reads. */
     public Set<String> requiredSourceColumns() {
         return required;
+    }
+
+    /**
+     * One row with the columns of the result that have the same value in all rows. None if the query reads other tables or has run a
+     * subquery.
+     *
+     * @param known the same of the source
+     * @throws UserException what the query would throw for every row
+     */
+    public Block constants(Block known) {
+        List<Field> fields = new ArrayList<>();
+        List<Column> columns = new ArrayList<>();
+        if (!looksAside) {
+            PlannedQuery planned = plan(contexts.get(), new BlockInFlight(source, emptyBlock(source)));
+            KnownValues values = KnownValues.after(planned.node(), known);
+            for (int i = 0; i < schema.size(); i++) {
+                Optional<Column> value = values.valueOf(planned.outputs().get(i));
+                if (value.isPresent()) {
+                    fields.add(schema.field(i));
+                    columns.add(value.get());
+                }
+            }
+        }
+        return new Block(new Schema(fields), columns, 1);
     }
 
     /** Does work in which each view tells, as it goes, how many bytes its result takes. {@code growth} may throw to stop it. */
@@ -170,11 +200,19 @@ public final class CompiledView {
     }
 
     private PlannedQuery plan(QueryContext context, BlockInFlight block) {
+        return plan(context, block, _ -> {});
+    }
+
+    /** @param others gets the name of each other table that is opened */
+    private PlannedQuery plan(QueryContext context, BlockInFlight block, Consumer<String> others) {
         return QueryPlanner.analyzer(context, new TableResolver() {
             @Override
             public Optional<TableSource> table(String database, String name) {
-                return database.equals(source.database()) && name.equals(source.name()) ? Optional.of(block)
-                        : resolver.table(database, name);
+                if (database.equals(source.database()) && name.equals(source.name())) {
+                    return Optional.of(block);
+                }
+                others.accept(name);
+                return resolver.table(database, name);
             }
 
             @Override

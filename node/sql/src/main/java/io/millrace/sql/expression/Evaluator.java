@@ -27,6 +27,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 public final class Evaluator {
     /** Of more arguments hardly two are equal, and remembering all takes longer than computing one twice. */
     private static final int MANY = 64;
+
+    private static final Set<String> LAZY = Set.of("if", "multiIf", "and", "or", "coalesce", "ifNull");
 
     private final SlotValues batch;
     private final Map<Integer, Column> parameters;
@@ -103,6 +106,11 @@ public final class Evaluator {
             throw new IllegalStateException("lambda parameter " + p.id() + " outside its lambda");
         }
         return outer.evaluate(p).gather(outerRows, outerRows.length);
+    }
+
+    /** Whether a function evaluates the arguments after its first only for the rows that need them. */
+    public static boolean isLazy(String function) {
+        return LAZY.contains(function);
     }
 
     private Column call(Bound.Call c) {

@@ -1,9 +1,9 @@
 package io.millrace.sql.parser;
 
-import java.util.function.IntPredicate;
-import java.util.Set;
 import io.millrace.sql.grammar.SqlLexer;
 import java.util.Arrays;
+import java.util.Set;
+import java.util.function.IntPredicate;
 import org.antlr.v4.runtime.Token;
 
 /**
@@ -15,7 +15,8 @@ import org.antlr.v4.runtime.Token;
  */
 final class StatementLexer extends SqlLexer {
     /** After them there is nothing of which {@code .5} could be an element. */
-    private static final Set<Integer> BEFORE_FRACTION = Set.of(LPAREN, LBRACKET, COMMA, PLUS, MINUS, STAR, SLASH, PERCENT,
+    private static final Set<Integer> BEFORE_FRACTION = Set.of(LPAREN, LBRACKET, COMMA, PLUS, MINUS, STAR, SLASH,
+            PERCENT,
             EQUALS, NOT_EQUALS, LESS, LESS_OR_EQUALS, GREATER, GREATER_OR_EQUALS, QUESTION, COLON, ARROW);
 
     private final byte[] text;

@@ -3,6 +3,7 @@ package io.millrace.sql.table;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.Query;
+import java.util.List;
 import java.util.Optional;
 
 /** A table as queries see it. Thread-safe. */
@@ -45,6 +46,14 @@ public interface TableSource {
     /** The table that holds the rows of a materialized view. */
     default Optional<QualifiedName> target() {
         return Optional.empty();
+    }
+
+    /**
+     * The columns of its {@link #target} that a materialized view has itself, in its order; empty for all of them. May analyze its
+     * query.
+     */
+    default List<String> viewColumns() {
+        return List.of();
     }
 
     /** For a table that stands for others: the same, which opens them on behalf of this principal. */

@@ -23,7 +23,8 @@ final class StatementLexerTest {
                     + random.ints(round % 5, 0, pieces.size()).mapToObj(pieces::get).collect(Collectors.joining());
             String rest = after.get(random.nextInt(after.size()));
             String meant = word.matches("\\d+") ? "tupleElement(t, " + Long.parseLong(word) + ")" : "t.`" + word + "`";
-            assertThat(SqlParser.parseExpression("t." + word + rest)).isEqualTo(SqlParser.parseExpression(meant + rest));
+            assertThat(SqlParser.parseExpression("t." + word + rest))
+                    .isEqualTo(SqlParser.parseExpression(meant + rest));
         }
     }
 

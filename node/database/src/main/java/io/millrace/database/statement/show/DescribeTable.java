@@ -20,6 +20,7 @@ import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableOpener;
 import io.millrace.sql.table.TableResolver;
+import io.millrace.sql.table.TableSource;
 import io.millrace.values.column.ByteColumn;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
@@ -75,12 +76,15 @@ public record DescribeTable(CatalogHolder catalog, TableResolver tables) impleme
 
     private List<Described> ofTable(QualifiedName name, QueryContext context) {
         tables.requireDatabase(Objects.requireNonNull(name.database()));
-        TableDefinition definition = new TableOpener(tables, context.principal()).open(name)
-                .orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + name + " does not exist"))
-                .definition();
+        TableSource source = new TableOpener(tables, context.principal()).open(name)
+                .orElseThrow(() -> new UserException(ErrorCode.UNKNOWN_TABLE, "Table " + name + " does not exist"));
+        TableDefinition definition = source.definition();
         Optional<TableEntry> entry = catalog.catalog().attached(name);
         if (entry.isPresent() && definition.columns().isEmpty() && entry.get().target().isPresent()) {
-            return ofTable(entry.get().target().get(), context);
+            List<Described> ofTarget = ofTable(entry.get().target().get(), context);
+            List<String> own = source.viewColumns();
+            return own.isEmpty() ? ofTarget
+                    : own.stream().flatMap(each -> ofTarget.stream().filter(c -> c.name().equals(each))).toList();
         }
         return ofColumns(definition, entry);
     }

@@ -79,12 +79,23 @@ public final class Constraints {
      */
     public void check(Block rows) {
         for (Checked check : checks) {
-            Column results = ColumnShapes.flat(check.condition().apply(rows).getFirst());
-            ByteColumn values = (ByteColumn) ColumnShapes.withoutNulls(results);
-            for (int row = 0; row < rows.rowCount(); row++) {
-                if (values.valueAt(row) != 1 || results.isNull(row)) {
-                    throw violation(check, rows.slice(row, row + 1), row + 1);
-                }
+            require(check, rows, check.condition().apply(rows).getFirst());
+        }
+    }
+
+    /** Checks the conditions that read only these columns of one row. */
+    public void checkConstants(Block known) {
+        for (Checked check : checks) {
+            check.condition().constants(known).getFirst().ifPresent(result -> require(check, known, result));
+        }
+    }
+
+    private void require(Checked check, Block rows, Column conditions) {
+        Column results = ColumnShapes.flat(conditions);
+        ByteColumn values = (ByteColumn) ColumnShapes.withoutNulls(results);
+        for (int row = 0; row < rows.rowCount(); row++) {
+            if (values.valueAt(row) != 1 || results.isNull(row)) {
+                throw violation(check, rows.slice(row, row + 1), row + 1);
             }
         }
     }

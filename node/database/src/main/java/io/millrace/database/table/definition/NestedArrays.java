@@ -60,6 +60,11 @@ public final class NestedArrays {
         }
     }
 
+    /** Whether the lengths of the column's arrays are those of another. */
+    boolean has(ColumnDefinition column) {
+        return tables.stream().anyMatch(nested -> nested.contains(column));
+    }
+
     private static @Nullable Column first(List<ColumnDefinition> nested, Map<String, Column> columns) {
         for (ColumnDefinition definition : nested) {
             Column column = columns.get(definition.name());

@@ -15,12 +15,15 @@ import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
+import io.millrace.values.type.dynamic.MixedType;
+import io.millrace.values.type.nothing.NothingType;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -62,8 +65,16 @@ public final class TargetColumns {
     /** A column with an expression, which reads only columns that are complete before it. */
     private record Computed(String name, DataType type, CompiledExpressions expression) {
         Column apply(Block rows) {
+            return named(() -> expression.apply(rows).getFirst());
+        }
+
+        Optional<Column> constant(Block known) {
+            return named(() -> expression.constants(known).getFirst());
+        }
+
+        private <T> T named(Supplier<T> computation) {
             try {
-                return expression.apply(rows).getFirst();
+                return computation.get();
             } catch (UserException e) {
                 throw new UserException(e.code(), e.getMessage() + ": while computing column " + name, e);
             }
@@ -109,6 +120,41 @@ public final class TargetColumns {
         return complete;
     }
 
+    /**
+     * One row with the columns that {@link #complete} gives the same value in all rows.
+     *
+     * @param known one row with those of the given columns that have the same value in all rows
+     * @throws UserException what {@link #complete} would throw for every row
+     */
+    public Block constants(Schema given, Block known) {
+        complete(
+                new Block(given, given.fields().stream().<Column> map(f -> f.type().newBuilder(0).build()).toList(), 0),
+                null);
+        for (Field to : taken(given).fields()) {
+            if (NothingType.isNothing(given.field(given.indexOf(to.name())).type()) && !to.type().isNullable()
+                    && !(to.type() instanceof MixedType)) {
+                throw new UserException(ErrorCode.CANNOT_CONVERT_TYPE,
+                        "Cannot convert NULL to the type " + to.type().text() + " of column " + to.name());
+            }
+        }
+        Block cast = castOf(known.schema()).apply(known);
+        List<Field> fields = new ArrayList<>(cast.schema().fields());
+        List<Column> values = new ArrayList<>(cast.columns());
+        for (ColumnDefinition c : table.columns()) {
+            if (c.expression() == null && given.indexOf(c.name()) < 0 && !nested.has(c)) {
+                fields.add(new Field(c.name(), c.type()));
+                values.add(defaults(c.type(), 1));
+            }
+        }
+        for (Computed c : programs.computeIfAbsent(new Shape(given, false), this::compile).computed()) {
+            c.constant(new Block(new Schema(fields), values, 1)).ifPresent(value -> {
+                fields.add(new Field(c.name(), c.type()));
+                values.add(value);
+            });
+        }
+        return new Block(new Schema(fields), values, 1);
+    }
+
     /** Whether a cell of the first columns wants its DEFAULT. */
     public static boolean hasOmitted(OmittedMask omitted, int columnCount) {
         for (int i = 0; i < columnCount; i++) {
@@ -132,15 +178,23 @@ public final class TargetColumns {
     }
 
     private Program compile(Shape shape) {
+        return new Program(castOf(shape.given()), order(taken(shape.given()), shape.hasOmitted()));
+    }
+
+    private BlockCast castOf(Schema given) {
+        return BlockCast.byName(given, taken(given), zone);
+    }
+
+    /** The columns of the table that take a given one. */
+    private Schema taken(Schema given) {
         List<Field> target = new ArrayList<>();
         for (ColumnDefinition c : table.columns()) {
             boolean isInsertable = c.isOrdinary() || c.kind() == ColumnDefinition.Kind.EPHEMERAL;
-            if (isInsertable && shape.given().indexOf(c.name()) >= 0) {
+            if (isInsertable && given.indexOf(c.name()) >= 0) {
                 target.add(new Field(c.name(), c.type()));
             }
         }
-        Schema present = new Schema(target);
-        return new Program(BlockCast.byName(shape.given(), present, zone), order(present, shape.hasOmitted()));
+        return new Schema(target);
     }
 
     /**

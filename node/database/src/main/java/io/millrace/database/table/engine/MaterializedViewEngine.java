@@ -2,25 +2,32 @@ package io.millrace.database.table.engine;
 
 import io.millrace.coordination.log.SourceRange;
 import io.millrace.database.catalog.Catalog;
+import io.millrace.database.catalog.CatalogColumn;
 import io.millrace.database.catalog.TableEntry;
 import io.millrace.database.catalog.ViewSources;
 import io.millrace.database.system.SystemTables;
+import io.millrace.database.table.definition.ServerDefaults;
 import io.millrace.database.table.definition.SmallRows;
+import io.millrace.sql.execution.SelectExecutor;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.table.TableResolver;
 import io.millrace.sql.table.TableSource;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.Block;
+import io.millrace.values.type.Field;
 import java.util.List;
 import java.util.Set;
 
 /** Reads as its target. Insert plans run its query, and send rows that are inserted into it to the target. */
-record MaterializedViewEngine(TableEntry entry) implements TableEngine {
+record MaterializedViewEngine(TableEntry entry, ServerDefaults server, TableResolver resolver) implements TableEngine {
     /** ClickHouse inserts into these. Here they are lists in memory. */
     private static final Set<String> LOGS = Set.of("query_log", "metric_log", "asynchronous_metric_log",
             "asynchronous_insert_log");
+    /** Bound while the query of a view is analyzed for its names. That query may read the view itself. */
+    private static final ScopedValue<Boolean> IS_NAMING = ScopedValue.newInstance();
 
     @Override
     public void check(Catalog after, boolean isNew) {
@@ -55,7 +62,27 @@ record MaterializedViewEngine(TableEntry entry) implements TableEngine {
     @Override
     public TableSource rows() {
         return new NoRows(describe(), entry.target().map(name -> SmallRows.selectAll(FromItem.Table.of(name))),
-                entry.target());
+                entry.target(), this::ownNames);
+    }
+
+    /** None for a view with a table of its own, and while its query cannot run. */
+    private List<String> ownNames() {
+        if (entry.innerTable().isPresent() || IS_NAMING.isBound()) {
+            return List.of();
+        }
+        if (!entry.columns().isEmpty()) {
+            return entry.columns().stream().map(CatalogColumn::name).toList();
+        }
+        try {
+            return ScopedValue.where(IS_NAMING, true)
+                    .call(() -> SelectExecutor.describe(entry.query().orElseThrow(), server.contexts().get(), resolver))
+                    .fields()
+                    .stream()
+                    .map(Field::name)
+                    .toList();
+        } catch (UserException e) {
+            return List.of(); // the rows of the target stay readable when the source is dropped
+        }
     }
 
     @Override

@@ -98,6 +98,7 @@ final class MergeTreeEngine implements TableEngine {
             // The same row must have the same key and partition, always and everywhere.
             meaning.partitionKey().forEach(key -> requireDeterministic(key, "Partition key"));
             meaning.sortingKey().forEach(key -> requireDeterministic(key, "Sorting key"));
+            compileKeys().checkPartitionTypes();
         }
     }
 
@@ -171,6 +172,11 @@ final class MergeTreeEngine implements TableEngine {
     @Override
     public void checkWritable() {
         compileKeys();
+    }
+
+    @Override
+    public void checkConstants(Block known) {
+        compileKeys().checkConstants(known);
     }
 
     private MergeTreeRows compileKeys() {

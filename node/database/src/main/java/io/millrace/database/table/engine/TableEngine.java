@@ -46,7 +46,7 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
             case NULL -> new NullEngine(entry, server);
             case KAFKA -> new KafkaEngine(entry, services);
             case VIEW -> new ViewEngine(entry, server, resolver);
-            case MATERIALIZED_VIEW -> new MaterializedViewEngine(entry);
+            case MATERIALIZED_VIEW -> new MaterializedViewEngine(entry, server, resolver);
             case UNREADABLE -> new UnreadableEngine(entry, server, storage);
         };
     }
@@ -77,6 +77,12 @@ public sealed interface TableEngine permits MergeTreeEngine, MemoryEngine, NullE
 
     /** @throws UserException why the table takes no rows; asked when an insert is planned */
     default void checkWritable() {}
+
+    /**
+     * @param known one row with some of the columns
+     * @throws UserException why the table would take no row that has these values
+     */
+    default void checkConstants(Block known) {}
 
     /**
      * Says how rows get into the table. Changes nothing yet. A table with too many parts waits or refuses here.

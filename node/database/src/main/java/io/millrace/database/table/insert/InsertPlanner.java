@@ -12,21 +12,21 @@ import io.millrace.database.table.definition.TargetColumns;
 import io.millrace.database.table.engine.TableEngine;
 import io.millrace.sql.execution.CompiledView;
 import io.millrace.sql.execution.SelectExecutor;
+import io.millrace.sql.settings.QuerySettings;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.table.QueryContext;
 import io.millrace.sql.table.TableDefinition;
 import io.millrace.sql.table.TableResolver;
-import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
-import io.millrace.values.type.Block;
 import io.millrace.values.type.Field;
 import io.millrace.values.type.Schema;
 import java.time.ZoneId;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -57,17 +57,34 @@ public final class InsertPlanner {
         return plan(table, 0);
     }
 
-    /** @throws UserException when a materialized view does not fit its source, or the names and types of its target */
-    public void checkView(TableEntry view) {
+    /** @throws UserException when a materialized view has a column that its target lacks, or cannot be planned */
+    public void checkColumns(TableEntry view) {
         if (view.refresh().isPresent()) {
-            InsertPlan target = planRefresh(view);
-            Schema output = SelectExecutor.describe(view.query().orElseThrow(), contexts.get(), resolver);
-            requireColumns(view, output, target);
-            checkTypes(output, target);
+            requireColumns(view, refreshColumns(view), planRefresh(view));
         } else {
-            InsertPlan.View planned = view(view, live.apply(catalog.require(ViewSources.of(view).orElseThrow())), 0);
-            checkTypes(planned.program().schema(), planned.target());
+            triggered(view).ifPresent(planned -> requireColumns(view, planned.program().schema(), planned.target()));
         }
+    }
+
+    /** @throws UserException what every row of a materialized view would meet, in its target or in the views behind it */
+    public void checkRows(TableEntry view) {
+        boolean isStopping = !contexts.get().settings().get(QuerySettings.MATERIALIZED_VIEWS_IGNORE_ERRORS);
+        if (view.refresh().isPresent()) {
+            SureFailures.checkTarget(planRefresh(view), refreshColumns(view), SureFailures.NOTHING_KNOWN, isStopping);
+        } else {
+            triggered(view).ifPresent(planned -> SureFailures.check(planned, isStopping));
+        }
+    }
+
+    private Schema refreshColumns(TableEntry view) {
+        return SelectExecutor.describe(view.query().orElseThrow(), contexts.get(), resolver);
+    }
+
+    /** Empty for a view that reads another view: rows go past that one into its target. */
+    private Optional<InsertPlan.View> triggered(TableEntry view) {
+        return Optional.of(catalog.require(ViewSources.of(view).orElseThrow()))
+                .filter(source -> !source.kind().isView())
+                .map(source -> view(view, live.apply(source), 0));
     }
 
     /** Where the rows of a refreshable view go. As in ClickHouse, the views of its target see them only with APPEND. */
@@ -82,13 +99,6 @@ public final class InsertPlanner {
         }
         InsertPlan plan = plan(target, 1);
         return isAppend ? plan : plan.withViews(List.of());
-    }
-
-    private static void checkTypes(Schema output, InsertPlan target) {
-        Objects.requireNonNull(target.columns())
-                .complete(new Block(output,
-                        output.fields().stream().<Column> map(field -> field.type().newBuilder(0).build()).toList(), 0),
-                        null);
     }
 
     private InsertPlan plan(TableEntry table, int depth) {
@@ -140,9 +150,19 @@ public final class InsertPlanner {
         CompiledView program = CompiledView.compile(view.query().orElseThrow(), source.describe(), resolver,
                 contexts);
         InsertPlan target = plan(catalog.require(targetName), depth + 1);
-        requireColumns(view, program.schema(), target);
+        // As in ClickHouse, the source of SELECT * may get columns that the target lacks.
+        if (!SyntaxTrees.any(view.query().orElseThrow(), InsertPlanner::selectsByPattern)) {
+            requireColumns(view, program.schema(), target);
+        }
         return new InsertPlan.View(view.name().toString(), view.uuid().toString(), view.schemaVersion(), program,
                 target, view.query().flatMap(ViewErrorMode::of));
+    }
+
+    private static boolean selectsByPattern(Record node) {
+        return node instanceof Query.Select select && select.columns()
+                .stream()
+                .anyMatch(column -> column instanceof Expression.Asterisk
+                        || column instanceof Expression.ColumnsMatching);
     }
 
     private static void requireColumns(TableEntry view, Schema output, InsertPlan target) {

@@ -67,6 +67,27 @@ public final class MergeTreeRows {
         return rule.isEmpty() ? rows : InsertMerge.apply(rule.get(), rows);
     }
 
+    /** @throws UserException if the partition key has a type with which no row could be inserted */
+    public void checkPartitionTypes() {
+        for (Field key : partition.fields()) {
+            if (NumberRules.isFloating(key.type())) {
+                throw new UserException(ErrorCode.BAD_ARGUMENTS, "Floating point partition key is not supported: "
+                        + key.name() + ". Convert it to an integer");
+            }
+            PartitionIds.checkType(key.type());
+        }
+    }
+
+    /** @throws UserException what the keys or the sign would throw for every row that has these values */
+    public void checkConstants(Block known) {
+        checkPartitionTypes();
+        var _ = sorting.constants(known);
+        var _ = partition.constants(known);
+        rule.flatMap(KeyRule::flag)
+                .filter(flag -> known.schema().indexOf(flag.column()) >= 0)
+                .ifPresent(flag -> flag.check(known));
+    }
+
     /** The columns that the sorting key or the partition key reads. */
     public Set<String> keyColumns() {
         Set<String> names = new HashSet<>(sortingColumns());

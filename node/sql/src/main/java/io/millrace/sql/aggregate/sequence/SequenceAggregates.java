@@ -78,8 +78,9 @@ public final class SequenceAggregates {
         EventPattern pattern = EventPattern.parse(use.stringParameter(0), conditionCount(use, 1));
         NumberType result = isCount ? NumberType.UINT64 : NumberType.UINT8;
         // A state holds the events, whatever pattern is looked for in them.
-        return new AggregateUse(use.name(), List.of(), use.types()).function(result, () -> new EventSequence(timeBytes, result,
-                isCount ? pattern::count : events -> pattern.matches(events) ? 1 : 0));
+        return new AggregateUse(use.name(), List.of(), use.types()).function(result,
+                () -> new EventSequence(timeBytes, result,
+                        isCount ? pattern::count : events -> pattern.matches(events) ? 1 : 0));
     }
 
     private static int timeBytes(AggregateUse use) {

@@ -45,6 +45,8 @@ public final class FromAnalyzer {
     private final Analyzer analyzer;
     private final ExpressionBinder binder;
     private final List<ScanColumns> finalScans = new ArrayList<>();
+    /** The aliases of the ARRAY JOIN clauses that are being analyzed. */
+    private final List<String> comingElements = new ArrayList<>();
 
     public FromAnalyzer(SelectScope scope, ExpressionBinder binder) {
         this.scope = scope;
@@ -113,8 +115,20 @@ public final class FromAnalyzer {
             throw unknownTable(t, found);
         }
         analyzer.context().usage().addTable(QualifiedName.of(found, name.name()));
-        return new TableFilters(analyzer).apply(read(t, source.get(), qualifiers(t.alias(), found, name.name())), found,
-                t);
+        FromClause rows = read(t, source.get(), qualifiers(t.alias(), found, name.name()));
+        return withViewColumns(new TableFilters(analyzer).apply(rows, found, t), source.get());
+    }
+
+    /**
+     * The {@code *} of a materialized view has its own columns; the others of its target can still be named. Stored materialized views
+     * may rely on getting all.
+     */
+    private FromClause withViewColumns(FromClause rows, TableSource source) {
+        List<String> own = source.target().isPresent() && !analyzer.isMaterializedView() && scope.hasMatcher()
+                ? source.viewColumns()
+                : List.of();
+        return own.isEmpty() ? rows
+                : FromClause.of(rows.tables().getFirst().withStar(own), rows.build(), rows.owns(), rows.only());
     }
 
     private FromClause read(FromItem.Table t, TableSource source, List<List<String>> qualifiers) {
@@ -259,13 +273,17 @@ public final class FromAnalyzer {
     }
 
     private FromClause arrayJoin(FromItem.ArrayJoin a) {
+        List<String> elements = a.arrays().stream().map(Expression::alias).filter(Objects::nonNull).toList();
+        comingElements.addAll(elements);
         FromClause left = analyze(a.left());
         scope.use(left);
+        List<String> renaming = scope.aliases().names().stream().filter(this::renamesComingElement).toList();
+        elements.forEach(comingElements::remove);
         Map<String, Bound> overlay = new LinkedHashMap<>(left.overlay());
         List<Bound> arrays = new ArrayList<>();
         List<Bound.Slot> slots = new ArrayList<>();
         for (Expression expression : a.arrays()) {
-            unfold(expression, arrays, slots, overlay);
+            unfold(expression, renaming, arrays, slots, overlay);
         }
         return new FromClause(left.tables(), left.star(), left.using(), overlay, (filter, limit) -> {
             PlanNode input = left.build().apply(null, Long.MAX_VALUE);
@@ -274,6 +292,23 @@ public final class FromAnalyzer {
             return new FilterPushdown(binder).into(new ArrayJoinNode(input, arrays, new Layout(all), a.keepEmpty()),
                     filter);
         }, id -> left.owns().test(id) || slots.stream().anyMatch(s -> s.id() == id), null);
+    }
+
+    /** Whether an alias of the SELECT is only another name for an element that no ARRAY JOIN has made yet. */
+    private boolean renamesComingElement(String alias) {
+        Set<String> seen = new HashSet<>();
+        String name = alias;
+        while (seen.add(name) && scope.aliasOf(name) instanceof Expression.Identifier other) {
+            name = other.parts().getFirst();
+        }
+        String last = name;
+        return !last.equals(alias) && comingElements.contains(last) && scope.aliasOf(last) == null
+                && !scope.from().overlay().containsKey(last) && scope.outerNamed(last) == null
+                && scope.from()
+                        .tables()
+                        .stream()
+                        .noneMatch(
+                                table -> table.column(last).isPresent() || table.qualifiers().contains(List.of(last)));
     }
 
     /** Among several tables the name keeps its table, so that it does not hide a column of another. */
@@ -294,15 +329,17 @@ public final class FromAnalyzer {
         return alias != null ? alias : SqlText.expression(written);
     }
 
-    private void unfold(Expression written, List<Bound> arrays, List<Bound.Slot> slots, Map<String, Bound> overlay) {
+    private void unfold(Expression written, List<String> renaming, List<Bound> arrays, List<Bound.Slot> slots,
+            Map<String, Bound> overlay) {
         Expression expression = written.withoutAlias();
         // An alias that only renames the result (SELECT tag AS tags … ARRAY JOIN tags AS tag) hides no column here.
-        Bound array = expression instanceof Expression.Identifier i
+        List<String> passedOver = new ArrayList<>(renaming);
+        if (expression instanceof Expression.Identifier i
                 && Expression.Identifier.of(Objects.requireNonNullElse(written.alias(), i.joined()))
-                        .equals(scope.aliasOf(i.joined()))
-                                ? scope.aliases().without(i.joined(), () -> binder.bind(expression))
-                                : binder.bind(expression);
-        array = binder.calls().unfoldable(array);
+                        .equals(scope.aliasOf(i.joined()))) {
+            passedOver.add(i.joined());
+        }
+        Bound array = binder.calls().unfoldable(scope.aliases().withoutAll(passedOver, () -> binder.bind(expression)));
         DataType type = ((ArrayType) array.type()).element();
         String name = unfoldedName(written, type);
         Bound.Slot slot = analyzer.newSlot(type, name);

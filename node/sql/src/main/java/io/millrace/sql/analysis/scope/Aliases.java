@@ -106,11 +106,15 @@ public final class Aliases {
 
     /** Runs while the name means a column, not the alias. */
     public <T> T without(String name, Supplier<T> action) {
-        inProgress.add(name);
+        return withoutAll(List.of(name), action);
+    }
+
+    public <T> T withoutAll(List<String> names, Supplier<T> action) {
+        inProgress.addAll(names);
         try {
             return action.get();
         } finally {
-            inProgress.removeLast();
+            names.forEach(_ -> inProgress.removeLast());
         }
     }
 

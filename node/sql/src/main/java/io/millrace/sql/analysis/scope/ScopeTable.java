@@ -1,6 +1,9 @@
 package io.millrace.sql.analysis.scope;
 
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -23,6 +26,16 @@ public record ScopeTable(String kind, List<List<String>> qualifiers, String disp
             }
         }
         return Optional.empty();
+    }
+
+    /** The same table, whose {@code *} has only those of its columns that are named, in this order. */
+    public ScopeTable withStar(List<String> names) {
+        Map<String, NamedColumn> others = new LinkedHashMap<>();
+        columns.forEach(column -> others.put(column.name(), column));
+        List<NamedColumn> all = new ArrayList<>();
+        names.stream().filter(others::containsKey).forEach(name -> all.add(others.remove(name)));
+        others.values().forEach(c -> all.add(new NamedColumn(c.name(), c.type(), false, c.value(), c.isFallback())));
+        return new ScopeTable(kind, qualifiers, display, all);
     }
 
     /** How many parts of the identifier are a qualifier of this table; 0 when none. */

@@ -9,6 +9,7 @@ import io.millrace.sql.plan.ArrayJoinNode;
 import io.millrace.sql.plan.PlanNode;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.Query;
+import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.type.DataType;
@@ -69,6 +70,12 @@ public final class SelectScope {
             line = text;
         }
         return text;
+    }
+
+    /** Whether {@code *} or a pattern of COLUMNS stands anywhere in the query. */
+    public boolean hasMatcher() {
+        return SyntaxTrees.any(select,
+                node -> node instanceof Expression.Asterisk || node instanceof Expression.ColumnsMatching);
     }
 
     public void use(FromClause clause) {
