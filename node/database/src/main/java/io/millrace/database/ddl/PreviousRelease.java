@@ -8,12 +8,14 @@ import io.millrace.sql.aggregate.registry.AggregateRegistry;
 import io.millrace.sql.execution.FunctionCatalog;
 import io.millrace.sql.settings.Settings;
 import io.millrace.sql.syntax.AlterAction;
+import io.millrace.sql.syntax.BareCalls;
 import io.millrace.sql.syntax.DdlStatement;
 import io.millrace.sql.syntax.DictionaryClauses;
 import io.millrace.sql.syntax.Expression;
 import io.millrace.sql.syntax.FromItem;
 import io.millrace.sql.syntax.Literal;
 import io.millrace.sql.syntax.QualifiedName;
+import io.millrace.sql.syntax.Query;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.sql.syntax.SyntaxTrees;
 import io.millrace.sql.syntax.TypeName;
@@ -92,7 +94,11 @@ final class PreviousRelease {
             case Setting setting -> setting(setting.name(), setting.value());
             case DictionaryClauses dictionary -> dictionary(dictionary);
             case TypeName type -> words(type.name());
-            case Expression.FunctionCall call -> call(call);
+            case Expression.FunctionCall call -> Stream.concat(call(call), timeArguments(call));
+            // The expressions of a table are stored with the brackets.
+            case Expression.Identifier name when BareCalls.callOf(name).isPresent()
+                    && SyntaxTrees.any(tree, Query.class::isInstance) ->
+                Stream.of(name.joined() + " without brackets");
             case FromItem.Function from when from.database() == null -> unlisted("table function", from.call().name());
             case FromItem.Table from when from.name().equals(new QualifiedName("system", "kafka_outboxes")) ->
                 SyntaxTrees.nodes(tree)
@@ -161,6 +167,28 @@ final class PreviousRelease {
                         .flatMap(argument -> argument.withoutAlias() instanceof Literal.StringLiteral text
                                 ? Stream.concat(words(text.value()), format(text.value()))
                                 : Stream.empty());
+    }
+
+    private static Stream<String> timeArguments(Expression.FunctionCall call) {
+        List<Expression> arguments = call.arguments().stream().map(Expression::withoutAlias).toList();
+        if (arguments.size() < 2) {
+            return Stream.empty();
+        }
+        String name = call.name();
+        boolean isNew = switch (name) {
+            case "toString" -> arguments.getLast() instanceof Expression.Identifier;
+            case "formatDateTimeInJodaSyntax", "fromUnixTimestampInJodaSyntax" ->
+                arguments.size() == 3 && arguments.getLast() instanceof Expression.Identifier;
+            case "dateName" -> arguments.getFirst() instanceof Literal.StringLiteral part
+                    && part.value().matches("hour|minute|second");
+            default -> switch (arguments.get(1)) {
+                case Literal.StringLiteral pattern -> name.matches("(?i)parseDateTime(64)?InJodaSyntax.*")
+                        && pattern.value().replaceAll("'[^']*'", "").matches("(?si).*z.*");
+                case Literal.IntegerLiteral _ -> name.matches("(?i)parseDateTime(32)?BestEffort.*");
+                default -> false;
+            };
+        };
+        return isNew ? Stream.of("these arguments of " + name) : Stream.empty();
     }
 
     /** Types and aggregate functions, which stand side by side in {@code AggregateFunction(sum, UInt8)}. */
