@@ -12,6 +12,8 @@ final class OtherNames implements FunctionFamily {
         r.alias("arrayStringConcat", "array_to_string");
         r.alias("byteHammingDistance", "mismatches");
         r.alias("concat", "concatAssumeInjective");
+        r.alias("currentDatabase", "current_database");
+        r.alias("currentUser", "current_user");
         r.alias("currentUser", "session_user");
         r.alias("editDistance", "levenshteinDistance");
         r.alias("editDistanceUTF8", "levenshteinDistanceUTF8");

@@ -51,10 +51,10 @@ final class ServerFunctions implements FunctionFamily {
         text(r, "version", List.of(), c -> ServerVersion.COMPATIBLE, Trait.ANY_CASE);
         text(r, "timezone", List.of("timeZone", "serverTimezone", "serverTimeZone"), c -> c.serverZone().getId(),
                 Trait.ANY_CASE);
-        text(r, "currentDatabase", List.of("database", "DATABASE", "SCHEMA", "current_database"),
+        text(r, "currentDatabase", List.of("database", "DATABASE", "SCHEMA"),
                 FunctionContext::currentDatabase,
                 Trait.PER_QUERY);
-        text(r, "currentUser", List.of("user", "USER", "current_user"), FunctionContext::currentUser, Trait.PER_QUERY);
+        text(r, "currentUser", List.of("user", "USER"), FunctionContext::currentUser, Trait.PER_QUERY);
         text(r, "hostName", List.of("hostname"), FunctionContext::hostName, Trait.PER_QUERY);
         text(r, "fqdn", List.of("fullHostName", "FQDN"), FunctionContext::hostName, Trait.PER_QUERY);
         text(r, "displayName", List.of(), FunctionContext::hostName, Trait.PER_QUERY);

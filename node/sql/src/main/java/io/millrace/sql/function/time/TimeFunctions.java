@@ -103,17 +103,18 @@ public final class TimeFunctions implements FunctionFamily {
                 return DateTimeTextFunctions.format(a, c);
             }
             Signatures.integer("fromUnixTimestamp", a, 0);
-            DataType type = new DateTimeType(null);
-            Resolved time = ArithmeticFunctions.longs(type, a.subList(0, 1), (x, y) -> Math.clamp(x, 0L, 0xFFFFFFFFL));
             if (a.size() == 1) {
-                return time;
+                return ArithmeticFunctions.longs(new DateTimeType(null), a, (x, y) -> Math.clamp(x, 0L, 0xFFFFFFFFL));
             }
+            // A text is not bound to the years of DateTime.
+            DataType type = new DateTime64Type(0, null);
+            Conversion toTime = Casts.of(a.getFirst().type(), type, c.serverZone());
             List<Argument> formatted = new ArrayList<>(a);
             formatted.set(0, new Argument(type, null));
             Resolved text = DateTimeTextFunctions.format(formatted, c);
             return new Resolved(text.type(), (columns, n) -> {
                 Column[] times = columns.clone();
-                times[0] = time.kernel().apply(columns, n);
+                times[0] = toTime.apply(columns[0]);
                 return text.kernel().apply(times, n);
             });
         });
