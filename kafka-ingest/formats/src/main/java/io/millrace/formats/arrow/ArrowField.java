@@ -29,10 +29,11 @@ import org.jspecify.annotations.Nullable;
  * A field of the schema, and how its values are stored.
  *
  * @param width      bytes of a value or an offset; elements of a fixed list; buffers of a skipped type
+ * @param zone       of a timestamp; empty if it names none
  * @param dictionary set if batches hold indexes instead of the values
  */
 record ArrowField(String name, ColumnarKind kind, int scale, Storage storage, int width, List<ArrowField> children,
-        @Nullable Indexes dictionary) {
+        String zone, @Nullable Indexes dictionary) {
     static final String EXTENSION_KEY = "ARROW:extension:name";
     static final String UUID_EXTENSION = "arrow.uuid";
     private static final int HELD_BYTES = 512;
@@ -64,12 +65,15 @@ record ArrowField(String name, ColumnarKind kind, int scale, Storage storage, in
         Indexes indexes = encoding == null ? null
                 : new Indexes(encoding.id(), encoding.indexType() == null ? Integer.BYTES
                         : bytes(encoding.indexType().bitWidth(), Long.SIZE));
-        return new ArrowField(name, form.kind(), form.scale(), form.storage(), form.width(), children, indexes);
+        String zone = field.typeType() != Type.Timestamp ? ""
+                : Objects.requireNonNullElse(details(field, new Timestamp()).timezone(), "");
+        budget.reserve(2L * zone.length());
+        return new ArrowField(name, form.kind(), form.scale(), form.storage(), form.width(), children, zone, indexes);
     }
 
     /** The field as a dictionary batch has it. */
     ArrowField withoutDictionary() {
-        return new ArrowField(name, kind, scale, storage, width, children, null);
+        return new ArrowField(name, kind, scale, storage, width, children, zone, null);
     }
 
     private static Form form(Field field, UnpackBudget budget) {

@@ -56,6 +56,11 @@ final class ArrowVector extends FieldCursor implements ColumnarField {
     }
 
     @Override
+    public String zone() {
+        return field.zone();
+    }
+
+    @Override
     public List<ArrowVector> children() {
         return children;
     }

@@ -6,6 +6,7 @@ import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.input.TypedInput;
 import io.millrace.values.text.ParseFailure;
+import io.millrace.values.text.TimeOverflow;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.enumeration.EnumType;
@@ -13,7 +14,10 @@ import io.millrace.values.type.number.BoolType;
 import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateTimeType;
 import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeGuard;
+import io.millrace.values.type.time.TimeRange;
 import io.millrace.values.type.time.TimeType;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
@@ -26,19 +30,16 @@ final class AvroScalars {
     static AvroStep integer(AvroType from, AvroSlot slot, boolean wraps) {
         TypedInput to = slot.input();
         DataType type = slot.plainType();
-        int precision = switch (from.logicalType) {
-            case "timestamp-millis", "local-timestamp-millis" -> 3;
-            case "timestamp-micros", "local-timestamp-micros" -> 6;
-            case "timestamp-nanos", "local-timestamp-nanos" -> 9;
-            default -> 0;
-        };
-        if (type instanceof TimeType || type == StringType.STRING) {
-            if (precision > 0 && !(type instanceof DateTime64Type time && time.precision() == precision)) {
-                return in -> to.putInstant(in.readLong(), precision);
-            }
-            if (from.logicalType.equals("date") && !(type instanceof DateType)) {
-                return in -> to.putDay(in.readInt());
-            }
+        if (type instanceof TimeType) {
+            return time(from, slot);
+        }
+        // Only Avro's own dates and timestamps become text. Views parse the digits of the others.
+        if (type == StringType.STRING && from.logicalType.equals("date")) {
+            return in -> to.putDay(in.readInt());
+        }
+        int precision = precisionOf(from.logicalType);
+        if (type == StringType.STRING && precision > 0 && from.logicalType.contains("timestamp")) {
+            return in -> to.putInstant(in.readLong(), precision);
         }
         boolean isInt = from.kind == Kind.INT;
         if (!(type.shape() instanceof Shape.OfInteger shape) || type instanceof EnumType || type == BoolType.BOOL) {
@@ -62,6 +63,47 @@ final class AvroScalars {
         };
     }
 
+    /** Digits after the point of a time; 0 for any other type. A time of day is a time on 1970-01-01. */
+    private static int precisionOf(String logicalType) {
+        return switch (logicalType) {
+            case "timestamp-millis", "local-timestamp-millis", "time-millis" -> 3;
+            case "timestamp-micros", "local-timestamp-micros", "time-micros" -> 6;
+            case "timestamp-nanos", "local-timestamp-nanos", "time-nanos" -> 9;
+            default -> 0;
+        };
+    }
+
+    /** An int or a long for a date or time column. */
+    private static AvroStep time(AvroType from, AvroSlot slot) {
+        TypedInput to = slot.input();
+        DataType type = slot.plainType();
+        boolean isDay = from.meaning().equals("date");
+        int precision = precisionOf(from.meaning());
+        if (isDay && !(type instanceof DateType)) {
+            return in -> to.putDay(in.readInt());
+        }
+        if (precision > 0 && !(type instanceof DateTime64Type time && time.precision() == precision)) {
+            return in -> to.putInstant(in.readLong(), precision);
+        }
+        boolean isInt = from.kind == Kind.INT;
+        if (isInt && type instanceof DateTimeType) {
+            return in -> to.putStored(in.readInt()); // a time after 2038 is written as a negative number
+        }
+        TimeGuard guard = to.timeGuard();
+        if (!isDay || guard.overflow() != TimeOverflow.THROW) {
+            return in -> to.putStored(guard.number(isInt ? in.readInt() : in.readLong(), in.position));
+        }
+        TimeRange range = guard.range();
+        return in -> {
+            int day = in.readInt();
+            if (range.holds(day)) {
+                to.putStored(day);
+            } else {
+                to.putDay(day); // its error shows the date
+            }
+        };
+    }
+
     /** For string, bytes and fixed. */
     static AvroStep bytes(AvroType from, AvroSlot slot) {
         TypedInput to = slot.input();
@@ -73,7 +115,15 @@ final class AvroScalars {
                 to.putStored(in.bytes, in.take(length), length);
             };
         }
-        if (from.kind != Kind.STRING && from.logicalType.equals("decimal") && !(type instanceof FixedStringType)) {
+        if (from.kind == Kind.STRING && from.connectName.equals(ConnectNames.ISO_DATE) && type instanceof DateType) {
+            return in -> {
+                int length = in.readLength();
+                int start = in.take(length);
+                to.putValidText(in.bytes, start,
+                        length > 0 && in.bytes[start + length - 1] == 'Z' ? length - 1 : length);
+            };
+        }
+        if (from.kind != Kind.STRING && from.meaning().equals("decimal") && !(type instanceof FixedStringType)) {
             // ClickHouse writes most precisions of DateTime64 as decimals.
             boolean isInstant = type instanceof DateTime64Type;
             return in -> {

@@ -68,7 +68,8 @@ final class AvroSchemaParser {
         };
         if (kind.equals(type.kind.text())) {
             type.logicalType = json.path("logicalType").asText();
-            type.scale = json.path("scale").asInt();
+            type.connectName = json.path("connect.name").asText();
+            type.scale = json.path("scale").asInt(json.path("connect.parameters").path("scale").asInt());
         }
         return type;
     }

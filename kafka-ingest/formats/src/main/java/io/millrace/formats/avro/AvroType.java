@@ -22,6 +22,8 @@ final class AvroType {
     /** Without its namespace. The kind, for a type without a name. */
     String name;
     String logicalType = "";
+    /** See {@link ConnectNames}. */
+    String connectName = "";
     int scale;
     /** Of a fixed. */
     int sizeBytes;
@@ -32,6 +34,11 @@ final class AvroType {
         this.kind = kind;
         this.name = kind.text();
         this.isEmpty = kind == Kind.NULL;
+    }
+
+    /** The logical type, or else the one that Kafka Connect's name stands for. */
+    String meaning() {
+        return logicalType.isEmpty() ? ConnectNames.logicalTypeOf(connectName) : logicalType;
     }
 
     AvroType element() {

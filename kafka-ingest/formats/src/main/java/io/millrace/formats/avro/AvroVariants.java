@@ -32,7 +32,7 @@ final class AvroVariants {
     /** Compiles the step for the member that suits the value best. */
     static AvroStep step(AvroType from, AvroSlot slot, AvroCompiler compiler, AvroColumns columns) {
         List<DataType> members = ((VariantType) slot.plainType()).members();
-        DataType member = Stream.concat(ofLogicalType(from.logicalType), ofKind(from))
+        DataType member = Stream.concat(ofLogicalType(from.meaning()), ofKind(from))
                 .flatMap(wish -> members.stream().filter(each -> wish.test(TypeTraits.plain(each))))
                 .findFirst()
                 .orElseThrow(() -> slot.mismatch(from));

@@ -12,6 +12,11 @@ public interface ColumnarField {
     /** Digits after the point of a decimal or an instant. */
     int scale();
 
+    /** The zone in which an instant has its date and its text; empty for UTC. */
+    default String zone() {
+        return "";
+    }
+
     /** The element of a list, or the fields of a record. */
     List<? extends ColumnarField> children();
 

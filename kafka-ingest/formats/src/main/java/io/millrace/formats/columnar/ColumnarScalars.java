@@ -1,10 +1,20 @@
 package io.millrace.formats.columnar;
 
+import io.millrace.values.error.ErrorCode;
+import io.millrace.values.error.UserException;
 import io.millrace.values.input.TypedInput;
+import io.millrace.values.text.TextEscapes;
+import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
+import io.millrace.values.type.decimal.DecimalType;
+import io.millrace.values.type.number.NumberType;
 import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.time.DateTime64Type;
+import io.millrace.values.type.time.DateTimeType;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.ZoneId;
 import java.util.UUID;
 
 /** Puts the current value of a cursor into a column. */
@@ -27,7 +37,7 @@ final class ColumnarScalars {
             case FLOAT -> () -> to.putFloat(Float.intBitsToFloat((int) in.bits));
             case DOUBLE -> () -> to.putDouble(Double.longBitsToDouble(in.bits));
             case DAY -> () -> to.putDay((int) in.bits);
-            case INSTANT -> () -> to.putInstant(in.bits, in.digits);
+            case INSTANT -> instant(field, in, to);
             case DECIMAL -> () -> to.putDecimal(in.bits, in.digits);
             case BIG_ENDIAN_DECIMAL -> () -> to.putDecimal(in.bytes, in.from, in.length, in.digits);
             case JULIAN_INSTANT -> () -> putJulian(in, to);
@@ -37,6 +47,22 @@ final class ColumnarScalars {
             case NULL -> to::putNull;
             case LIST, RECORD, UNSUPPORTED -> throw ColumnarBytes.unsupported("The type of field " + field.name());
         };
+    }
+
+    private static Runnable instant(ColumnarField field, FieldCursor in, TypedInput to) {
+        DataType type = TypeTraits.plain(to.type());
+        // A zone that is unknown here must not fail a column that has no use for it.
+        if (field.zone().isEmpty() || type instanceof DateTimeType || type instanceof DateTime64Type
+                || type instanceof NumberType || type instanceof DecimalType) {
+            return () -> to.putInstant(in.bits, in.digits);
+        }
+        try {
+            ZoneId zone = ZoneId.of(field.zone(), ZoneId.SHORT_IDS);
+            return () -> to.putInstant(in.bits, in.digits, zone);
+        } catch (DateTimeException e) {
+            throw new UserException(ErrorCode.BAD_ARGUMENTS,
+                    "Unknown time zone " + TextEscapes.quote(field.zone()) + " of field " + field.name(), e);
+        }
     }
 
     private static void putJulian(FieldCursor in, TypedInput to) {

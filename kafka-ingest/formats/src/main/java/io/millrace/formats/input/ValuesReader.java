@@ -90,7 +90,7 @@ final class ValuesReader extends RowReader {
             }
             failure = notAnExpression(column, b, p, end, q);
         } catch (ParseFailure e) {
-            if (e.code() == ErrorCode.ARGUMENT_OUT_OF_BOUND && (b[p] == '{' || isLiteral(delimiter, b, p, end))) {
+            if (doesNotFit(e) && (b[p] == '{' || isLiteral(delimiter, b, p, end, e.position()))) {
                 throw fields.ofColumn(e, column);
             }
             failure = e.code() == ErrorCode.UNKNOWN_ELEMENT_OF_ENUM ? e
@@ -121,19 +121,40 @@ final class ValuesReader extends RowReader {
         return endOfExpression;
     }
 
-    /** Whether a number, in quotes or not, is all that stands before the delimiter. */
-    private boolean isLiteral(char delimiter, byte[] b, int p, int end) {
+    /** Whether the text is a value, but none of the column's type. As an expression, CAST might change it. */
+    private static boolean doesNotFit(ParseFailure e) {
+        return e.code() == ErrorCode.ARGUMENT_OUT_OF_BOUND || e.code() == ErrorCode.DECIMAL_OVERFLOW
+                || e.code() == ErrorCode.VALUE_IS_OUT_OF_RANGE_OF_DATA_TYPE;
+    }
+
+    /** Whether reading failed in a number or string that is the whole value, or a whole element of an array or tuple. */
+    private boolean isLiteral(char delimiter, byte[] b, int p, int end, int failedAt) {
+        boolean isInside = b[p] == '[' || b[p] == '(';
         int q = p;
-        if (b[p] == '\'') {
-            q = fields.context.field.quoted(b, p, end);
-        } else {
-            while (q < end && (JsonScan.isDigit(b[q]) || b[q] == '.' || (b[q] | 0x20) == 'e'
-                    || (b[q] == '-' || b[q] == '+') && (q == p || (b[q - 1] | 0x20) == 'e'))) {
+        do { // all that stands before the failure was read as literals
+            while (q < end && isInside && "[](), \t\r\n".indexOf(b[q]) >= 0) {
                 q++;
             }
-        }
+            int next = afterScalar(b, q, end);
+            if (next == q) {
+                return false;
+            }
+            q = next;
+        } while (isInside && q < failedAt);
         q = JsonScan.skipSpace(b, q, end);
-        return q < end && b[q] == delimiter;
+        return q < end && (isInside ? b[q] == ',' || b[q] == ']' || b[q] == ')' : b[q] == delimiter);
+    }
+
+    private int afterScalar(byte[] b, int p, int end) {
+        if (p < end && b[p] == '\'') {
+            return fields.context.field.quoted(b, p, end);
+        }
+        int q = p;
+        while (q < end && (JsonScan.isDigit(b[q]) || b[q] == '.' || (b[q] | 0x20) == 'e'
+                || (b[q] == '-' || b[q] == '+') && (q == p || (b[q - 1] | 0x20) == 'e'))) {
+            q++;
+        }
+        return Math.max(q, FieldText.afterWord(NULL, b, p, end));
     }
 
     /** A string for a number, or a number for a string; -1 when it is neither. */
@@ -160,7 +181,7 @@ final class ValuesReader extends RowReader {
             }
             return -1;
         } catch (ParseFailure e) {
-            if (e.code() == ErrorCode.ARGUMENT_OUT_OF_BOUND) {
+            if (doesNotFit(e)) {
                 throw fields.ofColumn(e, column);
             }
             // No literal either; the caller reports what it found first.

@@ -67,7 +67,7 @@ public final class ProtobufRowInput {
     private static FieldInput compile(FieldMatch match, FormatSettings settings) {
         return switch (match) {
             case FieldMatch.Scalar scalar -> new ScalarInput(scalar, settings);
-            case FieldMatch.Seconds seconds -> new SecondsInput(seconds);
+            case FieldMatch.Seconds seconds -> new SecondsInput(seconds, settings);
             case FieldMatch.Wrapped wrapped -> new WrappedInput(wrapped, settings);
             case FieldMatch.Repeated repeated -> new RepeatedInput(repeated, settings);
             case FieldMatch.Spread spread -> new SpreadInput(spread, settings);

@@ -10,6 +10,8 @@ import io.millrace.values.error.UserException;
 import io.millrace.values.input.TypedInput;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.ParseFailure;
+import io.millrace.values.text.TimeOverflow;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.enumeration.EnumType;
@@ -20,6 +22,8 @@ import io.millrace.values.type.string.FixedStringType;
 import io.millrace.values.type.string.StringType;
 import io.millrace.values.type.time.DateTime64Type;
 import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.time.DateType;
+import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.uuid.UuidType;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -35,7 +39,7 @@ final class ScalarInput extends FieldInput {
 
     /** How a value gets into the column. */
     private enum Way {
-        STRING, INTEGER, DOUBLE, FLOAT, ENUM, ENUM_NAME, PARSED, CONVERTED
+        STRING, INTEGER, TIME, DOUBLE, FLOAT, ENUM, ENUM_NAME, PARSED, CONVERTED
     }
 
     private final ColumnSlot slot;
@@ -105,6 +109,7 @@ final class ScalarInput extends FieldInput {
             case EnumType _ -> kind == ProtoKind.ENUM ? Way.ENUM : Way.CONVERTED;
             case BoolType _ -> kind == ProtoKind.BOOL ? Way.INTEGER : Way.CONVERTED;
             case DecimalType _,DateTime64Type _ -> Way.CONVERTED;
+            case DateType _,DateTimeType _ -> Way.TIME;
             default -> type.shape() instanceof Shape.OfInteger ? Way.INTEGER : Way.CONVERTED;
         };
     }
@@ -168,6 +173,7 @@ final class ScalarInput extends FieldInput {
         switch (way) {
             case STRING -> Append.bytes(values, bytes, start, (int) value);
             case INTEGER -> Append.bits(values, checked(value, min, max));
+            case TIME -> Append.bits(values, ofTime(value));
             case DOUBLE -> Append.floating(values, Double.longBitsToDouble(value));
             case FLOAT -> Append.floating(values, Float.intBitsToFloat((int) value));
             case ENUM -> Append.bits(values, stored[enumIndex(value)]);
@@ -194,7 +200,7 @@ final class ScalarInput extends FieldInput {
         } else if (kind == ProtoKind.BOOL) {
             typed.putBoolean(value != 0);
         } else if (plain instanceof DateTime64Type) {
-            typed.putLong(checked(value, MIN_SECONDS, MAX_SECONDS));
+            putSeconds(value);
         } else if (isUnsigned) {
             typed.putUnsigned(value);
         } else {
@@ -215,9 +221,32 @@ final class ScalarInput extends FieldInput {
         }
     }
 
+    /** Days or seconds. */
+    private long ofTime(long value) {
+        try {
+            return typed.timeGuard().number(isUnsigned && value < 0 && checksRange ? Long.MAX_VALUE : value, 0);
+        } catch (ParseFailure e) {
+            throw badCast(text(value));
+        }
+    }
+
+    private void putSeconds(long value) {
+        if (typed.timeGuard().overflow() != TimeOverflow.SATURATE) {
+            typed.putLong(checked(value, MIN_SECONDS, MAX_SECONDS));
+        } else if (isUnsigned) {
+            typed.putUnsigned(value);
+        } else {
+            typed.putLong(value);
+        }
+    }
+
+    private String text(long value) {
+        return isUnsigned ? Long.toUnsignedString(value) : Long.toString(value);
+    }
+
     private long checked(long value, long least, long most) {
         if ((value < least || value > most || isUnsigned && value < 0) && checksRange) {
-            throw badCast(isUnsigned ? Long.toUnsignedString(value) : Long.toString(value));
+            throw badCast(text(value));
         }
         return value;
     }
@@ -236,6 +265,7 @@ final class ScalarInput extends FieldInput {
     private UserException badCast(String value) {
         boolean isSeconds = plain instanceof DateTimeType || plain instanceof DateTime64Type;
         return new UserException(ErrorCode.PROTOBUF_BAD_CAST, "The value " + value + " in the field " + field
-                + " does not fit the column " + slot + (isSeconds ? ". Numbers are read as seconds" : ""));
+                + " does not fit the column " + slot + (isSeconds ? ". Numbers are read as seconds" : "")
+                + (plain instanceof TimeType ? typed.timeGuard().advice() : ""));
     }
 }

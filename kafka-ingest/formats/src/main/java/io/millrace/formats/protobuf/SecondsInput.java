@@ -5,10 +5,15 @@ import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.NullableColumnBuilder;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.Integers;
+import io.millrace.values.text.TimeOverflow;
 import io.millrace.values.type.decimal.DecimalType;
 import io.millrace.values.type.time.DateTimeType;
+import io.millrace.values.type.time.TimeGuard;
+import io.millrace.values.type.time.TimeType;
 import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a Timestamp or Duration: whole seconds in field 1, nanoseconds in field 2. Digits that the column lacks are cut off. */
 final class SecondsInput extends FieldInput {
@@ -20,12 +25,14 @@ final class SecondsInput extends FieldInput {
     private final long ticksPerSecond;
     private final long minSeconds;
     private final long maxSeconds;
+    /** Null for a Duration. */
+    private final @Nullable TimeGuard times;
     private ColumnBuilder column;
     private boolean isPresent;
     private long seconds;
     private long nanos;
 
-    SecondsInput(FieldMatch.Seconds match) {
+    SecondsInput(FieldMatch.Seconds match, FormatSettings settings) {
         super(match.field());
         this.slot = match.slot();
         this.ticksPerSecond = Integers.powerOfTen(slot.scale());
@@ -34,6 +41,7 @@ final class SecondsInput extends FieldInput {
         boolean isDateTime = slot.plain() instanceof DateTimeType;
         this.minSeconds = isDateTime ? 0 : Math.max(-limit, ScalarInput.MIN_SECONDS);
         this.maxSeconds = isDateTime ? 0xFFFF_FFFFL : Math.min(limit, ScalarInput.MAX_SECONDS);
+        this.times = slot.plain() instanceof TimeType time ? new TimeGuard(time, settings) : null;
         this.column = slot.type().newBuilder(0);
     }
 
@@ -70,16 +78,28 @@ final class SecondsInput extends FieldInput {
             return;
         }
         isPresent = false;
-        if (seconds < minSeconds || seconds > maxSeconds || Math.abs(nanos) >= NANOS_PER_SECOND) {
-            throw new UserException(ErrorCode.PROTOBUF_BAD_CAST, "The value " + seconds + " s " + nanos
-                    + " ns in the field " + field + " does not fit the column " + slot);
+        if (Math.abs(nanos) >= NANOS_PER_SECOND) {
+            throw doesNotFit("");
         }
-        long ticks = seconds * ticksPerSecond + nanos * ticksPerSecond / NANOS_PER_SECOND;
+        long ticks = seconds < minSeconds || seconds > maxSeconds ? edge()
+                : seconds * ticksPerSecond + nanos * ticksPerSecond / NANOS_PER_SECOND;
         if (column instanceof NullableColumnBuilder nullable) {
             Append.bits(nullable.values(), ticks);
             nullable.endValue();
         } else {
             Append.bits(column, ticks);
         }
+    }
+
+    private long edge() {
+        if (times == null || times.overflow() != TimeOverflow.SATURATE) {
+            throw doesNotFit(times == null ? "" : times.advice());
+        }
+        return times.number(seconds < 0 ? Long.MIN_VALUE : Long.MAX_VALUE, 0);
+    }
+
+    private UserException doesNotFit(String advice) {
+        return new UserException(ErrorCode.PROTOBUF_BAD_CAST, "The value " + seconds + " s " + nanos
+                + " ns in the field " + field + " does not fit the column " + slot + advice);
     }
 }

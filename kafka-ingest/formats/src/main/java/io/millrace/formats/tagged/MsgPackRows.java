@@ -144,10 +144,13 @@ public final class MsgPackRows extends TaggedRows {
     private static void instant(long nanos, long seconds, StoredType type, TypedInput to) {
         int precision = type.plain instanceof DateTime64Type time ? time.precision() : 0;
         long unit = Integers.powerOfTen(precision);
-        if (nanos >= Integers.powerOfTen(NANO_DIGITS) || seconds >= Long.MAX_VALUE / unit
-                || seconds <= Long.MIN_VALUE / unit) {
+        if (nanos >= Integers.powerOfTen(NANO_DIGITS)) {
             throw type.outOfRange(seconds + " s " + nanos + " ns");
         }
-        to.putInstant(seconds * unit + nanos / Integers.powerOfTen(NANO_DIGITS - precision), precision);
+        if (seconds >= Long.MAX_VALUE / unit || seconds <= Long.MIN_VALUE / unit) {
+            to.putInstant(seconds, 0); // at or beyond the edge of the type
+        } else {
+            to.putInstant(seconds * unit + nanos / Integers.powerOfTen(NANO_DIGITS - precision), precision);
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.millrace.values.input.TypedInput;
 import io.millrace.values.text.ByteSink;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
+import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ValueWriter;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.Schema;
@@ -69,11 +70,21 @@ public final class StoredType {
         } else if (plain instanceof DateTime64Type time) {
             to.putInstant(value, time.precision());
         } else if (plain instanceof DateType) {
-            to.putDay((int) checked(value));
-        } else if (plain == IpType.IPV4 || plain instanceof DateTimeType) {
+            to.putDay((int) ofTime(value, to));
+        } else if (plain instanceof DateTimeType) {
+            to.putStored(ofTime(value, to));
+        } else if (plain == IpType.IPV4) {
             to.putUnsigned(checked(value));
         } else {
             to.putLong(value);
+        }
+    }
+
+    private long ofTime(long value, TypedInput to) {
+        try {
+            return plain == DateType.DATE32 && value == (int) value ? value : to.timeGuard().number(value, 0);
+        } catch (ParseFailure e) {
+            throw new UserException(e.code(), e.getMessage() + " in column " + columnName);
         }
     }
 
@@ -87,7 +98,8 @@ public final class StoredType {
     }
 
     public void putUnsigned(long value, TypedInput to) {
-        if (value >= 0) {
+        // ClickHouse writes a time before 1970 as the unsigned number with the same bits.
+        if (value >= 0 || plain instanceof DateTime64Type) {
             putInteger(value, to);
         } else if (plain instanceof TimeType || plain instanceof DecimalType || plain instanceof IpType) {
             throw outOfRange(Long.toUnsignedString(value));

@@ -7,6 +7,7 @@ import io.millrace.ingest.fetch.Message;
 import io.millrace.values.column.Column;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ChangedTimes;
 import io.millrace.values.text.SchemaId;
 import io.millrace.values.text.UnknownSchemaException;
 import java.util.List;
@@ -19,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * @param rows      the format
  * @param skipBytes leading bytes that are not the format's: a schema registry's header
  * @param tombstoneRow one value for each column; empty if a tombstone gives no row
+ * @param changedTimes where the format counts; the reader clears it
  */
-public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombstoneRow) {
+public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombstoneRow, ChangedTimes changedTimes) {
     /** Shorter than {@link #skipBytes}: passed over, as ClickHouse does. */
     public static final int TOO_SHORT = -1;
 
@@ -29,7 +31,7 @@ public record RecordDecoder(RowDecoder rows, int skipBytes, List<Column> tombsto
     }
 
     public RecordDecoder(RowDecoder rows, int skipBytes) {
-        this(rows, skipBytes, List.of());
+        this(rows, skipBytes, List.of(), new ChangedTimes());
     }
 
     /**

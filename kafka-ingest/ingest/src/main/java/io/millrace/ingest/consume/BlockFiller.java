@@ -17,6 +17,7 @@ import io.millrace.ingest.fetch.Message;
 import io.millrace.ingest.fetch.MessageRun;
 import io.millrace.ingest.settings.ErrorMode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.ChangedTimes;
 import io.millrace.values.text.UnknownSchemaException;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -241,6 +242,11 @@ final class BlockFiller {
         if (open.messageCount() > messages) {
             decodeNs += timing.nowNs() - startNs;
             log.read(open.messageCount() - messages, open.rowCount() - rows, open.payloadBytes() - bytes);
+        }
+        ChangedTimes changed = decoder.changedTimes();
+        if (changed.count() > 0) {
+            log.changedDates(changed.count(), changed.firstUnasked());
+            changed.clear();
         }
     }
 

@@ -5,6 +5,7 @@ import io.millrace.ingest.consume.ConsumerStatus.Assignment;
 import io.millrace.ingest.consume.ConsumerStatus.Counts;
 import io.millrace.ingest.consume.ConsumerStatus.ExceptionEntry;
 import io.millrace.values.error.UserException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 final class ConsumerLog {
     private static final Logger LOG = LoggerFactory.getLogger(ConsumerLog.class);
     private static final int KEPT_EXCEPTIONS = 10;
+    private static final Duration BETWEEN_DATE_WARNINGS = Duration.ofMinutes(10);
 
     private final String database;
     private final String table;
@@ -53,6 +55,8 @@ final class ConsumerLog {
     private long revocations;
     private long assigned;
     private long rebuilds;
+    private long datesChanged;
+    private Instant nextDateWarning = Instant.MIN;
 
     /** Nobody watches. */
     ConsumerLog(String database, String table, int index, String consumerId, InstantSource clock) {
@@ -135,6 +139,28 @@ final class ConsumerLog {
         lastUsed = clock.instant();
     }
 
+    /**
+     * Dates or times were stored as other values.
+     *
+     * @param example what was wrong with one of them; empty if the table's settings ask for the change
+     */
+    void changedDates(long count, String example) {
+        meters.datesChanged().add(count);
+        long total;
+        synchronized (this) {
+            datesChanged += count;
+            total = datesChanged;
+            Instant now = clock.instant();
+            if (example.isEmpty() || now.isBefore(nextDateWarning)) {
+                return;
+            }
+            nextDateWarning = now.plus(BETWEEN_DATE_WARNINGS);
+        }
+        LOG.warn("{}: {}, and is stored as another value ({} so far). To reject such messages, give the table the"
+                + " setting date_time_overflow_behavior = 'throw'; to accept them without this warning, 'saturate'",
+                name(), example, total);
+    }
+
     /** A message that cannot be parsed. */
     void broken() {
         meters.messagesFailed().increment();
@@ -207,6 +233,6 @@ final class ConsumerLog {
                 new Counts(messagesRead, rowsRead, bytesRead, blocksCommitted, rowsCommitted,
                         messagesSkipped,
                         messagesFiltered, errorRows, offsetsLost, blocksDropped, revocations, assigned, rebuilds,
-                        messagesCommitted));
+                        messagesCommitted, datesChanged));
     }
 }

@@ -7,7 +7,8 @@ import io.millrace.coordination.meter.Meters;
 
 /** What all consumers of a node count together. Any thread. */
 record ConsumerMeters(Counter messagesRead, Counter messagesFailed, Counter rowsRead, Counter rowsRejected,
-        Counter commits, Counter revocations, Counter assignments, Counter failures, Histogram fill, Histogram decode,
+        Counter commits, Counter revocations, Counter assignments, Counter failures, Counter datesChanged,
+        Histogram fill, Histogram decode,
         Histogram visible) {
     static final ConsumerMeters NONE = of(Meters.NONE);
 
@@ -29,6 +30,8 @@ record ConsumerMeters(Counter messagesRead, Counter messagesFailed, Counter rows
                         "Topic partition assignments."),
                 meters.counter("millrace_kafka_failures_total",
                         "Consumer failures (broker, view, target or commit). Each is retried."),
+                meters.counter("millrace_kafka_dates_changed_total",
+                        "Dates and times in messages that did not exist or did not fit, and were stored as other values."),
                 BlockStage.FILL.in(meters), BlockStage.DECODE.in(meters),
                 meters.durations("millrace_message_visible_seconds",
                         "Time from a message's timestamp until its rows are visible on this node,"

@@ -121,5 +121,5 @@ public record ConsumerStatus(String database, String table, int index, String co
     public record Counts(long messagesRead, long rowsRead, long bytesRead, long blocksCommitted, long rowsCommitted,
             long messagesSkipped, long messagesFiltered, long errorRows, long offsetsLost, long blocksDropped,
             long rebalanceRevocations, long rebalanceAssignments, long clientRebuilds,
-            long messagesCommitted) {}
+            long messagesCommitted, long datesChanged) {}
 }

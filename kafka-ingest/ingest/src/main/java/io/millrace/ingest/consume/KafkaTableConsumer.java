@@ -18,6 +18,7 @@ import io.millrace.ingest.source.KafkaConnection;
 import io.millrace.ingest.source.RecordSources;
 import io.millrace.ingest.source.TopicIds;
 import io.millrace.values.column.Column;
+import io.millrace.values.text.ChangedTimes;
 import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Columns;
@@ -147,11 +148,16 @@ public final class KafkaTableConsumer implements AutoCloseable {
         FormatSettings format = base.with(FormatSetting.INPUT_FORMAT_CSV_DETECT_HEADER, "0")
                 .with(FormatSetting.INPUT_FORMAT_TSV_DETECT_HEADER, "0")
                 .with(FormatSetting.INPUT_FORMAT_CUSTOM_DETECT_HEADER, "0")
+                // Tables of earlier releases must not stall. CREATE writes 'throw' into the settings of newer ones.
+                .with(FormatSetting.DATE_TIME_OVERFLOW_BEHAVIOR, "ignore")
                 .with(settings.formatSettings());
         List<Column> tombstoneRow = !settings.reading().readsTombstones() ? List.of()
                 : schema.fields().stream().map(field -> Columns.defaults(field.type(), 1).single()).toList();
-        return () -> new RecordDecoder(InputFormats.decoder(settings.format(), schema, format), settings.skipBytes(),
-                tombstoneRow);
+        return () -> {
+            ChangedTimes changed = new ChangedTimes();
+            return new RecordDecoder(InputFormats.decoder(settings.format(), schema, format.counting(changed)),
+                    settings.skipBytes(), tombstoneRow, changed);
+        };
     }
 
     /** Starts the threads. Does not wait for a broker. */

@@ -118,6 +118,10 @@ public final class DdlService {
         DdlStatement complete = new Completion(catalog, database, UUID::randomUUID, types(columnsOf))
                 .complete(statement);
         CatalogStep step = CatalogMachine.propose(catalog, complete);
+        Optional<DdlStatement> strict = StrictDates.marked(complete, catalog, step.next(), host.collections());
+        if (strict.isPresent() && nodesBehind().isEmpty()) {
+            return executeOnce(strict.get(), database, timeout, columnsOf);
+        }
         host.check(catalog, step);
         int formatLevel = requireLevel(complete);
         StatementTerms terms = StatementTerms.of(catalog, complete, step, Instant.now());
@@ -156,18 +160,21 @@ public final class DdlService {
         if (feature.isEmpty()) {
             return FormatLevel.PREVIOUS;
         }
-        List<NodeBehind> behind;
-        try {
-            behind = level.behind();
-        } catch (RetriableException e) {
-            throw notRun(e);
-        }
+        List<NodeBehind> behind = nodesBehind();
         if (!behind.isEmpty()) {
             throw new UserException(ErrorCode.SUPPORT_IS_DISABLED, feature.get()
                     + " can be used as soon as all nodes of the cluster understand it. These have to be upgraded first: "
                     + NodeBehind.text(behind));
         }
         return FormatLevel.CURRENT;
+    }
+
+    private List<NodeBehind> nodesBehind() {
+        try {
+            return level.behind();
+        } catch (RetriableException e) {
+            throw notRun(e);
+        }
     }
 
     private static UserException notRun(RetriableException e) {

@@ -52,6 +52,7 @@ final class KafkaTables {
                 assignments.lag_messages Array(Nullable(Int64))
                 assignments.lag_seconds Array(Nullable(Float64))
                 assignments.retention_left_seconds Array(Nullable(Float64))
+                num_dates_changed UInt64
                 """, (sink, scan) -> node.consumers().forEach(c -> row(c, InstantSource.system().millis(), sink)));
     }
 
@@ -115,7 +116,7 @@ final class KafkaTables {
                 n.rebalanceAssignments(), 1, orNever(c.lastUsed()), "",
                 a.stream().map(x -> x.standing().lagMessages().orElse(null)).toList(),
                 a.stream().map(x -> x.standing().lagSeconds(nowMs).orElse(null)).toList(),
-                a.stream().map(x -> x.standing().retentionLeftSeconds(nowMs).orElse(null)).toList());
+                a.stream().map(x -> x.standing().retentionLeftSeconds(nowMs).orElse(null)).toList(), n.datesChanged());
     }
 
     private static Instant orNever(@Nullable Instant time) {

@@ -93,6 +93,24 @@ final class KafkaPipelinesIT {
     }
 
     @Test
+    void aTableWithoutTheSettingCountsBadDatesUntilItIsMadeStrict() throws Exception {
+        broker.createTopic("births", 1);
+        String consumer = " FROM system.kafka_consumers WHERE database = currentDatabase()";
+        run("CREATE TABLE q (d Date) ENGINE = Kafka(local, kafka_topic_list = 'births')"
+                + " SETTINGS kafka_handle_error_mode = 'stream'",
+                "ALTER TABLE q RESET SETTING date_time_overflow_behavior", // as an earlier release stored it
+                "CREATE TABLE t (d Date, error String) ORDER BY tuple()",
+                "CREATE MATERIALIZED VIEW v TO t AS SELECT d, _error AS error FROM q");
+        send("births", "\t1931-07-02", "\t2023-02-29", "\t9999-12-31", "\t2001-02-03");
+        await("SELECT d FROM t WHERE error = '' ORDER BY d", "1970-01-01\n2001-02-03\n2023-03-01\n2149-06-06");
+        assertThat(answer("SELECT num_dates_changed" + consumer)).isEqualTo("2");
+
+        run("ALTER TABLE q MODIFY SETTING date_time_overflow_behavior = 'throw'");
+        send("births", "\t1931-07-03");
+        await("SELECT count() FROM t WHERE error LIKE '%1931-07-03%Date32%date_time_overflow_behavior%'", "1");
+    }
+
+    @Test
     void aViewWritesEachRowOfItsSourceToKafkaOnce() throws Exception {
         broker.createTopic("outbound", 2);
         String engine = " ENGINE = Kafka('" + broker.bootstrap() + "', 'outbound', 'outbound', 'TSV')";

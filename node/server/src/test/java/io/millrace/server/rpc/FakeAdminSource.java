@@ -92,7 +92,7 @@ public final class FakeAdminSource implements AdminSource {
                 assignments.isEmpty() ? "more consumers than topic partitions" : "", assignments,
                 List.of(new ConsumerStatus.ExceptionEntry(STARTED, "Code: 117. first line\nsecond line\u001B[31m")),
                 STARTED, null, STARTED, null, new ConsumerStatus.Counts(11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22,
-                        23, 24));
+                        23, 24, 25));
         return List.of(ConsumerView.of(status, "group1", partition -> partition.topicPartition() == 3
                 ? Optional.empty()
                 : Optional.of(new Counters(1000, 900, 50, 30, 15, 5))));

@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The settings of a query that change how a cast reads text. */
+/** The settings of a query that change what a cast does. */
 public final class CastSettings {
     private CastSettings() {}
 
@@ -44,6 +44,9 @@ public final class CastSettings {
         if (forgivesAddresses(context)) {
             changed.put(FormatSetting.INPUT_FORMAT_IPV4_DEFAULT_ON_CONVERSION_ERROR.settingName(), "1");
             changed.put(FormatSetting.INPUT_FORMAT_IPV6_DEFAULT_ON_CONVERSION_ERROR.settingName(), "1");
+        }
+        if (context.settings().text(FormatSetting.DATE_TIME_OVERFLOW_BEHAVIOR).equals("throw")) {
+            changed.put(FormatSetting.DATE_TIME_OVERFLOW_BEHAVIOR.settingName(), "throw");
         }
         for (FormatSetting setting : DynamicCasts.TEXT_SETTINGS) {
             String value = context.settings().text(setting);

@@ -36,7 +36,8 @@ import java.util.function.Supplier;
 /** Plays the part of a format: puts the value of a column into a {@link TypedInput}, with the call that its type asks for. */
 final class Feed {
     static final FormatSettings STRICT = FormatSettings.defaults(ZoneOffset.UTC);
-    static final FormatSettings WRAPPING = STRICT.with(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW, "wrap");
+    static final FormatSettings WRAPPING = STRICT.with(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW, "wrap")
+            .with(FormatSetting.DATE_TIME_OVERFLOW_BEHAVIOR, "ignore");
 
     private Feed() {}
 

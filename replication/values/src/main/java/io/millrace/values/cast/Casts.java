@@ -150,7 +150,9 @@ public final class Casts {
         Conversion own = to.castFrom(from, context);
         own = own == null ? from.castTo(to, context) : own;
         if (own != null) {
-            return own;
+            return "throw".equals(context.formatSettings().get(FormatSetting.DATE_TIME_OVERFLOW_BEHAVIOR.settingName()))
+                    ? CheckedTimeCasts.of(from, to, context.serverZone(), own)
+                    : own;
         }
         if (to == StringType.STRING) {
             return TextCasts.toText(from, context.serverZone());
@@ -197,7 +199,8 @@ public final class Casts {
                     Column values = Columns.full(inner.apply(ColumnShapes.withoutNulls(column)));
                     return mask == null ? values : merge((NullableColumn) values, mask);
                 } catch (UserException e) {
-                    if (mask == null || e.code() != ErrorCode.CANNOT_CONVERT_TYPE) {
+                    if (mask == null || e.code() != ErrorCode.CANNOT_CONVERT_TYPE
+                            && e.code() != ErrorCode.VALUE_IS_OUT_OF_RANGE_OF_DATA_TYPE) {
                         throw e;
                     }
                     // The rejected value may be at a NULL. If it is not, this fails again.

@@ -7,6 +7,7 @@ import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.DoubleColumnBuilder;
 import io.millrace.values.column.FloatColumnBuilder;
 import io.millrace.values.column.Shape;
+import io.millrace.values.column.WideIntegers;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
 import io.millrace.values.text.ByteSink;
@@ -17,6 +18,7 @@ import io.millrace.values.type.Conversion;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.ValueCast;
 import io.millrace.values.type.ValueText;
+import io.millrace.values.type.time.TimeType;
 import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,7 @@ final class InputRoute {
     private final boolean takesNegatives;
     /** Bits of the target without its sign. */
     private final int magnitudeBits;
+    private final @Nullable TimeRoute times;
     private @Nullable Conversion cast;
 
     /** @param scale digits after the point in the integers that {@link #append(long, ColumnBuilder)} gets */
@@ -51,10 +54,14 @@ final class InputRoute {
                 && !settings.text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap");
         this.takesNegatives = to.shape().isSigned();
         this.magnitudeBits = to.shape().widthBytes() * 8 - (takesNegatives ? 1 : 0);
+        this.times = to instanceof TimeType time ? new TimeRoute(from, time, settings) : null;
     }
 
     /** @param bits as {@link ValueCast} takes them */
     void append(long bits, ColumnBuilder out) {
+        if (times != null && !times.fits(bits) && times.tryAppendEdge(bits, out)) {
+            return;
+        }
         boolean isAllowed = !checksRange || isInRange(bits);
         if (isAllowed && fast != null && fast.append(bits, out)) {
             return;
@@ -72,6 +79,9 @@ final class InputRoute {
     void append(byte[] wide, ColumnBuilder out) {
         source.clear();
         Append.bytes(source, wide, 0, wide.length);
+        if (times != null) {
+            times.check(WideIntegers.at(source.build(), 0));
+        }
         cast(true, out);
     }
 

@@ -35,7 +35,6 @@ final class PlainInput {
     private static final int LONG_DIGITS = 18;
     private static final int MAX_SCALE = 76;
     private static final int MAX_PRECISION = 9;
-    private static final ZoneId UTC = ZoneId.of("UTC");
 
     private final DataType type;
     private final Shape shape;
@@ -43,6 +42,7 @@ final class PlainInput {
     // Each route is made for its first value.
     private final Map<Source, InputRoute> routes = new EnumMap<>(Source.class);
     private final InputRoute[] instants = new InputRoute[MAX_PRECISION + 1];
+    private final ZoneId[] instantZones = new ZoneId[MAX_PRECISION + 1];
     private final InputRoute[] decimals = new InputRoute[LONG_DIGITS + 1];
     private final InputRoute[] wideDecimals = new InputRoute[MAX_SCALE + 1];
     private final byte[] scratch = new byte[32];
@@ -63,10 +63,11 @@ final class PlainInput {
         route.append(bits, out);
     }
 
-    void appendInstant(long ticks, int precision, ColumnBuilder out) {
+    void appendInstant(long ticks, int precision, ZoneId zone, ColumnBuilder out) {
         requireUpTo(MAX_PRECISION, precision, "precision of an instant");
-        if (instants[precision] == null) {
-            instants[precision] = new InputRoute(new DateTime64Type(precision, UTC), precision, type, settings);
+        if (!zone.equals(instantZones[precision])) {
+            instantZones[precision] = zone;
+            instants[precision] = new InputRoute(new DateTime64Type(precision, zone), precision, type, settings);
         }
         instants[precision].append(ticks, out);
     }

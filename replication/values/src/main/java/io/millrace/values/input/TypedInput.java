@@ -13,14 +13,20 @@ import io.millrace.values.text.FormatSetting;
 import io.millrace.values.text.FormatSettings;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.TextEscapes;
+import io.millrace.values.text.TimeOverflow;
 import io.millrace.values.type.DataType;
 import io.millrace.values.type.TypeTraits;
 import io.millrace.values.type.ValueText;
 import io.millrace.values.type.string.StringType;
+import io.millrace.values.type.time.TimeGuard;
+import io.millrace.values.type.time.TimeType;
 import io.millrace.values.type.tuple.TupleType;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts values into one column, or into one place inside it. Each {@code put}, and each {@code begin} with its {@code end}, appends one value.
@@ -30,6 +36,8 @@ import java.util.stream.IntStream;
  */
 public final class TypedInput {
     private static final int SHOWN_BYTES = 100;
+    private static final ZoneId UTC = ZoneId.of("UTC");
+    private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
 
     private final String name;
     private final DataType type;
@@ -37,6 +45,7 @@ public final class TypedInput {
     private final boolean takesNull;
     private final PlainInput plain;
     private final ValueText text;
+    private final @Nullable TimeGuard times;
     private final TypedInput[] inner;
     private final List<String> fieldNames;
     private ColumnBuilder column;
@@ -50,8 +59,9 @@ public final class TypedInput {
         this.type = type;
         this.zone = settings.zone();
         this.takesNull = type.isNullable() || settings.isOn(FormatSetting.INPUT_FORMAT_NULL_AS_DEFAULT);
+        this.times = plainType instanceof TimeType time ? new TimeGuard(time, settings) : null;
         this.plain = new PlainInput(plainType, settings);
-        this.text = new ValueText(plainType, settings,
+        this.text = ValueText.ofInput(plainType, settings,
                 !settings.text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap"));
         this.column = column;
         this.values = valuesOf(column);
@@ -85,6 +95,11 @@ public final class TypedInput {
 
     public DataType type() {
         return type;
+    }
+
+    /** For a decoder that stores the values of a date or time column itself. */
+    public TimeGuard timeGuard() {
+        return Objects.requireNonNull(times, "not a date or time");
     }
 
     /** NULL, or the type's default under {@code input_format_null_as_default}. A DEFAULT expression is left to the caller. */
@@ -133,8 +148,13 @@ public final class TypedInput {
 
     /** Ticks of 10^-precision seconds since 1970. As a date or a text, the instant is read in UTC. */
     public void putInstant(long ticks, int precision) {
+        putInstant(ticks, precision, UTC);
+    }
+
+    /** The same, with the zone in which it is read as a date or a text. */
+    public void putInstant(long ticks, int precision, ZoneId shownIn) {
         try {
-            plain.appendInstant(ticks, precision, values);
+            plain.appendInstant(ticks, precision, shownIn, values);
         } catch (UserException e) {
             throw located(e);
         }
@@ -167,7 +187,7 @@ public final class TypedInput {
             text.parse(bytes, from, from + length, values);
             endValue();
         } catch (UserException e) {
-            if (!type.isNullable() || !castsToNull(bytes, from, length)) {
+            if (!type.isNullable() || isRefusedTime(bytes, from, length) || !castsToNull(bytes, from, length)) {
                 throw badText(e, bytes, from, length);
             }
             column.appendDefault();
@@ -197,8 +217,17 @@ public final class TypedInput {
     }
 
     private UserException badText(UserException e, byte[] bytes, int from, int length) {
+        if (e.code() == ErrorCode.VALUE_IS_OUT_OF_RANGE_OF_DATA_TYPE) {
+            return located(e); // it names the value
+        }
         String value = TextEscapes.quote(ParseFailure.shown(bytes, from, from + length, SHOWN_BYTES));
         return failure(e.code(), "Value " + value + ": " + e.getMessage());
+    }
+
+    /** A text that starts as a date is meant as one, so NULL would lose it. */
+    private boolean isRefusedTime(byte[] bytes, int from, int length) {
+        return times != null && times.overflow() == TimeOverflow.THROW
+                && DATE.matcher(ParseFailure.shown(bytes, from, from + length, SHOWN_BYTES)).lookingAt();
     }
 
     private boolean castsToNull(byte[] bytes, int from, int length) {

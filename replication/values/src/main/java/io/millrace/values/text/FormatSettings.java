@@ -7,8 +7,9 @@ import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.EnumMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** Values of all {@link FormatSetting}s, and the server's time zone. Immutable. */
+/** Values of all {@link FormatSetting}s, and the server's time zone. Immutable, but for {@link #changedTimes}. */
 public final class FormatSettings {
     private static final EnumMap<FormatSetting, String> DEFAULT_TEXTS = new EnumMap<>(FormatSetting.class);
     private static final EnumMap<FormatSetting, Double> DEFAULT_NUMBERS = new EnumMap<>(FormatSetting.class);
@@ -25,20 +26,23 @@ public final class FormatSettings {
     private final InstantSource clock;
     private final boolean isPretty;
     private final ExternalSchemas schemas;
+    private final @Nullable ChangedTimes changedTimes;
 
     private FormatSettings(EnumMap<FormatSetting, String> texts, EnumMap<FormatSetting, Double> numbers,
-            ZoneId serverZone, InstantSource clock, boolean isPretty, ExternalSchemas schemas) {
+            ZoneId serverZone, InstantSource clock, boolean isPretty, ExternalSchemas schemas,
+            @Nullable ChangedTimes changedTimes) {
         this.texts = texts;
         this.numbers = numbers;
         this.serverZone = serverZone;
         this.clock = clock;
         this.isPretty = isPretty;
         this.schemas = schemas;
+        this.changedTimes = changedTimes;
     }
 
     /** ClickHouse's defaults. {@code clock} tells the year for texts that leave it out. */
     public static FormatSettings defaults(ZoneId serverZone, InstantSource clock) {
-        return new FormatSettings(DEFAULT_TEXTS, DEFAULT_NUMBERS, serverZone, clock, false, ExternalSchemas.NONE);
+        return new FormatSettings(DEFAULT_TEXTS, DEFAULT_NUMBERS, serverZone, clock, false, ExternalSchemas.NONE, null);
     }
 
     public static FormatSettings defaults(ZoneId serverZone) {
@@ -77,7 +81,7 @@ public final class FormatSettings {
                 throw new UserException(ErrorCode.BAD_ARGUMENTS, "Invalid time zone: " + value, e);
             }
         }
-        return new FormatSettings(newTexts, newNumbers, zone, clock, isPretty, schemas);
+        return new FormatSettings(newTexts, newNumbers, zone, clock, isPretty, schemas, changedTimes);
     }
 
     private static void store(FormatSetting setting, String value, EnumMap<FormatSetting, String> texts,
@@ -114,11 +118,21 @@ public final class FormatSettings {
 
     /** A copy for the writers of the Pretty formats. */
     public FormatSettings forPretty() {
-        return new FormatSettings(texts, numbers, serverZone, clock, true, schemas);
+        return new FormatSettings(texts, numbers, serverZone, clock, true, schemas, changedTimes);
     }
 
     public FormatSettings withSchemas(ExternalSchemas external) {
-        return new FormatSettings(texts, numbers, serverZone, clock, isPretty, external);
+        return new FormatSettings(texts, numbers, serverZone, clock, isPretty, external, changedTimes);
+    }
+
+    /** A copy for one decoder, which counts in {@code changed}. */
+    public FormatSettings counting(ChangedTimes changed) {
+        return new FormatSettings(texts, numbers, serverZone, clock, isPretty, schemas, changed);
+    }
+
+    /** Null if nobody counts. */
+    public @Nullable ChangedTimes changedTimes() {
+        return changedTimes;
     }
 
     public ExternalSchemas schemas() {
@@ -153,6 +167,14 @@ public final class FormatSettings {
 
     public InstantSource clock() {
         return clock;
+    }
+
+    public TimeOverflow timeOverflow() {
+        return switch (text(FormatSetting.DATE_TIME_OVERFLOW_BEHAVIOR)) {
+            case "ignore" -> TimeOverflow.IGNORE;
+            case "saturate" -> TimeOverflow.SATURATE;
+            default -> TimeOverflow.THROW;
+        };
     }
 
     public DateTimeInput dateTimeInput() {

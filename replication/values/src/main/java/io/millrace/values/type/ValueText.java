@@ -35,9 +35,23 @@ public final class ValueText {
 
     /** @param isExact an integer past its range is no value: toUInt8OrNull('300') */
     public ValueText(DataType type, FormatSettings settings, boolean isExact) {
+        this(type, type.newWriter(settings),
+                exactly(settings, isExact).with(FormatSetting.DATE_TIME_OVERFLOW_BEHAVIOR, "ignore"));
+    }
+
+    private ValueText(DataType type, ValueWriter writer, FormatSettings settings) {
         this.type = type;
-        this.writer = type.newWriter(settings);
-        this.settings = settings.with(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW, isExact ? "error" : "wrap");
+        this.writer = writer;
+        this.settings = settings;
+    }
+
+    /** For text inside input data. Unlike in CAST, {@code date_time_overflow_behavior} holds for it. */
+    public static ValueText ofInput(DataType type, FormatSettings settings, boolean isExact) {
+        return new ValueText(type, type.newWriter(settings), exactly(settings, isExact));
+    }
+
+    private static FormatSettings exactly(FormatSettings settings, boolean isExact) {
+        return settings.with(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW, isExact ? "error" : "wrap");
     }
 
     public DataType type() {

@@ -14,6 +14,7 @@ import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.column.TupleColumn;
 import io.millrace.values.column.TupleColumnBuilder;
 import io.millrace.values.text.FormatSetting;
+import io.millrace.values.text.FormatSettings;
 import io.millrace.values.type.Block;
 import io.millrace.values.type.Columns;
 import io.millrace.values.type.DataType;
@@ -27,8 +28,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Expressions in VALUES: finds where one ends, computes it without any column, appends it. Owned by one INSERT. */
-record ValuesExpressions(QueryContext context) implements ValuesExpressionFallback {
+record ValuesExpressions(QueryContext context, FormatSettings formats) implements ValuesExpressionFallback {
     private static final Schema NOTHING = new Schema(List.of());
+
+    ValuesExpressions(QueryContext context) {
+        this(context, context.settings().formats(FormatSettings.defaults(context.serverZone())));
+    }
 
     @Override
     public boolean append(byte[] source, int from, int endExclusive, Field field, ColumnBuilder to) {
@@ -82,9 +87,7 @@ record ValuesExpressions(QueryContext context) implements ValuesExpressionFallba
         Column converted = BlockCast.byPosition(given, new Schema(List.of(field)), CastSettings.of(context))
                 .apply(new Block(given, List.of(value), 1))
                 .column(0);
-        if (!context.settings().text(FormatSetting.INPUT_FORMAT_INTEGER_OVERFLOW).equals("wrap")) {
-            IntegerLoss.check(given.field(0).type(), value, field, converted);
-        }
+        new ValueLoss(field, formats).check(type, value, converted);
         to.appendFrom(converted, 0);
     }
 

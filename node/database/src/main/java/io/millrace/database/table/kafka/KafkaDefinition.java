@@ -15,6 +15,7 @@ import io.millrace.sql.syntax.SecretText;
 import io.millrace.sql.syntax.Setting;
 import io.millrace.values.error.ErrorCode;
 import io.millrace.values.error.UserException;
+import io.millrace.values.text.FormatSetting;
 import io.millrace.values.type.dynamic.SchemalessType;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,6 +90,10 @@ public final class KafkaDefinition {
     private static KafkaTableSettings parse(TableEntry table, List<SettingValue> arguments,
             Map<String, SettingValue> named,
             KafkaTableSettings.SessionDefaults session) {
+        // Up to level 6 this one took any word.
+        FormatSetting dates = FormatSetting.DATE_TIME_OVERFLOW_BEHAVIOR;
+        named.computeIfPresent(dates.settingName(),
+                (_, value) -> dates.type().words().contains(value.text()) ? value : null);
         Map<String, SettingValue> safe = new LinkedHashMap<>(named);
         safe.entrySet()
                 .removeIf(e -> ONCE_IGNORED.matcher(e.getKey()).matches()

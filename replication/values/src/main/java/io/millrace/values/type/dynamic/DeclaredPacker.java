@@ -85,7 +85,7 @@ final class DeclaredPacker {
     private boolean plain(DataType type, JsonKind kind, int node) {
         Plain plain = plains.get(type);
         if (plain == null) {
-            plain = new Plain(new ValueText(type, settings, true), type.newBuilder(1),
+            plain = new Plain(ValueText.ofInput(type, settings, true), type.newBuilder(1),
                     Packing.carrier(type).newWriter(Packing.SETTINGS));
             plains.put(type, plain);
         }

@@ -10,16 +10,16 @@ import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
 import io.millrace.values.text.ValueReader;
-import io.millrace.values.type.number.IntegerRange;
-import io.millrace.values.type.number.NumberType;
 
 /** Date and Date32: {@code YYYY-MM-DD} with any separator and one or two digits, {@code YYYYMMDD}, in JSON also day numbers. */
 final class DateReader extends ValueReader {
     private static final int SHORTEST = 10;
 
     private final boolean wide;
-    private final IntegerRange dayNumbers;
+    private final TimeGuard guard;
     private int days;
+    /** Whether the guard was told of the last text. */
+    private boolean isChanged;
     private long lastText;
     private short lastTail;
     private int lastDays;
@@ -27,7 +27,7 @@ final class DateReader extends ValueReader {
     DateReader(ReadContext context, ColumnBuilder to, DateType type) {
         super(context, to);
         this.wide = type == DateType.DATE32;
-        this.dayNumbers = new IntegerRange(wide ? NumberType.INT32 : NumberType.UINT16, typeName(), context.settings);
+        this.guard = new TimeGuard(type, context.settings);
     }
 
     private int parse(byte[] b, int p, int end) {
@@ -40,7 +40,7 @@ final class DateReader extends ValueReader {
                 return p + 10;
             }
             int q = parseAny(b, p, end, p);
-            if (q == p + 10 && !isAbsent) {
+            if (q == p + 10 && !isAbsent && !isChanged) {
                 lastText = text;
                 lastTail = tail;
                 lastDays = days;
@@ -53,6 +53,7 @@ final class DateReader extends ValueReader {
     private int parseAny(byte[] b, int p, int end, int start) {
         int afterZero = ZeroDate.end(b, p, end);
         isAbsent = false;
+        isChanged = false;
         if (afterZero >= 0) {
             days = 0;
             isAbsent = true;
@@ -91,10 +92,25 @@ final class DateReader extends ValueReader {
             }
         }
         days = CivilDate.daysOrInvalid(year, month, day);
-        days = wide
-                ? Math.clamp(days, CivilDate.MIN_DATE32, CivilDate.MAX_DATE32)
-                : Math.clamp(days, 0, CivilDate.MAX_DATE);
+        boolean exists = CivilDate.exists(year, month, day);
+        if (!exists || !guard.range().holds(days)) {
+            // With more digits behind it, it is no date at all: the caller says so.
+            if (!digits(b, q, end, 1)) {
+                report(b, start, q, exists, year);
+            }
+            days = (int) guard.range().nearest(days);
+        }
         return q;
+    }
+
+    private void report(byte[] b, int from, int endExclusive, boolean exists, int year) {
+        if (!exists) {
+            isChanged = true;
+            guard.doesNotExist(b, from, endExclusive);
+        } else if (!TimeGuard.isPlaceholder(year)) {
+            isChanged = true;
+            guard.outOfRange(() -> TimeGuard.shown(b, from, endExclusive), endExclusive);
+        }
     }
 
     private static boolean digits(byte[] b, int p, int end, int count) {
@@ -137,11 +153,7 @@ final class DateReader extends ValueReader {
             return q;
         }
         int q = Integers.read(b, p, end, wide);
-        long day = Integers.sum(b, p, q);
-        if (wide ? day != (int) day : day > CivilDate.MAX_DATE) {
-            dayNumbers.check(b, p, q, Math.abs(day), day < 0);
-        }
-        Append.bits(to, day);
+        Append.bits(to, guard.number(Integers.sum(b, p, q), q));
         return q;
     }
 

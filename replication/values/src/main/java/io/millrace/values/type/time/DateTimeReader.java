@@ -1,5 +1,7 @@
 package io.millrace.values.type.time;
 
+import io.millrace.values.calendar.CivilDate;
+import io.millrace.values.calendar.ZoneClock;
 import io.millrace.values.column.Append;
 import io.millrace.values.column.ColumnBuilder;
 import io.millrace.values.error.ErrorCode;
@@ -9,6 +11,7 @@ import io.millrace.values.text.JsonKind;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
+import io.millrace.values.text.TimeOverflow;
 import io.millrace.values.text.ValueReader;
 import io.millrace.values.type.DataType;
 import java.math.BigDecimal;
@@ -17,22 +20,29 @@ import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * DateTime, cut to what 32 unsigned bits hold, and DateTime64, whose surplus digits are dropped. A number of 13, 16 or 19 digits is
- * no DateTime in seconds, but in milli-, micro- or nanoseconds.
+ * DateTime, and DateTime64, whose surplus digits are dropped. A number of 13, 16 or 19 digits is no DateTime in seconds, but in
+ * milli-, micro- or nanoseconds.
  */
 final class DateTimeReader extends ValueReader {
     private static final long MAX_SECONDS = 0xFFFF_FFFFL;
+    private static final long DAY_SECONDS = 86_400;
+    /** So many characters are always a long. */
+    private static final int SAFE_LENGTH = 18;
 
     private final DataType type;
     /** Digits after the point; -1 for DateTime. */
     private final int precision;
+    private final ZoneClock clock;
     private final DateTimeText text;
+    private final TimeGuard guard;
 
-    DateTimeReader(ReadContext context, ColumnBuilder to, DataType type) {
+    DateTimeReader(ReadContext context, ColumnBuilder to, TimeType type) {
         super(context, to);
         this.type = type;
         this.precision = type instanceof DateTime64Type t ? t.precision() : -1;
-        this.text = new DateTimeText(context, context.clock(zoneOf(type)));
+        this.clock = context.clock(zoneOf(type));
+        this.guard = new TimeGuard(type, context.settings);
+        this.text = new DateTimeText(context, clock, guard);
     }
 
     private static @Nullable ZoneId zoneOf(DataType type) {
@@ -52,13 +62,13 @@ final class DateTimeReader extends ValueReader {
             return afterZero;
         }
         int q = text.read(b, p, end, precision >= 0);
-        appendRead(q);
+        appendRead(b, p, q);
         return q;
     }
 
-    private void appendRead(int p) {
+    private void appendRead(byte[] b, int from, int endExclusive) {
         if (precision < 0) {
-            appendSeconds(text.seconds);
+            appendSeconds(text.seconds, b, from, endExclusive);
             return;
         }
         long fraction = text.fractionDigits > precision
@@ -68,20 +78,53 @@ final class DateTimeReader extends ValueReader {
         long high = Math.multiplyHigh(text.seconds, unit);
         long ticks = text.seconds * unit;
         if (high != ticks >> 63 || ticks > Long.MAX_VALUE - fraction) {
-            throw new ParseFailure(ErrorCode.DECIMAL_OVERFLOW, "Decimal math overflow", p);
+            Append.bits(to, edgeOfTicks(b, from, endExclusive));
+        } else {
+            Append.bits(to, ticks + fraction);
         }
-        Append.bits(to, ticks + fraction);
     }
 
-    private void appendSeconds(long seconds) {
+    /** For a time whose ticks need more than 64 bits. */
+    private long edgeOfTicks(byte[] b, int from, int endExclusive) {
+        if (guard.overflow() == TimeOverflow.IGNORE) {
+            throw new ParseFailure(ErrorCode.DECIMAL_OVERFLOW, "Decimal math overflow", endExclusive);
+        }
+        if (!isPlaceholder(text.seconds)) {
+            if (guard.overflow() == TimeOverflow.THROW) { // with ClickHouse's code
+                throw new ParseFailure(ErrorCode.DECIMAL_OVERFLOW,
+                        guard.isOutOfRange(TimeGuard.shown(b, from, endExclusive)) + guard.advice(), endExclusive);
+            }
+            outOfRange(b, from, endExclusive);
+        }
+        // Whole seconds, as CAST of a number gives them.
+        long unit = Integers.powerOfTen(precision);
+        return (text.seconds < 0 ? Long.MIN_VALUE : Long.MAX_VALUE) / unit * unit;
+    }
+
+    private void appendSeconds(long seconds, byte[] b, int from, int endExclusive) {
+        // The zero of DateTime, printed in UTC, is before 1970 for a reader further east.
+        if (seconds >>> Integer.SIZE != 0 && !isPlaceholder(seconds) && seconds != clock.toUnix(0)) {
+            outOfRange(b, from, endExclusive);
+        }
         Append.bits(to, Math.clamp(seconds, 0, MAX_SECONDS));
+    }
+
+    /** An offset may have moved the last hours of 9999, or the first of the year 0, over the turn of the year. */
+    private static boolean isPlaceholder(long seconds) {
+        long day = Math.floorDiv(seconds, DAY_SECONDS);
+        return TimeGuard.isPlaceholder(CivilDate.of(day).year())
+                || TimeGuard.isPlaceholder(CivilDate.of(day - Long.signum(day)).year());
+    }
+
+    private void outOfRange(byte[] b, int from, int endExclusive) {
+        guard.outOfRange(() -> TimeGuard.shown(b, from, endExclusive), endExclusive);
     }
 
     @Override
     public int json(byte[] b, int p, int end) {
         if (p < end && b[p] == '"') {
             if (precision < 0 && text.readQuoted(b, p + 1, end)) {
-                appendSeconds(text.seconds);
+                appendSeconds(text.seconds, b, p + 1, p + 20);
                 return p + 21;
             }
             return JsonScan.expect('"', b, bare(b, p + 1, end), end);
@@ -92,12 +135,25 @@ final class DateTimeReader extends ValueReader {
     private int number(byte[] b, int p, int end) {
         int q = Integers.read(b, p, end, true);
         long value = Integers.sum(b, p, q);
-        if (precision < 0) {
-            appendSeconds(DateTimeText.seconds(value, q - p));
+        if (q - p > SAFE_LENGTH && guard.overflow() != TimeOverflow.IGNORE && hasWrapped(value, b, p, q)) {
+            outOfRange(b, p, q);
+            Append.bits(to, b[p] == '-' ? guard.range().least() : guard.range().most());
+        } else if (precision < 0) {
+            appendSeconds(DateTimeText.seconds(value, q - p), b, p, q);
         } else {
-            Append.bits(to, value);
+            Append.bits(to, guard.number(value, q));
         }
         return q;
+    }
+
+    /** Whether the digits are more than a long holds; {@code value} is what was left of them. */
+    private static boolean hasWrapped(long value, byte[] b, int from, int endExclusive) {
+        int first = from;
+        while (first < endExclusive && (b[first] == '0' || !JsonScan.isDigit(b[first]))) {
+            first++;
+        }
+        int digits = endExclusive - first;
+        return digits > SAFE_LENGTH + 1 || digits > SAFE_LENGTH && value < 0 != (b[from] == '-');
     }
 
     @Override

@@ -8,6 +8,8 @@ import io.millrace.values.text.Integers;
 import io.millrace.values.text.JsonScan;
 import io.millrace.values.text.ParseFailure;
 import io.millrace.values.text.ReadContext;
+import io.millrace.values.text.TimeOverflow;
+import java.util.Arrays;
 
 /**
  * Reads a time of day with date, or unix time. The usual {@code YYYY-MM-DD hh:mm:ss} takes the short way; what differs goes by
@@ -23,26 +25,43 @@ final class DateTimeText {
     private static final long DIGIT_LIMITS = 0x7676_7F76_767F_7676L;
     private static final long HIGH_BITS = 0x8080_8080_8080_8080L;
 
+    /** The calendar repeats after 400 years. */
+    private static final long ERA_SECONDS = 146_097 * DAY_SECONDS;
+    private static final int MAX_TEXT_BYTES = 64;
+
     private final ZoneClock clock;
+    private final TimeGuard guard;
     private final DateTimeInput input;
     private final BestEffort bestEffort;
     private long lastText;
     private short lastTail;
     private long lastDaySeconds;
+    /** Whether the text that is being read has a day or a time of day that does not exist. */
+    private boolean isUnreal;
     /** Unix seconds of the last read. */
     long seconds;
     /** Digits after the point: at most {@code fractionDigits} of them count; zero when there were none. */
     long fraction;
     int fractionDigits;
 
-    DateTimeText(ReadContext context, ZoneClock clock) {
+    DateTimeText(ReadContext context, ZoneClock clock, TimeGuard guard) {
         this.clock = clock;
+        this.guard = guard;
         this.input = context.settings.dateTimeInput();
         this.bestEffort = new BestEffort(clock, input == DateTimeInput.BEST_EFFORT_US, context.settings.clock());
     }
 
     /** {@code withFraction}: digits after a point belong to the value; else they end it, or are dropped. */
     int read(byte[] b, int p, int end, boolean withFraction) {
+        isUnreal = false;
+        int q = readAny(b, p, end, withFraction);
+        if (isUnreal) {
+            guard.doesNotExist(b, p, q);
+        }
+        return q;
+    }
+
+    private int readAny(byte[] b, int p, int end, boolean withFraction) {
         fraction = 0;
         fractionDigits = 0;
         int q = p + 19;
@@ -70,7 +89,7 @@ final class DateTimeText {
         return p + 20 <= end && b[p + 19] == '"' && canonical(b, p);
     }
 
-    /** Whether 19 bytes are a valid time in the canonical form; sets the seconds. */
+    /** Whether 19 bytes are a time in the canonical form that exists; sets the seconds. */
     private boolean canonical(byte[] b, int p) {
         long date = (long) JsonScan.LONGS.get(b, p);
         short tail = (short) (b[p + 8] << 8 | b[p + 9] & 0xFF);
@@ -111,7 +130,7 @@ final class DateTimeText {
         int hour = (int) (digits & 15) * 10 + (int) (digits >>> 8 & 15);
         int minute = (int) (digits >>> 24 & 15) * 10 + (int) (digits >>> 32 & 15);
         int second = (int) (digits >>> 48 & 15) * 10 + (int) (digits >>> 56 & 15);
-        return hour * 3600 + minute * 60 + second;
+        return hour > 23 || minute > 59 || second > 59 ? -1 : hour * 3600 + minute * 60 + second;
     }
 
     /** Seconds of a number that may count milli-, micro- or nanoseconds, as so many digits can be no seconds. */
@@ -148,11 +167,39 @@ final class DateTimeText {
     }
 
     private int bestEffort(byte[] b, int p, int end) {
-        int q = bestEffort.read(b, p, end);
-        seconds = bestEffort.seconds;
+        int q;
+        if (guard.overflow() != TimeOverflow.IGNORE && isOfYearZero(b, p, end)) {
+            // Best effort takes the year 0 for a missing year, and puts in the present one. So it is shown the year 400.
+            byte[] later = Arrays.copyOfRange(b, p, Math.min(end, p + MAX_TEXT_BYTES));
+            later[1] = '4';
+            q = p + readCopy(later, p);
+            seconds = bestEffort.seconds - ERA_SECONDS;
+        } else {
+            q = bestEffort.read(b, p, end);
+            seconds = bestEffort.seconds;
+        }
+        isUnreal = hasZeroPart(b, p, q);
         fraction = bestEffort.fraction;
         fractionDigits = bestEffort.fractionDigits;
         return q;
+    }
+
+    private int readCopy(byte[] copy, int p) {
+        try {
+            return bestEffort.read(copy, 0, copy.length);
+        } catch (ParseFailure e) {
+            throw cannot(p + e.position()); // its message would name the wrong year
+        }
+    }
+
+    private static boolean isOfYearZero(byte[] b, int p, int end) {
+        return p + 10 <= end && b[p] == '0' && b[p + 1] == '0' && b[p + 2] == '0' && b[p + 3] == '0' && b[p + 4] == '-';
+    }
+
+    /** Best effort takes the month or day 00 for a missing one, and puts in the first. */
+    private static boolean hasZeroPart(byte[] b, int p, int end) {
+        return p + 10 <= end && (b[p + 5] == '0' && b[p + 6] == '0' || b[p + 8] == '0' && b[p + 9] == '0')
+                && !JsonScan.isDigit(b[p + 4]) && b[p + 7] == b[p + 4] && digits(b, p, 4);
     }
 
     private int basic(byte[] b, int p, int end, boolean withFraction) {
@@ -171,6 +218,7 @@ final class DateTimeText {
             if (!digits(b, p + 5, 2) || !digits(b, p + 8, 2)) {
                 throw cannot(p);
             }
+            isUnreal = !CivilDate.exists(year, month, day);
             int time = 0;
             point = p + 10;
             if (p + 19 <= end && (b[point] == ' ' || b[point] == 'T')) {
@@ -178,6 +226,7 @@ final class DateTimeText {
                     throw cannot(p);
                 }
                 time = two(b, p + 11) * 3600 + two(b, p + 14) * 60 + two(b, p + 17);
+                isUnreal |= !TimeParts.isReal(two(b, p + 11), two(b, p + 14), two(b, p + 17));
                 point = p + 19;
             }
             seconds = clock.toUnix((year == 0 ? 0 : CivilDate.daysOrInvalid(year, month, day)) * DAY_SECONDS + time);

@@ -86,6 +86,11 @@ final class TimeParts {
         return hasOffset ? wall - offsetSeconds : local.toUnix(wall);
     }
 
+    /** ISO 8601 has 24:00:00 for the end of a day, and the second 60 for a leap second. */
+    static boolean isReal(int hour, int minute, int second) {
+        return hour < 24 ? minute < 60 && second <= 60 : hour == 24 && minute == 0 && second == 0;
+    }
+
     static ParseFailure failure(String what, int at) {
         return new ParseFailure(ErrorCode.CANNOT_PARSE_DATETIME, "Cannot read DateTime: " + what, at);
     }

@@ -1,0 +1,71 @@
+package io.millrace.database.ddl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.coordination.codec.FormatLevel;
+import io.millrace.coordination.member.NodeInfo;
+import io.millrace.coordination.znode.ZnodeOp;
+import io.millrace.coordination.znode.Znodes;
+import io.millrace.database.catalog.Catalogs;
+import io.millrace.sql.settings.Settings;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+final class StrictDatesTest {
+    private final Cluster.Node node = new Cluster().node("a").following();
+
+    private List<String> behaviorOf(String table) {
+        return Catalogs.table(node.catalog(), table)
+                .storage()
+                .settings()
+                .stream()
+                .filter(setting -> setting.name().equals("date_time_overflow_behavior"))
+                .map(setting -> Settings.text(setting.value()))
+                .toList();
+    }
+
+    @Test
+    void aKafkaTableIsStrictFromItsFirstDateColumnOn() {
+        node.run("CREATE TABLE dated (a Array(Nullable(DateTime))) ENGINE = Kafka");
+        node.run("CREATE TABLE paths (j JSON(d Date)) ENGINE = Kafka");
+        node.run("CREATE TABLE other (d Date) ENGINE = Memory");
+        node.run("CREATE TABLE plain (k UInt8) ENGINE = Kafka");
+        assertThat(behaviorOf("dated")).containsExactly("throw");
+        assertThat(behaviorOf("paths")).containsExactly("throw");
+        assertThat(behaviorOf("other")).isEmpty();
+        assertThat(behaviorOf("plain")).isEmpty();
+        node.run("ALTER TABLE plain ADD COLUMN d Date");
+        assertThat(behaviorOf("plain")).containsExactly("throw");
+    }
+
+    @Test
+    void aGivenValueIsCheckedAndKept() {
+        node.run("CREATE TABLE own (d Date) ENGINE = Kafka SETTINGS date_time_overflow_behavior = 'saturate'");
+        node.run("CREATE TABLE argument (d Date) ENGINE = Kafka(c, date_time_overflow_behavior = 'ignore')");
+        assertThat(behaviorOf("own")).containsExactly("saturate");
+        assertThat(behaviorOf("argument")).isEmpty();
+        assertThatThrownBy(() -> node.run("ALTER TABLE own MODIFY SETTING date_time_overflow_behavior = 'trhow'"))
+                .hasMessageContaining("trhow");
+    }
+
+    @Test
+    void aTableFromBeforeTheUpgradeStaysAsItIs() {
+        node.znodes.multi(List.of(new ZnodeOp.Create("/nodes/old",
+                NodeInfo.of("old", "i", "run", "0.1.0", 0, Map.of(), Map.of())
+                        .withFormatLevel(FormatLevel.PREVIOUS)
+                        .encode(),
+                ZnodeOp.CreateMode.EPHEMERAL)));
+        assertThatThrownBy(() -> node.run("CREATE TABLE t (d Date) ENGINE = Kafka"))
+                .hasMessageContaining("old did not report"); // it is only a znode
+        String strict = "ALTER TABLE t MODIFY SETTING date_time_overflow_behavior = 'throw'";
+        assertThatThrownBy(() -> node.run(strict)).hasMessageContaining("upgraded first");
+        node.znodes.multi(List.of(new ZnodeOp.Delete("/nodes/old", Znodes.ANY_VERSION)));
+        node.run("CREATE TABLE IF NOT EXISTS t (d Date) ENGINE = Kafka");
+        node.run("ALTER TABLE t ADD COLUMN later DateTime");
+        assertThat(behaviorOf("t")).isEmpty();
+        node.run(strict);
+        assertThat(behaviorOf("t")).containsExactly("throw");
+    }
+}
